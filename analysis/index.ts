@@ -7,6 +7,9 @@ export { renderSvg } from './charts/render-svg.ts'
 export { probeCharts, runCharts } from './charts/run-charts.ts'
 export { segmentTable } from './charts/segment-table.ts'
 export { chartsTogether } from './charts/together.ts'
+export * from './compat/explanation.ts'
+export * from './compat/logs.ts'
+export * from './compat/packets.ts'
 export {
   advised,
   type Candidate,
@@ -54,8 +57,6 @@ export { checkDetection } from './figures/detection/agreement.ts'
 export { Detections } from './figures/detection/detections.ts'
 export { isolationsOf } from './figures/detection/isolations.ts'
 export { isUp, type Outage, outagesOf } from './figures/detection/outages.ts'
-export { type Explanation, explain, type Story } from './figures/explaining/explain.ts'
-export { type Finding, findingsOf } from './figures/explaining/finding.ts'
 export { faultText } from './figures/fault-text.ts'
 export {
   ABSENT,
@@ -143,16 +144,6 @@ export { findUndecidable } from './figures/undecidable.ts'
 export { type ClusterSizes, clusterSizesOf } from './figures/views/cluster-sizes.ts'
 export { BpftraceParser } from './readers/bpftrace/bpftrace-parser.ts'
 export { errnoName } from './readers/errno-names.ts'
-export { LogsByHost } from './readers/member-log/logs-by-host.ts'
-export { mergeLogs, type NamedLog } from './readers/member-log/merge-logs.ts'
-export type { MemberLog } from './readers/member-log/parse-member-log.ts'
-export {
-  type MemberlistDatagram,
-  readMemberlistDatagram,
-  type Unseal,
-} from './readers/memberlist/datagram.ts'
-export type { MemberlistMessage } from './readers/memberlist/message.ts'
-export { isPacketFile, PacketFileParser } from './readers/packet-file/packet-file.ts'
 export { parsePerfStat } from './readers/perf-stat/parse-perf-stat.ts'
 export { PerfTraceParser } from './readers/perf-trace/perf-trace-parser.ts'
 export { parseCpuProfile } from './readers/profiles/cpu-profile.ts'
@@ -270,7 +261,6 @@ export {
   tellingColumns,
   withFiles,
 } from './reports/document.ts'
-export { explanationDocument } from './reports/explanation-document.ts'
 export { profileDiffDocument } from './reports/flamegraph/profile-diff-document.ts'
 export { historyDocument } from './reports/history/history-document.ts'
 export { liveDocument } from './reports/live/live-document.ts'

@@ -3,7 +3,7 @@
  * write, passes commands on, and makes sure that the process ends. Lines that are no events are counted,
  * and the first few are kept.
  */
-import type { AgentCommand, AgentEvent } from '../../agent/index.ts'
+import type { AgentCommand, AgentEvent } from '../../agent/contract.ts'
 import { type Exit, endWithin } from '../machine/command.ts'
 import { UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'

@@ -3,7 +3,8 @@
  * `member` lines, so that nobody else has to know both forms. When a thousand agents join there are a
  * million rows: these are checked by hand, because a schema would take longer than everything that follows.
  */
-import { type AgentEvent, MEMBER_REASONS, MEMBER_STATES } from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
+import { MEMBER_REASONS, MEMBER_STATES } from '../../agent/protocol/event.ts'
 
 type MemberLine = Extract<AgentEvent, { event: 'member' }>
 type MembersEvent = Extract<AgentEvent, { event: 'members' }>

@@ -4,12 +4,8 @@
  * returned, never an exception.
  */
 import { z } from 'zod'
-import {
-  type AgentEvent,
-  MEMBER_REASONS,
-  MEMBER_STATES,
-  PROBE_OUTCOMES,
-} from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
+import { MEMBER_REASONS, MEMBER_STATES, PROBE_OUTCOMES } from '../../agent/protocol/event.ts'
 import { areMemberRows, type MemberRow } from './member-rows.ts'
 
 const count = z.number().int().nonnegative()

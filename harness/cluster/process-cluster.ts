@@ -2,7 +2,8 @@
  * A cluster whose members are processes, here or on other hosts: started, watched, disturbed and ended. Use it with `await
  * using`: when it is disposed of, none of its processes is left.
  */
-import type { ProtocolConfig, TransportChoice } from '../../agent/index.ts'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import type { TransportChoice } from '../../agent/transport/transport.ts'
 import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
 import type { Cluster } from './cluster.ts'

@@ -2,7 +2,7 @@
  * The view that every agent has of every member at the moment, from the agents' `member` lines. Whether all
  * agree is kept up to date line by line, because a thousand agents that join write a million lines.
  */
-import type { AgentEvent } from '../../agent/index.ts'
+import type { AgentEvent } from '../../agent/contract.ts'
 
 type MemberLine = Extract<AgentEvent, { event: 'member' }>
 

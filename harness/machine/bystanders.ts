@@ -4,7 +4,7 @@
  * arrives meanwhile would have to wait. What is done to them is undone at the end, whatever the end is; after
  * a SIGKILL, npx ends, too.
  */
-import { comeForward, standBack } from '../../agent/index.ts'
+import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
 import { startWithin } from './command.ts'
 import { findLauncher } from './launcher.ts'
 import {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
-import type { RunRecord } from '../../analysis/index.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { runCommand } from './command.ts'
 
 const TIMEOUT_MS = 3000

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import * as os from 'node:os'
-import type { Environment } from '../../analysis/index.ts'
+import type { Environment } from '../../analysis/records/environment.ts'
 import { runCommand } from './command.ts'
 
 const TIMEOUT_MS = 3000

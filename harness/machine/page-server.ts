@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { formatAddress } from '../../agent/index.ts'
+import { formatAddress } from '../../agent/wire/address.ts'
 import { messageOf, UserError } from './errors.ts'
 
 export type ServerAddress = { readonly host: string; readonly port: number }

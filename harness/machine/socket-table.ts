@@ -3,7 +3,7 @@
  * who owns it. Lines that cannot be read are left out.
  */
 import { endianness } from 'node:os'
-import { formatAddress } from '../../agent/index.ts'
+import { formatAddress } from '../../agent/wire/address.ts'
 
 export type BoundSocket = {
   readonly protocol: 'udp' | 'tcp'

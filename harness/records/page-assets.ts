@@ -2,7 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { extname } from 'node:path'
-import { type PageAssets, renderLivePage } from '../../analysis/index.ts'
+import type { PageAssets } from '../../analysis/reports/page-assets.ts'
+import { renderLivePage } from '../../analysis/reports/render/live-page.ts'
 import { pageScript } from './page-script.ts'
 
 export function readPageAssets(): PageAssets {

@@ -4,13 +4,10 @@
  */
 import { stat } from 'node:fs/promises'
 import { basename, dirname, extname } from 'node:path'
-import {
-  type Measurements,
-  parseSwimRsLog,
-  plural,
-  type SwimRsLog,
-  swimRsTables,
-} from '../../analysis/index.ts'
+import { plural } from '../../analysis/figures/format.ts'
+import { parseSwimRsLog, type SwimRsLog } from '../../analysis/readers/swim-rs/parse-log.ts'
+import { swimRsTables } from '../../analysis/readers/swim-rs/tables.ts'
+import type { Measurements } from '../../analysis/reports/visualization.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { readRunData } from './read-run.ts'

@@ -1,13 +1,9 @@
 /** Reads what some runs have beside their tables, as JSON lines. */
 import { join } from 'node:path'
-import {
-  type AccuserState,
-  type ParsedRows,
-  parseAccuserStates,
-  parseUnanswered,
-  plural,
-  type UnansweredPing,
-} from '../../analysis/index.ts'
+import { plural } from '../../analysis/figures/format.ts'
+import { type AccuserState, parseAccuserStates } from '../../analysis/records/accuser-state.ts'
+import type { ParsedRows } from '../../analysis/records/json-lines.ts'
+import { parseUnanswered, type UnansweredPing } from '../../analysis/records/unanswered-ping.ts'
 import { messageOf, systemCode } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 

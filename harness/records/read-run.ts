@@ -2,12 +2,10 @@
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import {
-  type ProbeTable,
-  ProbeTableParser,
-  parseViewChanges,
-  type ViewChange,
-} from '../../analysis/index.ts'
+import { ProbeTableParser } from '../../analysis/records/probe-csv.ts'
+import type { ProbeTable } from '../../analysis/records/probe-table.ts'
+import type { ViewChange } from '../../analysis/records/view-change.ts'
+import { parseViewChanges } from '../../analysis/records/view-csv.ts'
 import { messageOf, systemCode } from '../machine/errors.ts'
 import { openRegular, readText } from '../machine/files/read.ts'
 

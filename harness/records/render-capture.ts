@@ -2,13 +2,12 @@
  * A capture's own pages, made from its record. A flame graph is made of whole profiles: once, when they are at
  * hand. The page of clinic is clinic's.
  */
-import {
-  type CaptureRecord,
-  captureDocument,
-  type Profile,
-  renderMarkdown,
-  renderPage,
-} from '../../analysis/index.ts'
+
+import type { Profile } from '../../analysis/readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import { captureDocument } from '../../analysis/reports/captures/capture-document.ts'
+import { renderMarkdown } from '../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../analysis/reports/render/page.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
 

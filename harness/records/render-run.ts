@@ -4,17 +4,14 @@
  */
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import {
-  type Link,
-  type ProbeTable,
-  type RunRecord,
-  renderMarkdown,
-  renderPage,
-  runCharts,
-  runDocument,
-  type ViewChange,
-  withFiles,
-} from '../../analysis/index.ts'
+import { runCharts } from '../../analysis/charts/run-charts.ts'
+import type { ProbeTable } from '../../analysis/records/probe-table.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import type { ViewChange } from '../../analysis/records/view-change.ts'
+import { type Link, withFiles } from '../../analysis/reports/document.ts'
+import { renderMarkdown } from '../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../analysis/reports/render/page.ts'
+import { runDocument } from '../../analysis/reports/run/run-document.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
 import { readAccusers, readUnanswered } from './read-rows.ts'

@@ -1,12 +1,12 @@
 /** Draws recorded runs and logs of swim-rs into a folder: one page of everything, and every chart by itself. */
 import { basename, dirname, join } from 'node:path'
+import { chartsTogether } from '../../analysis/charts/together.ts'
+import { renderPage } from '../../analysis/reports/render/page.ts'
 import {
-  chartsTogether,
-  renderPage,
   type Visualization,
   visualizationDocument,
   visualize,
-} from '../../analysis/index.ts'
+} from '../../analysis/reports/visualization.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
 import { readMeasurements } from './read-measurements.ts'

@@ -1,5 +1,7 @@
 /** Charts as pictures: each as SVG, and as PNG where this system has a font to write with. */
-import { LIGHT, renderSvg, type Visualization } from '../../analysis/index.ts'
+import { LIGHT } from '../../analysis/charts/palette.ts'
+import { renderSvg } from '../../analysis/charts/render-svg.ts'
+import type { Visualization } from '../../analysis/reports/visualization.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { pngOf } from './png.ts'
 

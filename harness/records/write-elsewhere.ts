@@ -1,6 +1,6 @@
 /** Writes reports where somebody wants them as well: into files, or to stdout for `-`. */
 import { basename, dirname } from 'node:path'
-import type { Link } from '../../analysis/index.ts'
+import type { Link } from '../../analysis/reports/document.ts'
 import { writeWhole } from '../machine/files/write.ts'
 
 /** `path` is undefined where nobody wants it. */

@@ -1,6 +1,7 @@
 /** Writes a report as a page that needs nothing beside it. */
 import { basename, dirname } from 'node:path'
-import { type Document, renderPage } from '../../analysis/index.ts'
+import type { Document } from '../../analysis/reports/document.ts'
+import { renderPage } from '../../analysis/reports/render/page.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
 

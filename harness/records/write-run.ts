@@ -1,17 +1,14 @@
 /** A run's data files: written in the order that makes `record.json` the sign that all are there. */
-import {
-  type AccuserState,
-  encodeHistogram,
-  formatJsonLines,
-  formatProbeTable,
-  formatViewChanges,
-  type histogramOf,
-  type ProbeTable,
-  type RunRecord,
-  type UnansweredPing,
-  VIEW_CSV_HEADER,
-  type ViewChange,
-} from '../../analysis/index.ts'
+
+import { encodeHistogram, type histogramOf } from '../../analysis/figures/latency/rtt-histogram.ts'
+import type { AccuserState } from '../../analysis/records/accuser-state.ts'
+import { formatJsonLines } from '../../analysis/records/json-lines.ts'
+import { formatProbeTable } from '../../analysis/records/probe-csv.ts'
+import type { ProbeTable } from '../../analysis/records/probe-table.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import type { UnansweredPing } from '../../analysis/records/unanswered-ping.ts'
+import type { ViewChange } from '../../analysis/records/view-change.ts'
+import { formatViewChanges, VIEW_CSV_HEADER } from '../../analysis/records/view-csv.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { ACCUSERS_FILE, UNANSWERED_FILE } from './read-rows.ts'
 

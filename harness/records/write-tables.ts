@@ -1,7 +1,9 @@
 /** Writes a run as tables for other tools, or as metrics. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { openMetrics, type RunTable, runTables, tableCsv } from '../../analysis/index.ts'
+import { openMetrics } from '../../analysis/reports/tables/open-metrics.ts'
+import { type RunTable, runTables } from '../../analysis/reports/tables/run-tables.ts'
+import { tableCsv } from '../../analysis/reports/tables/table-csv.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readUnanswered } from './read-rows.ts'
 import { readRunData } from './read-run.ts'

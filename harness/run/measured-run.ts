@@ -4,8 +4,10 @@
  */
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import { seededRandom } from '../../agent/index.ts'
-import { isolationsOf, outagesOf, type RunRecord, type Warning } from '../../analysis/index.ts'
+import { seededRandom } from '../../agent/runtime/random.ts'
+import { isolationsOf } from '../../analysis/figures/detection/isolations.ts'
+import { outagesOf } from '../../analysis/figures/detection/outages.ts'
+import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { Testimony } from '../cluster/eyewitness/testimony.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'

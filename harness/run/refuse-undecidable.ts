@@ -1,5 +1,5 @@
 /** Refuses a run that could not decide its thresholds, before anything is started. */
-import { findUndecidable } from '../../analysis/index.ts'
+import { findUndecidable } from '../../analysis/figures/undecidable.ts'
 import { UserError } from '../machine/errors.ts'
 import type { RunOptions } from './run-options.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'

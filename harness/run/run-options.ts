@@ -1,6 +1,8 @@
 /** What a run is asked to do, and how it tells of its progress. */
-import type { ProtocolConfig, TransportChoice } from '../../agent/index.ts'
-import type { RunRecord, Threshold } from '../../analysis/index.ts'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import type { TransportChoice } from '../../agent/transport/transport.ts'
+import type { Threshold } from '../../analysis/figures/thresholds.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { MemberProgram } from '../cluster/implementations/implementation.ts'
 import type { ToolName } from '../machine/tools/tool.ts'

@@ -1,6 +1,6 @@
 /** One run from start to record: everything is checked and opened, measured, and written down. */
 import { join } from 'node:path'
-import type { RunRecord } from '../../analysis/index.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { LiveEyewitness } from '../cluster/eyewitness/live-eyewitness.ts'
 import { SpanExporter } from '../cluster/eyewitness/span-exporter.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'

@@ -24,10 +24,20 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
 const LAYERS = ['agent', 'analysis', 'harness'] as const
 /** The wings of each folder, top floor first: a wing imports only from itself and from those below it. */
 const WINGS: Readonly<Record<string, readonly string[]>> = {
-  agent: ['process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
-  analysis: ['browser', 'reports', 'charts', 'figures', 'readers', 'records'],
+  agent: ['compat', 'process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
+  analysis: [
+    'compat',
+    'browser',
+    'reports',
+    'charts',
+    'diagnosis',
+    'figures',
+    'readers',
+    'records',
+  ],
   harness: ['cli', 'compare', 'inspect', 'run', 'records', 'cluster', 'network', 'machine'],
 }
+const PUBLIC = /^(?:agent|analysis)\/(?:index\.ts$|compat\/)/
 const LINES_MAX = 400
 const WRITING =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
@@ -108,18 +118,20 @@ export const RULES: readonly Rule[] = [
     says: ['analysis/a.ts imports harness/', 'agent/b.ts imports analysis/'],
   },
   {
-    sentence: 'the harness imports other layers only through their index',
+    sentence: 'the public entry points and their compatibility adapters are not used internally',
     offenders: (tree) =>
-      modulesIn(tree, 'harness').flatMap(([path, text]) =>
-        relativeImports(path, text)
-          .filter((target) => /^(?:agent|analysis)\//.test(target) && !target.endsWith('/index.ts'))
-          .map((target) => `${path} imports ${target}`),
-      ),
+      modulesIn(tree, ...LAYERS)
+        .filter(([path]) => !PUBLIC.test(path))
+        .flatMap(([path, text]) =>
+          relativeImports(path, text)
+            .filter((target) => PUBLIC.test(target))
+            .map((target) => `${path} imports ${target}`),
+        ),
     broken: {
       'harness/a.ts': "import { x } from '../analysis/latency/x.ts'",
       'harness/b.ts': "import { x } from '../analysis/index.ts'",
     },
-    says: ['harness/a.ts imports analysis/latency/x.ts'],
+    says: ['harness/b.ts imports analysis/index.ts'],
   },
   {
     sentence: 'wings import only from the wings below them',

@@ -1,5 +1,5 @@
 /** What all commands that make captures do alike: Ctrl-C ends a capture early, and its report is shown. */
-import type { CaptureRecord } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { CaptureObserver } from '../../inspect/capture/let-pass.ts'
 import type { Captured } from '../../inspect/capture/record-capture.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
@@ -13,7 +13,9 @@ export abstract class CaptureCommand extends ReportCommand {
     record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured>,
   ): Promise<CaptureRecord> {
     const { captureProgress } = await import('../terminal/capture-progress.ts')
-    const { captureDocument } = await import('../../../analysis/index.ts')
+    const { captureDocument } = await import(
+      '../../../analysis/reports/captures/capture-document.ts'
+    )
     const { filesOfCapture, pageIn } = await import('../terminal/recorded-files.ts')
     const display = captureProgress(process.stderr)
     using interruption = listenForInterruption(() =>

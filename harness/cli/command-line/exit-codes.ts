@@ -1,5 +1,6 @@
 /** How a command ends by what it found out. What was asked to fail does; an interruption comes before every verdict. */
-import type { Bisection, Comparison } from '../../../analysis/index.ts'
+import type { Bisection } from '../../../analysis/records/bisection.ts'
+import type { Comparison } from '../../../analysis/records/comparison.ts'
 import {
   INCONCLUSIVE_EXIT_CODE,
   INTERRUPTED_EXIT_CODE,

@@ -1,7 +1,8 @@
 /** What all commands that end with a report do alike: ten lines of it, or all with --full. */
 import { join } from 'node:path'
 import { Flags } from '@oclif/core'
-import type { Document, Link, RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Document, Link } from '../../../analysis/reports/document.ts'
 import { INTERRUPTED_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import type { LivePage } from '../../run/live/live-page.ts'
 import type { RunOptions } from '../../run/run-options.ts'
@@ -28,7 +29,7 @@ export abstract class ReportCommand extends BaseCommand {
     { resultsDir, tracesDir }: Pick<RunOptions, 'resultsDir' | 'tracesDir'>,
     { page, open }: { readonly page: LivePage | undefined; readonly open: boolean },
   ): Promise<RunRecord> {
-    const { runDocument } = await import('../../../analysis/index.ts')
+    const { runDocument } = await import('../../../analysis/reports/run/run-document.ts')
     const { recordedFiles } = await import('../terminal/recorded-files.ts')
     const results = join(resultsDir, record.id)
     const files = recordedFiles({ results, traces: join(tracesDir, record.id) })

@@ -1,5 +1,5 @@
 /** `swimbench bare-rtt`: what a round trip costs on this machine before any protocol. */
-import type { Distribution } from '../../../analysis/index.ts'
+import type { Distribution } from '../../../analysis/records/run-record.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
@@ -34,7 +34,10 @@ export default class BareRtt extends ReportCommand {
     const { flags } = await this.parse(BareRtt)
     const plan = bareRttPlanFrom(flags)
     using interruption = listenForInterruption(() => {})
-    const { bareRttDocument, summarizeLatency } = await import('../../../analysis/index.ts')
+    const { bareRttDocument } = await import('../../../analysis/reports/bare-rtt-document.ts')
+    const { summarizeLatency } = await import(
+      '../../../analysis/figures/latency/summarize-latency.ts'
+    )
     const { measureBareRtt } = await import('../../run/bare-rtt/measure-bare-rtt.ts')
     this.logToStderr(`Measuring for ${writeDuration(flags.duration)}. Ctrl-C ends it.`)
     const { rttS, lost } = await measureBareRtt({ ...plan, signal: interruption.signal })

@@ -1,6 +1,6 @@
 /** `swimbench bisect`: which commit moved a metric. */
 import { Args } from '@oclif/core'
-import type { Bisection } from '../../../analysis/index.ts'
+import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { bisectionExitCode } from '../command-line/exit-codes.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
@@ -47,7 +47,7 @@ export default class Bisect extends ReportCommand {
     } finally {
       display.close()
     }
-    const { bisectionDocument } = await import('../../../analysis/index.ts')
+    const { bisectionDocument } = await import('../../../analysis/reports/bisection-document.ts')
     await this.show(bisectionDocument(bisection))
     process.exitCode = bisectionExitCode(bisection)
     return bisection

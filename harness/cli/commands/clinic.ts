@@ -1,5 +1,5 @@
 /** `swimbench clinic`: an agent under clinic.js. */
-import type { CaptureRecord } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import { clinicArgs, clinicFlags, clinicOptionsFrom } from '../flags/clinic-flags.ts'
 

@@ -1,6 +1,6 @@
 /** `swimbench compare`: did it get faster? */
 import { Args } from '@oclif/core'
-import type { Comparison } from '../../../analysis/index.ts'
+import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { SurveySummary } from '../../compare/survey/write-survey.ts'
 import type { StoredSurvey } from '../../records/store/survey-store.ts'
 import { comparisonExitCode } from '../command-line/exit-codes.ts'

@@ -1,6 +1,7 @@
 /** `swimbench explain`: why was it declared dead? */
 import { Args, Flags } from '@oclif/core'
-import type { Finding, Story } from '../../../analysis/index.ts'
+import type { Story } from '../../../analysis/figures/explaining/explain.ts'
+import type { Finding } from '../../../analysis/figures/explaining/finding.ts'
 import { parseDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
@@ -66,9 +67,12 @@ export default class Explain extends ReportCommand {
     const { names } = piped
     const { findStory } = await import('../../inspect/explain/find-story.ts')
     const story = await findStory(names, { ...foldersOf(flags.out), keys })
-    const { explain, explanationDocument, findingsOf, shellWord } = await import(
-      '../../../analysis/index.ts'
+    const { explain } = await import('../../../analysis/figures/explaining/explain.ts')
+    const { explanationDocument } = await import(
+      '../../../analysis/reports/explanation-document.ts'
     )
+    const { findingsOf } = await import('../../../analysis/figures/explaining/finding.ts')
+    const { shellWord } = await import('../../../analysis/figures/shell-word.ts')
     const explanation = explain(story)
     const member = flags.member && (story.nameOf?.(flags.member) ?? flags.member)
     if (member !== undefined) refuseUnknown(member, story)

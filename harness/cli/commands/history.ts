@@ -1,6 +1,6 @@
 /** `swimbench history`: a metric over commits, and where it changed. */
 import { Args } from '@oclif/core'
-import type { History as Shown } from '../../../analysis/index.ts'
+import type { History as Shown } from '../../../analysis/figures/history/history.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
 import { historyFlags, historyOptionsFrom } from '../flags/history-flags.ts'
 
@@ -37,7 +37,9 @@ export default class History extends ReportCommand {
     const { args, flags } = await this.parse(History)
     const options = historyOptionsFrom(flags)
     const { readHistory, readSampleHistory } = await import('../../compare/history/read-history.ts')
-    const { historyDocument } = await import('../../../analysis/index.ts')
+    const { historyDocument } = await import(
+      '../../../analysis/reports/history/history-document.ts'
+    )
     const { history, problems } =
       args.samples === undefined
         ? await readHistory(options)

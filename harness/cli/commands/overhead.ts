@@ -1,6 +1,6 @@
 /** `swimbench overhead`: what measuring costs what it measures. */
 
-import type { Overhead as Measured } from '../../../analysis/index.ts'
+import type { Overhead as Measured } from '../../../analysis/reports/overhead-document.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
@@ -40,7 +40,7 @@ export default class Overhead extends ReportCommand {
     } finally {
       display.close()
     }
-    const { overheadDocument } = await import('../../../analysis/index.ts')
+    const { overheadDocument } = await import('../../../analysis/reports/overhead-document.ts')
     await this.show(overheadDocument(measured))
     if (measured.outcome === 'interrupted') process.exitCode = INTERRUPTED_EXIT_CODE
     return measured

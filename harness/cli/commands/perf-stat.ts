@@ -1,5 +1,5 @@
 /** `swimbench perf-stat`: what a process costs the machine. */
-import type { CaptureRecord } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import { targetArgs, targetRequestFrom } from '../flags/capture-flags.ts'
 import { perfStatFlags, perfStatOptionsFrom } from '../flags/perf-stat-flags.ts'

@@ -1,7 +1,9 @@
 /** `swimbench report`: what was measured before: a list of it, one run or capture, or several together. */
 import { dirname, join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
-import type { CaptureRecord, RunRecord, Visualization } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Visualization } from '../../../analysis/reports/visualization.ts'
 import type { SurveySummary } from '../../compare/survey/write-survey.ts'
 import type { StoredRun } from '../../records/store/store.ts'
 import { TABLE_FORMATS, type TableFormat } from '../../records/table-formats.ts'
@@ -115,7 +117,7 @@ export default class Report extends ReportCommand {
   }
 
   async #list(folders: Folders, { html, open }: Asked): Promise<Recorded[]> {
-    const { recordedDocument } = await import('../../../analysis/index.ts')
+    const { recordedDocument } = await import('../../../analysis/reports/recorded-document.ts')
     const { listRecorded } = await import('../../records/list-recorded.ts')
     const { writePage } = await import('../../records/write-page.ts')
     const page = html ?? (open ? join(folders.resultsDir, 'index.html') : undefined)
@@ -137,7 +139,7 @@ export default class Report extends ReportCommand {
     { to, html, open }: Asked,
   ): Promise<Drawn> {
     const { visualizeFiles } = await import('../../records/visualize-files.ts')
-    const { visualizationDocument } = await import('../../../analysis/index.ts')
+    const { visualizationDocument } = await import('../../../analysis/reports/visualization.ts')
     const drawn = await visualizeFiles(names, { resultsDir, to, page: html })
     const { page, pictures, folder, visualizations } = drawn
     const files = [
@@ -168,7 +170,7 @@ export default class Report extends ReportCommand {
     const { runsToHandOver } = await import('../../records/runs-to-hand-over.ts')
     const { writeTables } = await import('../../records/write-tables.ts')
     const { sendTelemetry } = await import('../../records/send-telemetry.ts')
-    const { plural } = await import('../../../analysis/index.ts')
+    const { plural } = await import('../../../analysis/figures/format.ts')
     const { UserError } = await import('../../machine/errors.ts')
     if (names.length === 0) {
       const suggestion = 'Name one or more, as in `swimbench report latest --format csv`.'
@@ -207,7 +209,10 @@ export default class Report extends ReportCommand {
       })
     }
     const places = { results: folder, traces: join(folders.tracesDir, id) }
-    const { captureDocument, runDocument } = await import('../../../analysis/index.ts')
+    const { captureDocument } = await import(
+      '../../../analysis/reports/captures/capture-document.ts'
+    )
+    const { runDocument } = await import('../../../analysis/reports/run/run-document.ts')
     const { filesOfCapture, pageIn, recordedFiles } = await import('../terminal/recorded-files.ts')
     if ('run' in stored) {
       const { record } = stored.run

@@ -1,6 +1,6 @@
 /** `swimbench run`: the main job. */
 import { Args } from '@oclif/core'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { networkToPlayWith, openLivePage, shownOn } from '../command-line/live-page.ts'
 import { ReportCommand } from '../command-line/report-command.ts'

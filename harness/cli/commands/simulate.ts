@@ -1,5 +1,5 @@
 /** `swimbench simulate`: the protocol of real agents, on virtual time. */
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { SurveySummary } from '../../compare/survey/write-survey.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import type { StoredSurvey } from '../../records/store/survey-store.ts'

@@ -1,7 +1,7 @@
 /** `swimbench watch`: what goes on in a cluster that is running, from its packets. */
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
-import type { Finding } from '../../../analysis/index.ts'
+import type { Finding } from '../../../analysis/figures/explaining/finding.ts'
 import { durationFlag } from '../../machine/duration.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { openLivePage } from '../command-line/live-page.ts'
@@ -56,9 +56,12 @@ export default class Watch extends ReportCommand {
     const { watchDisplay } = await import('../terminal/watch-display.ts')
     const { writePage } = await import('../../records/write-page.ts')
     const { watchPackets } = await import('../../inspect/explain/watch-packets.ts')
-    const { explain, explanationDocument, findingsOf, shellWord } = await import(
-      '../../../analysis/index.ts'
+    const { explain } = await import('../../../analysis/figures/explaining/explain.ts')
+    const { explanationDocument } = await import(
+      '../../../analysis/reports/explanation-document.ts'
     )
+    const { findingsOf } = await import('../../../analysis/figures/explaining/finding.ts')
+    const { shellWord } = await import('../../../analysis/figures/shell-word.ts')
     using interruption = listenForInterruption(() => {})
     const time = flags.duration === undefined ? [] : [AbortSignal.timeout(flags.duration)]
     using display = watchDisplay(process.stderr, port)

@@ -1,6 +1,8 @@
 /** The flags of `bisect`, and the request they make. */
 import { Errors, Flags, type Interfaces } from '@oclif/core'
-import { BLOCKS_MIN, currentName, METRICS, usualMetrics } from '../../../analysis/index.ts'
+import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
+import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
+import { currentName } from '../../../analysis/records/former-names.ts'
 import type { BisectObserver, BisectRequest } from '../../compare/bisect/bisect-request.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { settingsFrom } from './cluster-flags.ts'

@@ -1,7 +1,8 @@
 /** The flags that say what cluster to start, and the checks that need more than one of them. */
 import { randomInt } from 'node:crypto'
 import { Flags } from '@oclif/core'
-import { configProblems, TRANSPORTS, type TransportChoice } from '../../../agent/index.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
+import { TRANSPORTS, type TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Implementation, Setting } from '../../cluster/implementations/implementation.ts'
 import { UserError } from '../../machine/errors.ts'
 import { type ChosenProtocol, inFlagWords, protocolFrom, turnedKnobs } from './knobs.ts'

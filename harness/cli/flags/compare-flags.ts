@@ -1,6 +1,6 @@
 /** The flags of `compare`, and what they mean together. */
 import { Flags, type Interfaces } from '@oclif/core'
-import { currentName } from '../../../analysis/index.ts'
+import { currentName } from '../../../analysis/records/former-names.ts'
 import { UserError } from '../../machine/errors.ts'
 import { withFormerNames } from './former-options.ts'
 import { measureFlags } from './measure-flags.ts'

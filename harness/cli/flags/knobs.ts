@@ -3,7 +3,8 @@
  * has its flag here, or this file does not compile. Bounds and rules between knobs are the agent's.
  */
 import { type Command, Errors, Flags, type Interfaces } from '@oclif/core'
-import { configFrom, PRESETS, type PresetName, type ProtocolConfig } from '../../../agent/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { Implementation, Setting } from '../../cluster/implementations/implementation.ts'
 import { swimbench } from '../../cluster/implementations/own-agent.ts'
 import { durationFlag, writeDuration } from '../../machine/duration.ts'

@@ -1,6 +1,6 @@
 /** Where others can look at what goes on: nobody but this host, unless somebody says so. */
 import { Flags } from '@oclif/core'
-import { parseAddress } from '../../../agent/index.ts'
+import { parseAddress } from '../../../agent/wire/address.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { ServerAddress } from '../../machine/page-server.ts'
 

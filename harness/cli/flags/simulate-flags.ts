@@ -1,6 +1,6 @@
 /** The flags of `simulate`: those of `run` that mean something to members on virtual time. */
 import { Flags, type Interfaces } from '@oclif/core'
-import { runsToTell, type Wish } from '../../../analysis/index.ts'
+import { runsToTell, type Wish } from '../../../analysis/figures/advising/wish.ts'
 import { durationFlag } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuseUndecidable } from '../../run/refuse-undecidable.ts'

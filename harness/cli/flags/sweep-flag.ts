@@ -1,6 +1,7 @@
 /** `--sweep loss=0,1%,5%`: the same command line with each of these values of another flag. */
 import { type Command, Flags } from '@oclif/core'
-import { DEFAULT_SETTING, plural } from '../../../analysis/index.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { DEFAULT_SETTING } from '../../../analysis/figures/survey.ts'
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 

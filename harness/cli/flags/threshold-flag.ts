@@ -1,6 +1,6 @@
 /** `--threshold 'rtt.p99<1ms'`: what a run must reach, read before anything is started. */
 import { Flags } from '@oclif/core'
-import { parseThreshold, type Threshold } from '../../../analysis/index.ts'
+import { parseThreshold, type Threshold } from '../../../analysis/figures/thresholds.ts'
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 

@@ -4,8 +4,8 @@
  */
 import { createInterface, type Interface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { AgentEvent } from '../../../agent/index.ts'
-import type { Text } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { Text } from '../../../analysis/reports/document.ts'
 import { statusOf } from '../../cluster/agent-status.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/launched-process.ts'
 import type { ProcessCluster } from '../../cluster/process-cluster.ts'

@@ -1,6 +1,7 @@
 /** One agent in a process of its own, shown in this terminal until it ends or is told to. */
-import type { ProtocolConfig, TransportChoice } from '../../../agent/index.ts'
-import { printable } from '../../../analysis/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { TransportChoice } from '../../../agent/transport/transport.ts'
+import { printable } from '../../../analysis/figures/printable.ts'
 import { LaunchedProcess, type ProcessObserver } from '../../cluster/launched-process.ts'
 import { UserError } from '../../machine/errors.ts'
 import { takePorts } from '../../machine/ports.ts'

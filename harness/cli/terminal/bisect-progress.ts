@@ -1,5 +1,8 @@
 /** Shows a bisection while it goes on, on stderr: the blocks of each commit, and its verdict below them. */
-import { bisectionStepText, plural, standingOf } from '../../../analysis/index.ts'
+
+import { standingOf } from '../../../analysis/figures/bisection/conclude.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { stepText as bisectionStepText } from '../../../analysis/reports/bisection-document.ts'
 import type { BisectObserver } from '../../compare/bisect/bisect-request.ts'
 import { type BlocksDisplay, blocksProgress, silentBlocks } from './blocks-progress.ts'
 import type { LiveStream } from './live-line.ts'

@@ -3,16 +3,11 @@
  * block, and on a terminal the run that is under way below it. It shows no verdict: whoever stops when
  * they like what they see finds differences that are not there.
  */
-import {
-  ABSENT,
-  formatDuration,
-  formatDurationShort,
-  METRICS,
-  type Metric,
-  type RunRecord,
-  type Text,
-  usualMetrics,
-} from '../../../analysis/index.ts'
+
+import { METRICS, type Metric, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
+import { ABSENT, formatDuration, formatDurationShort } from '../../../analysis/figures/format.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Text } from '../../../analysis/reports/document.ts'
 import type { BlocksObserver, MeasuredBlock } from '../../compare/blocks/measured-blocks.ts'
 import type { LiveStream } from './live-line.ts'
 import { columnsOf } from './paint.ts'

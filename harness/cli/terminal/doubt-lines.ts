@@ -1,5 +1,5 @@
 /** Reasons to doubt what is shown, each with what to do about it below. */
-import type { Warning } from '../../../analysis/index.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Layout } from './paint.ts'
 import { wrap } from './text.ts'
 

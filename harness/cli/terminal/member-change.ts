@@ -1,6 +1,6 @@
 /** One agent changing its mind about a member, as a line. */
-import type { AgentEvent } from '../../../agent/index.ts'
-import type { Piece } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { Piece } from '../../../analysis/reports/document.ts'
 
 type MemberLine = Extract<AgentEvent, { event: 'member' }>
 

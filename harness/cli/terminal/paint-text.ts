@@ -2,14 +2,9 @@
  * The way of all words to a terminal. Looks become colours; whatever else could control the terminal, or pass for
  * another text, was put there by others and is spelt out. So nobody has to think of who wrote what he quotes.
  */
-import {
-  type Piece,
-  plainText,
-  printable,
-  printableLines,
-  type Text,
-  type Tone,
-} from '../../../analysis/index.ts'
+
+import { printable, printableLines } from '../../../analysis/figures/printable.ts'
+import { type Piece, plainText, type Text, type Tone } from '../../../analysis/reports/document.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 
 export const FORMATS: Readonly<Record<Tone, PaintFormat>> = {

@@ -2,7 +2,7 @@
  * Shows a run while it goes on, on stderr: one line redrawn in place on a terminal, plain lines at
  * phase changes and every few seconds elsewhere.
  */
-import type { Text } from '../../../analysis/index.ts'
+import type { Text } from '../../../analysis/reports/document.ts'
 import type { RunObserver, RunProgress } from '../../run/run-options.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
 import { plain } from './paint.ts'

@@ -1,5 +1,5 @@
 /** One moment of a run as one line that fits the terminal. */
-import { formatDuration, plural } from '../../../analysis/index.ts'
+import { formatDuration, plural } from '../../../analysis/figures/format.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import type { RunProgress } from '../../run/run-options.ts'
 import type { Paint } from './paint.ts'

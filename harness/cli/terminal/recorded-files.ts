@@ -1,7 +1,8 @@
 /** The files that a run or a capture left, as its report names them. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CaptureRecord, Link } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Link } from '../../../analysis/reports/document.ts'
 import { UserError } from '../../machine/errors.ts'
 
 /** Those that are there, of its own folders; `page` is what a tool made itself. */

@@ -2,6 +2,8 @@
  * A document as a person reads it in a terminal: as wide as there is room, and with everything foreign
  * made harmless. Charts are told in words, where there are any for them.
  */
+
+import { printable } from '../../../analysis/figures/printable.ts'
 import {
   type Block,
   type Cell,
@@ -10,13 +12,12 @@ import {
   type Link,
   type Part,
   plainText,
-  printable,
-  shortForm,
   type Table,
   type Tone,
   tellingColumns,
   withFiles,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/reports/document.ts'
+import { shortForm } from '../../../analysis/reports/short-form.ts'
 import { doubtLines } from './doubt-lines.ts'
 import { columnsOf, type Layout, paintFor } from './paint.ts'
 import { FORMATS, formatOf, paintText } from './paint-text.ts'

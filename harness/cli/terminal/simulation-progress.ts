@@ -2,14 +2,12 @@
  * What simulated runs come to so far, and how many are finished, in lines of a terminal that are redrawn; nothing where
  * nobody redraws them. So the answer is there after the first runs, and the others make it surer.
  */
-import {
-  type Block,
-  formatDurationShort,
-  plural,
-  type RunRecord,
-  type SurveyPoint,
-  surveyFigures,
-} from '../../../analysis/index.ts'
+
+import { formatDurationShort, plural } from '../../../analysis/figures/format.ts'
+import type { SurveyPoint } from '../../../analysis/figures/survey.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Block } from '../../../analysis/reports/document.ts'
+import { surveyFigures } from '../../../analysis/reports/survey-document.ts'
 import type { AdviceObserver } from '../../compare/advising/advise.ts'
 import { withoutDetails } from '../../records/store/survey-store.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'

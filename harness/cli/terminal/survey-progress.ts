@@ -1,5 +1,6 @@
 /** Shows a survey while it goes on, on stderr: a line for each run that is over, and the one under way below them. */
-import { formatDuration, formatDurationShort, healthyDeaths } from '../../../analysis/index.ts'
+import { formatDuration, formatDurationShort } from '../../../analysis/figures/format.ts'
+import { healthyDeaths } from '../../../analysis/figures/repeated-runs.ts'
 import type { BuildObserver } from '../../compare/building/build-steps.ts'
 import type { SurveyObserver } from '../../compare/survey/perform-survey.ts'
 import type { SurveyPlan } from '../../records/store/survey-store.ts'

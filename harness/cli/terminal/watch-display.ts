@@ -1,5 +1,6 @@
 /** Shows what members think of each other while they are watched: a line for each accusation, and a count of the rest. */
-import { formatCount, plural, type ViewChange } from '../../../analysis/index.ts'
+import { formatCount, plural } from '../../../analysis/figures/format.ts'
+import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import type { SeenCycle } from '../../inspect/explain/packet-story.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
 import { clockTime, memberChange } from './member-change.ts'

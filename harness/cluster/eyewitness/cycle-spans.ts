@@ -3,7 +3,7 @@
  * report of theirs. Members whose packets these are know nothing of it.
  */
 import { randomBytes } from 'node:crypto'
-import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/index.ts'
+import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import type { OtlpAttribute, OtlpSpan } from '../receiver/otlp.ts'
 import type { Ping, RelayAttempt, Way } from './ping.ts'
 

@@ -1,9 +1,10 @@
 /** What members of hashicorp/memberlist say, whichever program they are in. */
+
 import {
-  type MemberlistMessage,
   readMemberlistDatagram,
   type Unseal,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/readers/memberlist/datagram.ts'
+import type { MemberlistMessage } from '../../../analysis/readers/memberlist/message.ts'
 import type { PortPacket } from '../../network/ip-packet.ts'
 import type { Language, Statement } from './language.ts'
 

@@ -2,7 +2,8 @@
  * Knows what every member thinks of every other, from what it sends and from what arrives at it. What arrives counts
  * when the member has sent something since: whoever is dead or stopped hears nothing.
  */
-import { type AgentEvent, supersedes } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { supersedes } from '../../../agent/protocol/precedence.ts'
 import type { News } from './language.ts'
 import type { Way } from './ping.ts'
 import type { Testimony } from './testimony.ts'

@@ -2,7 +2,7 @@
  * Tells probe cycles from their packets: which ping began one, and which answer ended it, by sequence number. How long
  * members wait for an answer is not to be seen; so a cycle is over when its prober begins the next one.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
 import type { Ping, RelayAttempt, Way } from './ping.ts'
 import type { Testimony } from './testimony.ts'
 

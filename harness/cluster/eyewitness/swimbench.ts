@@ -1,5 +1,5 @@
 /** What our own agents say. Nobody needs the key of their cluster to read it. */
-import { describeDatagram } from '../../../agent/index.ts'
+import { describeDatagram } from '../../../agent/wire/describe-datagram.ts'
 import type { Language, Statement } from './language.ts'
 
 export const swimbench: Language = ({ protocol, from, payload }) => {

@@ -2,8 +2,8 @@
  * What packets tell and members cannot: how old news is when it arrives, how long members themselves take to answer,
  * and what they send. It grows with their number, and with nothing else but a bounded list.
  */
-import { TrafficCounters } from '../../../agent/index.ts'
-import { Samples } from '../../../analysis/index.ts'
+import { TrafficCounters } from '../../../agent/runtime/traffic-counters.ts'
+import { Samples } from '../../../analysis/figures/latency/samples.ts'
 import type { FailedCycle } from './unanswered.ts'
 
 const UNANSWERED_MAX = 10_000

@@ -1,5 +1,5 @@
 /** Pings that had no answer in time, as records have them. */
-import type { UnansweredPing } from '../../../analysis/index.ts'
+import type { UnansweredPing } from '../../../analysis/records/unanswered-ping.ts'
 import type { Ping, RelayAttempt, Way } from './ping.ts'
 
 export type FailedCycle = { readonly prober: string; readonly ping: Ping }

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { type NetworkOptions, VirtualNetwork } from '../../network/virtual-network.ts'
 import type { StartProgram } from '../member-process.ts'

@@ -2,7 +2,7 @@
  * What the harness and its process on a host say to each other, as lines of JSON. The harness calls services by their
  * names, and hears what the members there do. Times are the host's own.
  */
-import type { Environment } from '../../../analysis/index.ts'
+import type { Environment } from '../../../analysis/records/environment.ts'
 import type { Exit } from '../../machine/command.ts'
 import type { Finding } from '../../machine/doctor/finding.ts'
 import type { ProcessUsage } from '../../machine/process-sampler.ts'

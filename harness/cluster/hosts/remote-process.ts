@@ -1,6 +1,6 @@
 /** A process with members on another host, driven as if it ran here. All times that it tells are of our clock. */
 import { Readable } from 'node:stream'
-import type { AgentEvent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
 import type { Exit } from '../../machine/command.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import type { Heard, MemberProcess, Program } from '../member-process.ts'

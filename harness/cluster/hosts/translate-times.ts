@@ -1,5 +1,5 @@
 /** Puts the times of a contract line, which are of the clock of the member's host, onto another clock. */
-import type { AgentEvent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
 
 /**
  * Undefined for what cannot be said on another clock: when a ping was answered is only of use beside the times of who

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { PRESETS } from '../../../agent/index.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { findProgram } from '../../machine/command.ts'
 import { commandWords } from '../../machine/command-words.ts'
 import { UserError } from '../../machine/errors.ts'

@@ -2,7 +2,8 @@
  * What a program still lacks to be measured, and what it would gain by telling more: three of its members are started,
  * one is told to leave and one is killed, and what they say of it is held to the contract.
  */
-import { type AgentEvent, PRESETS } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'

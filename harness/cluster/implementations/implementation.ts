@@ -2,12 +2,10 @@
  * An implementation of membership whose instances can be the members of a cluster: how it is found, which of our
  * settings it has, how a member is started, and what a member's lines mean. Each is one file here.
  */
-import type {
-  AgentEvent,
-  PresetName,
-  ProtocolConfig,
-  TransportChoice,
-} from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { PresetName } from '../../../agent/protocol/presets.ts'
+import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import type { Language } from '../eyewitness/language.ts'

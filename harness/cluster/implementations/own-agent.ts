@@ -1,5 +1,6 @@
 /** Our own agent, of this build or another one. */
-import { agentEntry, PRESETS, type PresetName } from '../../../agent/index.ts'
+import { agentEntry } from '../../../agent/entry.ts'
+import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbench as swimbenchLanguage } from '../eyewitness/swimbench.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'

@@ -3,7 +3,8 @@
  * line happened when it was heard. Of suspicions it tells neither those that came from others nor how they ended, so
  * all of them are left to the eyewitness.
  */
-import type { AgentEvent, PresetName } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { PresetName } from '../../../agent/protocol/presets.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { memberlist as memberlistLanguage } from '../eyewitness/memberlist.ts'
 import type { KnownImplementation, MemberOptions, Said } from './implementation.ts'

@@ -2,13 +2,12 @@
  * A cluster that exists only here: the protocol that real agents run, on virtual time, with the network conditions
  * that a virtual network has. The same seed makes the same run.
  */
-import {
-  type Input,
-  LIMITS,
-  type ProtocolConfig,
-  Roster,
-  seededRandom,
-} from '../../../agent/index.ts'
+
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { Input } from '../../../agent/protocol/input.ts'
+import { LIMITS } from '../../../agent/protocol/limits.ts'
+import { Roster } from '../../../agent/protocol/roster.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { expectShortLives } from '../../machine/collect-garbage.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'

@@ -2,19 +2,16 @@
  * One life of a member that exists only here: the protocol that real agents run, fed with messages and with time by
  * whoever simulates. What it says of itself are events of the agent contract, as if it had written them.
  */
-import {
-  CONTRACT_VERSION,
-  ContractLines,
-  type Effect,
-  type Input,
-  implementation,
-  type MemberUpdate,
-  messageSizeBytes,
-  type ProtocolConfig,
-  type Roster,
-  Swim,
-  updateSizeBytes,
-} from '../../../agent/index.ts'
+import { CONTRACT_VERSION } from '../../../agent/contract.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { Effect, Input } from '../../../agent/protocol/input.ts'
+import type { MemberUpdate } from '../../../agent/protocol/message.ts'
+import type { Roster } from '../../../agent/protocol/roster.ts'
+import { Swim } from '../../../agent/protocol/swim.ts'
+import { ContractLines } from '../../../agent/runtime/contract-lines.ts'
+import { implementation } from '../../../agent/runtime/implementation.ts'
+import { messageSizeBytes } from '../../../agent/wire/message-size.ts'
+import { updateSizeBytes } from '../../../agent/wire/update-codec.ts'
 import type { Exit } from '../../machine/command.ts'
 import type { HeardEvent } from '../member-rows.ts'
 import type { TrafficTable } from './traffic-table.ts'

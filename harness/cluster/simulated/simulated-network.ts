@@ -1,5 +1,6 @@
 /** Carries what simulated members send to each other, as conditions allow. */
-import { type Input, seededRandom } from '../../../agent/index.ts'
+import type { Input } from '../../../agent/protocol/input.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import { type Inbox, InFlight } from '../../network/conditions/in-flight.ts'
 import { NetworkConditions } from '../../network/conditions/network-conditions.ts'

@@ -2,7 +2,7 @@
  * How many datagrams and bytes members have sent and received, by kind: a row of an array for each member, because
  * this is written with every datagram of a cluster of any size.
  */
-import type { AgentTotals } from '../../../agent/index.ts'
+import type { AgentTotals } from '../../../agent/contract.ts'
 
 const KINDS = ['ping', 'ack', 'nack', 'ping-req', 'gossip'] as const
 type Kind = (typeof KINDS)[number]

@@ -3,13 +3,10 @@
  * on the way, so what is finished is kept, and it goes on where it was interrupted.
  */
 import { isDeepStrictEqual } from 'node:util'
-import {
-  ADVICE_RULE,
-  measuredPoints,
-  nextTrial,
-  standingText,
-  type Wish,
-} from '../../../analysis/index.ts'
+import { nextTrial } from '../../../analysis/figures/advising/search.ts'
+import type { Wish } from '../../../analysis/figures/advising/wish.ts'
+import { measuredPoints } from '../../../analysis/figures/survey.ts'
+import { ADVICE_RULE, standingText } from '../../../analysis/reports/advice.ts'
 import { UserError } from '../../machine/errors.ts'
 import {
   type StoredSurvey,

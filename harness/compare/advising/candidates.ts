@@ -4,13 +4,11 @@
  * longest suspicion to the shortest. Each is one that memberlist can have as well.
  */
 import { isDeepStrictEqual } from 'node:util'
-import {
-  configFrom,
-  configProblems,
-  type ProtocolConfig,
-  suspicionTimeoutMs,
-} from '../../../agent/index.ts'
-import type { Candidate } from '../../../analysis/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
+import type { Candidate } from '../../../analysis/figures/advising/search.ts'
 import { configure } from '../../cluster/implementations/memberlist.ts'
 import { writeDuration } from '../../machine/duration.ts'
 

@@ -1,5 +1,7 @@
 /** What a bisection is asked to do, and who is told of its progress. */
-import type { Bisection, BisectionStep, Metric } from '../../../analysis/index.ts'
+
+import type { Metric } from '../../../analysis/figures/comparison/metrics.ts'
+import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
 import type { BlockRunOptions } from '../blocks/block-run-options.ts'
 import type { BlocksObserver } from '../blocks/measured-blocks.ts'
 import type { SettingsFor } from '../building/side.ts'

@@ -4,7 +4,11 @@
  * first and more if those decide nothing. Every verdict is on disk before the next commit is built; an
  * interruption costs only the current block.
  */
-import { type Bisection, BLOCKS_MIN, lookSchedule, plural } from '../../../analysis/index.ts'
+
+import { lookSchedule } from '../../../analysis/figures/bisection/decide.ts'
+import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { checkContract } from '../building/check-contract.ts'
 import { repositoryAt } from '../building/git.ts'
 import { resolveRevision } from '../building/revision.ts'

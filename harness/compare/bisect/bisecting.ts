@@ -1,17 +1,18 @@
 /** A bisection while it goes on: builds one commit after the other, measures it against GOOD, and judges it. */
 import { basename, join } from 'node:path'
+import { conclude, standingOf } from '../../../analysis/figures/bisection/conclude.ts'
 import {
-  type Bisection,
-  type BisectionCommit,
-  type BisectionStep,
-  conclude,
   type Decision,
   decideCommit,
   decideEnds,
   type Look,
   planLooks,
-  standingOf,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/figures/bisection/decide.ts'
+import type {
+  Bisection,
+  BisectionCommit,
+  BisectionStep,
+} from '../../../analysis/records/bisection.ts'
 import { storedOptions } from '../blocks/block-run-options.ts'
 import { BlockSession } from '../blocks/block-session.ts'
 import { type BlockSet, readBlockSet } from '../blocks/block-set.ts'

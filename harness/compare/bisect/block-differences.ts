@@ -1,5 +1,6 @@
 /** The numbers that a bisection decides by: for each measured block the logarithm of commit ÷ GOOD. */
-import type { Metric, RunRecord } from '../../../analysis/index.ts'
+import type { Metric } from '../../../analysis/figures/comparison/metrics.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { MeasuredBlock } from '../blocks/measured-blocks.ts'
 

@@ -1,5 +1,5 @@
 /** The commits between GOOD and BAD, by first parents: a merge is one commit, whatever was merged. */
-import type { BisectionCommit } from '../../../analysis/index.ts'
+import type { BisectionCommit } from '../../../analysis/records/bisection.ts'
 import { UserError } from '../../machine/errors.ts'
 import { askGit, git } from '../building/git.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'

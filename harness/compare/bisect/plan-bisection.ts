@@ -3,7 +3,8 @@
  * resumed.
  */
 import { join } from 'node:path'
-import { type Bisection, conclude, parseBisection } from '../../../analysis/index.ts'
+import { conclude } from '../../../analysis/figures/bisection/conclude.ts'
+import { type Bisection, parseBisection } from '../../../analysis/records/bisection.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'

@@ -1,5 +1,5 @@
 /** One run of several: what keeps it from its end is a reason to tell, and no reason to stop. */
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { recordRun } from '../../run/run.ts'
 import type { RunObserver, RunOptions } from '../../run/run-options.ts'

@@ -1,5 +1,5 @@
 /** Decides which side of each block runs first: by chance, but so that both sides come first equally often. */
-import { seededRandom } from '../../../agent/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 
 export type SideName = 'base' | 'candidate'
 

@@ -4,7 +4,7 @@
  * next begins; an interruption costs the block that it falls into.
  */
 import { join } from 'node:path'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { freeName } from '../../records/store/run-id.ts'

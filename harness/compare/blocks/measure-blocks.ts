@@ -1,6 +1,7 @@
 /** Measures two commits or implementations against each other: builds both, then runs them in interleaved blocks. */
 import { join } from 'node:path'
-import { BLOCKS_MIN, formatDurationShort, plural } from '../../../analysis/index.ts'
+import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
+import { formatDurationShort, plural } from '../../../analysis/figures/format.ts'
 import { UserError } from '../../machine/errors.ts'
 import { BLOCKS_FILE, findMeasurement } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'

@@ -1,6 +1,6 @@
 /** The results of an interleaved measurement, and how they are read back from disk. */
 import { join } from 'node:path'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { recordedFolders } from '../../records/store/recorded-folders.ts'
 import { resolveRun } from '../../records/store/store.ts'
 import type { RunObserver } from '../../run/run-options.ts'

@@ -3,7 +3,7 @@
  * built once.
  */
 import { join } from 'node:path'
-import { formatDurationShort } from '../../../analysis/index.ts'
+import { formatDurationShort } from '../../../analysis/figures/format.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import {

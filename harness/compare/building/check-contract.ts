@@ -2,7 +2,7 @@
  * Checks that this harness can measure the agent of a build: started alone, with the settings of the
  * measurement, it has to say `ready` in our version of the agent contract.
  */
-import { CONTRACT_VERSION } from '../../../agent/index.ts'
+import { CONTRACT_VERSION } from '../../../agent/contract.ts'
 import { LaunchedProcess } from '../../cluster/launched-process.ts'
 import { interrupted, messageOf, type UserError } from '../../machine/errors.ts'
 import { takePorts } from '../../machine/ports.ts'

@@ -1,6 +1,6 @@
 /** One side of a measurement: a commit that is built, or an implementation as it is installed. */
 import { join } from 'node:path'
-import { configFrom, type PresetName } from '../../../agent/index.ts'
+import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { commandLine } from '../../cluster/implementations/command-line.ts'
 import type { Implementation, Setting } from '../../cluster/implementations/implementation.ts'
 import {

@@ -4,7 +4,8 @@
  */
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { type ComparisonFindings, diffSummaries } from '../../../analysis/index.ts'
+import { diffSummaries } from '../../../analysis/figures/syscalls/diff.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { diffStored } from '../../inspect/profiling/diff-stored.ts'
 import { UserError } from '../../machine/errors.ts'
 import { listCaptures, type StoredCapture } from '../../records/store/capture-store.ts'

@@ -6,14 +6,16 @@
  */
 import {
   circumstanceName,
-  circumstancesOf,
   circumstanceText,
+} from '../../../analysis/figures/comparison/circumstance-text.ts'
+import { circumstancesOf } from '../../../analysis/figures/comparison/circumstances.ts'
+import {
   contradictions,
   type Difference,
   groupComparable,
-  plural,
-  type Warning,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/figures/comparison/comparable.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { StoredRun } from '../../records/store/store.ts'
 import type { RecordedSide } from './named-side.ts'

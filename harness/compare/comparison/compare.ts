@@ -2,7 +2,7 @@
  * The whole of `swimbench compare`, from what somebody names to a verdict on disk: the runs of both sides are
  * found or measured, judged, and written as a report.
  */
-import type { ComparisonFindings } from '../../../analysis/index.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { type FindRequest, findSides } from './find-sides.ts'
 import { type JudgeOptions, judgeSides } from './judge-sides.ts'
 import { keepNoiseFloor } from './noise-floor.ts'

@@ -1,15 +1,13 @@
 /** From the runs of both sides to a verdict, with everything that a report shows beside it. */
-import {
-  type CompareOptions,
-  type Comparison,
-  type ComparisonFindings,
-  compareSides,
-  optionsProblem,
-  type Quantity,
-  segmentChanges,
-  shiftFunction,
-  usualMetrics,
-} from '../../../analysis/index.ts'
+
+import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
+import { usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
+import { optionsProblem } from '../../../analysis/figures/comparison/noise-floor.ts'
+import { shiftFunction } from '../../../analysis/figures/comparison/shift-function.ts'
+import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
+import type { Quantity } from '../../../analysis/records/quantity.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import { segmentChanges } from '../../../analysis/reports/comparison/segment-changes.ts'
 import { UserError } from '../../machine/errors.ts'
 import { capturedChanges } from './captured-changes.ts'
 import { noiseOf, readNoiseFloor } from './noise-floor.ts'

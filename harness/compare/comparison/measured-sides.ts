@@ -1,6 +1,8 @@
 /** Both sides of a comparison as they are judged, made of interleaved blocks that were measured now or earlier. */
 import { join } from 'node:path'
-import { plural, runValues, type Warning } from '../../../analysis/index.ts'
+import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { SideName } from '../blocks/block-order.ts'
 import type { MeasuredBlocks } from '../blocks/measured-blocks.ts'
 import { describeRevision } from '../building/revision.ts'

@@ -7,13 +7,9 @@
  */
 import { join } from 'node:path'
 import { z } from 'zod'
-import {
-  type Circumstances,
-  type Comparison,
-  differences,
-  noiseFloors,
-  type Side,
-} from '../../../analysis/index.ts'
+import { differences } from '../../../analysis/figures/comparison/comparable.ts'
+import { noiseFloors } from '../../../analysis/figures/comparison/noise-floor.ts'
+import type { Circumstances, Comparison, Side } from '../../../analysis/records/comparison.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'

@@ -6,15 +6,11 @@
 import { existsSync } from 'node:fs'
 import { glob, readFile, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
-import {
-  type ParsedSamples,
-  parseSampleText,
-  plural,
-  type Quantity,
-  SAMPLE_UNITS,
-  type Side,
-  sampleRuns,
-} from '../../../analysis/index.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { SAMPLE_UNITS, sampleRuns } from '../../../analysis/figures/history/sample-runs.ts'
+import { type ParsedSamples, parseSampleText } from '../../../analysis/readers/sample-text.ts'
+import type { Side } from '../../../analysis/records/comparison.ts'
+import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 
 /** A label has no slash, so that a path with a = in one of its folders is a path. */

@@ -1,12 +1,10 @@
 /** Both sides of a comparison as they are judged, made of runs that were recorded, or of plain samples. */
-import {
-  type CompareOptions,
-  plural,
-  type Quantity,
-  runValues,
-  type Side,
-  type Warning,
-} from '../../../analysis/index.ts'
+
+import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
+import type { Quantity } from '../../../analysis/records/quantity.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { StoredRun } from '../../records/store/store.ts'
 import { comparableRuns } from './comparable-runs.ts'

@@ -1,6 +1,7 @@
 /** Reads the histograms of round trips that the runs of both sides left on disk. */
 import { join } from 'node:path'
-import type { RttHistograms, RunHistogram } from '../../../analysis/index.ts'
+import type { RttHistograms } from '../../../analysis/charts/comparison-distribution.ts'
+import type { RunHistogram } from '../../../analysis/figures/comparison/shift-function.ts'
 import { systemCode } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import type { StoredRun } from '../../records/store/store.ts'

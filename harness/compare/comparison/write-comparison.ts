@@ -1,16 +1,13 @@
 /** Writes a comparison as page, Markdown, CSV and JSON, into its folder and wherever else somebody wants it. */
 import { join } from 'node:path'
-import {
-  type ComparisonFindings,
-  comparisonCsv,
-  comparisonDocument,
-  type Document,
-  formatPercent,
-  type Link,
-  METRICS,
-  renderMarkdown,
-  renderPage,
-} from '../../../analysis/index.ts'
+import { METRICS } from '../../../analysis/figures/comparison/metrics.ts'
+import { formatPercent } from '../../../analysis/figures/format.ts'
+import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
+import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { Document, Link } from '../../../analysis/reports/document.ts'
+import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../../analysis/reports/render/page.ts'
 import { readPageAssets } from '../../records/page-assets.ts'
 import { writeElsewhere } from '../../records/write-elsewhere.ts'
 import type { NoiseFloor } from './noise-floor.ts'

@@ -1,5 +1,5 @@
 /** The line of commits that a history follows: HEAD and its first parents. */
-import type { LineCommit } from '../../../analysis/index.ts'
+import type { LineCommit } from '../../../analysis/figures/history/history.ts'
 import { UserError } from '../../machine/errors.ts'
 import { askGit } from '../building/git.ts'
 

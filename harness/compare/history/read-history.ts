@@ -1,17 +1,17 @@
 /** Makes a history of everything that is recorded, or of plain samples. */
 import { dirname } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { METRICS } from '../../../analysis/figures/comparison/metrics.ts'
+import { plural } from '../../../analysis/figures/format.ts'
 import {
   buildHistory,
-  currentName,
-  type History,
   historyRun,
-  METRICS,
-  plural,
-  type Quantity,
-  type Since,
   sampleHistory,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/figures/history/build-history.ts'
+import type { History } from '../../../analysis/figures/history/history.ts'
+import type { Since } from '../../../analysis/figures/history/points.ts'
+import { currentName } from '../../../analysis/records/former-names.ts'
+import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { implementationIn } from '../../cluster/implementations/registry.ts'
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'

@@ -2,17 +2,12 @@
  * Measures what instruments cost, by short runs of the same cluster, arm by arm and round by round. An
  * interruption keeps what was measured so far. A run that fails is left out, with a warning.
  */
-import {
-  type ArmRun,
-  armCosts,
-  formatDuration,
-  formatDurationShort,
-  type Overhead,
-  overheadWarnings,
-  plural,
-  type RunRecord,
-  type Warning,
-} from '../../../analysis/index.ts'
+
+import { formatDuration, formatDurationShort, plural } from '../../../analysis/figures/format.ts'
+import { type ArmRun, armCosts } from '../../../analysis/figures/overhead/arms.ts'
+import { overheadWarnings } from '../../../analysis/figures/overhead/overhead-warnings.ts'
+import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { Overhead } from '../../../analysis/reports/overhead-document.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'

@@ -1,5 +1,7 @@
 /** Plans an overhead measurement: which run comes when, and how long all of them will take. */
-import { type ProtocolConfig, seededRandom, type TransportChoice } from '../../../agent/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Arm } from './arms.ts'
 
 /** What a run of a few agents takes besides measuring: starting and stopping them, writing the record. */

@@ -1,6 +1,6 @@
 /** Makes one run of one arm: an ordinary run, whose files are kept only if somebody asked for them. */
 import { join } from 'node:path'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { recordRun } from '../../run/run.ts'

@@ -2,8 +2,8 @@
  * Has every point of a survey its runs. Rounds go over all points, each in an order of its own, so that whatever drifts
  * reaches all; runs of one round have the same seed. What is finished is on disk, and is not done again.
  */
-import { seededRandom } from '../../../agent/index.ts'
-import type { RunRecord } from '../../../analysis/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import {
   finishedRuns,
   roundsOf,

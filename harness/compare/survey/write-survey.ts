@@ -1,20 +1,16 @@
 /** Writes what a survey comes to beside its runs: as a page, as Markdown and as pictures. */
 import { join } from 'node:path'
+import { advised, type Standing, triedOf } from '../../../analysis/figures/advising/search.ts'
+import type { Wish } from '../../../analysis/figures/advising/wish.ts'
 import {
-  advised,
-  allCharts,
-  type Document,
-  type Link,
   type MeasuredPoint,
   measuredPoints,
-  renderMarkdown,
-  renderPage,
-  type Standing,
   type SurveyPoint,
-  surveyDocument,
-  triedOf,
-  type Wish,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/figures/survey.ts'
+import { allCharts, type Document, type Link } from '../../../analysis/reports/document.ts'
+import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../../analysis/reports/render/page.ts'
+import { surveyDocument } from '../../../analysis/reports/survey-document.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readPageAssets } from '../../records/page-assets.ts'
 import { plannedRuns, type StoredSurvey, surveyedPoints } from '../../records/store/survey-store.ts'

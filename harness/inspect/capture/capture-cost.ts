@@ -1,5 +1,7 @@
 /** What a tool cost the process that it watched: how the process did with it and without it. */
-import { type CaptureCost, summarizeLatency } from '../../../analysis/index.ts'
+
+import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
 import type { Moment } from './watched-moment.ts'
 
 export function captureCost(

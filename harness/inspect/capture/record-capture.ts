@@ -5,7 +5,7 @@
  */
 import { readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import type { CaptureRecord } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'

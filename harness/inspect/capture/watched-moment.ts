@@ -2,7 +2,7 @@
  * How a process does for a while: its CPU time from /proc and, if it is an agent of ours, the round trips
  * that it reports. One such moment without a tool and one with it tell what the tool costs the process.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
 import { ProcessSampler, readTicksPerSecond } from '../../machine/process-sampler.ts'
 import type { OwnAgent } from '../target/own-agent.ts'
 import type { Target } from '../target/target.ts'

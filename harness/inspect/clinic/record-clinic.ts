@@ -5,7 +5,8 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { CaptureRecord, Warning } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import type { CaptureObserver } from '../capture/let-pass.ts'

@@ -1,5 +1,6 @@
 /** Exports what is seen of watched members, for as long as they are watched. */
-import { implementation, openWatchMetrics } from '../../../agent/index.ts'
+import { implementation } from '../../../agent/runtime/implementation.ts'
+import { openWatchMetrics } from '../../../agent/telemetry/open-watch-metrics.ts'
 import { systemCode, UserError } from '../../machine/errors.ts'
 import type { PacketListener } from './packet-story.ts'
 import { WatchedMembers } from './watched-members.ts'

@@ -1,7 +1,10 @@
 /** What somebody wants explained: a run, captures of a network, or logs. */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isPacketFile, mergeLogs, plural, type Story } from '../../../analysis/index.ts'
+import type { Story } from '../../../analysis/figures/explaining/explain.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { mergeLogs } from '../../../analysis/readers/member-log/merge-logs.ts'
+import { isPacketFile } from '../../../analysis/readers/packet-file/packet-file.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readAccusers, readUnanswered } from '../../records/read-rows.ts'
 import { readRunData } from '../../records/read-run.ts'

@@ -1,12 +1,9 @@
 /** Packets of members as what they thought of each other, told by an eyewitness, while they come or from a file. */
-import {
-  PacketFileParser,
-  type ProbeCycle,
-  type ProbeTable,
-  ProbeTableBuilder,
-  type UnansweredPing,
-  type ViewChange,
-} from '../../../analysis/index.ts'
+import { PacketFileParser } from '../../../analysis/readers/packet-file/packet-file.ts'
+import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
+import { ProbeTableBuilder } from '../../../analysis/records/probe-table-builder.ts'
+import type { UnansweredPing } from '../../../analysis/records/unanswered-ping.ts'
+import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import { Eyewitness } from '../../cluster/eyewitness/eyewitness.ts'
 import type { Language } from '../../cluster/eyewitness/language.ts'
 import { memberlist } from '../../cluster/eyewitness/memberlist.ts'

@@ -1,6 +1,8 @@
 /** Logs of members, each under the name of its member. */
 import { basename, dirname } from 'node:path'
-import { LogsByHost, type MemberLog, type NamedLog } from '../../../analysis/index.ts'
+import { LogsByHost } from '../../../analysis/readers/member-log/logs-by-host.ts'
+import type { NamedLog } from '../../../analysis/readers/member-log/merge-logs.ts'
+import type { MemberLog } from '../../../analysis/readers/member-log/parse-member-log.ts'
 import { unzippedPieces } from './unzipped.ts'
 
 export async function readLogs(paths: readonly string[]): Promise<NamedLog[]> {

@@ -1,6 +1,8 @@
 /** Captures of a network as a story that can be explained. */
 import { basename } from 'node:path'
-import { type ProbeTable, plural, type Story } from '../../../analysis/index.ts'
+import type { Story } from '../../../analysis/figures/explaining/explain.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { ProbeTable } from '../../../analysis/records/probe-table.ts'
 import { UserError } from '../../machine/errors.ts'
 import { type PacketStory, PacketStoryTeller } from './packet-story.ts'
 import { unzippedPieces } from './unzipped.ts'

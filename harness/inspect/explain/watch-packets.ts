@@ -3,7 +3,7 @@
  * packets, because it is what may be allowed to capture them; they are kept in a file that `explain` reads again.
  */
 import { join } from 'node:path'
-import type { Story } from '../../../analysis/index.ts'
+import type { Story } from '../../../analysis/figures/explaining/explain.ts'
 import { startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { makeFolder } from '../../machine/files/write.ts'

@@ -1,7 +1,7 @@
 /** What is seen of members that are watched, as numbers: for whoever shows or exports them. */
 import { networkInterfaces } from 'node:os'
-import type { Side, Standing } from '../../../agent/index.ts'
-import type { ViewChange } from '../../../analysis/index.ts'
+import type { Side, Standing } from '../../../agent/telemetry/watch-metrics.ts'
+import type { ViewChange } from '../../../analysis/records/view-change.ts'
 
 /** Nobody has so many members; whoever sends names of his own must not fill the memory. */
 const MEMBERS_MAX = 100_000

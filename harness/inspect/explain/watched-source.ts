@@ -1,5 +1,8 @@
 /** Members that are watched by their packets, as a cluster that can be looked at. */
-import { type LiveState, type MemberStatus, ProbeSample } from '../../../analysis/index.ts'
+
+import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
+import type { MemberStatus } from '../../../analysis/records/run-record.ts'
+import type { LiveState } from '../../../analysis/reports/live/live-state.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from '../../run/live/spectator.ts'
 import type { PacketListener, PacketStoryTeller } from './packet-story.ts'
 import { intervalOf } from './read-packets.ts'

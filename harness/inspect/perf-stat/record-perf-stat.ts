@@ -4,12 +4,10 @@
  */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import {
-  type CaptureRecord,
-  type PerfStatReport,
-  parsePerfStat,
-  type Warning,
-} from '../../../analysis/index.ts'
+import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { PerfStatReport } from '../../../analysis/records/perf-stat-report.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readCommandLine } from '../../machine/process-info.ts'

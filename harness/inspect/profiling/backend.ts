@@ -2,7 +2,8 @@
  * What swimbench needs to know about a profiler: whether it can be used here, how an agent is started for
  * it, and how it watches.
  */
-import type { Profile, Warning } from '../../../analysis/index.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { Availability } from '../../machine/tools/tool.ts'
 import type { Watch } from '../capture/record-capture.ts'

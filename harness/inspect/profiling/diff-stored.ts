@@ -4,10 +4,10 @@ import {
   type DiffResult,
   diffProfiles,
   type ProfileDiff,
-  profileDiffDocument,
-  renderMarkdown,
-  renderPage,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/figures/profiles/diff-profiles.ts'
+import { profileDiffDocument } from '../../../analysis/reports/flamegraph/profile-diff-document.ts'
+import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../../analysis/reports/render/page.ts'
 import { UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { readPageAssets } from '../../records/page-assets.ts'

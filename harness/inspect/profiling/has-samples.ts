@@ -1,5 +1,5 @@
 /** Whether a profiler has seen anything at all. */
-import type { Profile } from '../../../analysis/index.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 
 export function hasSamples(profiles: readonly Profile[]): boolean {
   return profiles.some(({ threads }) =>

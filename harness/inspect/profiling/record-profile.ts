@@ -1,10 +1,9 @@
 /** `swimbench flamegraph`: where a process's time goes, function by function, as a profiler sees it. */
-import {
-  type CaptureRecord,
-  type Profile,
-  reportProfiles,
-  shortCommand,
-} from '../../../analysis/index.ts'
+
+import { reportProfiles } from '../../../analysis/figures/profiles/report-profiles.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'

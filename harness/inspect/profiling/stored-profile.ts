@@ -4,7 +4,9 @@
  */
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { type Profile, parseCpuProfile, parseFolded } from '../../../analysis/index.ts'
+import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
+import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/capture-store.ts'

@@ -1,6 +1,8 @@
 /** Keeps a profile as the profiler wrote it, and in the forms that other tools read. */
 import { gzipSync } from 'node:zlib'
-import { encodePprof, foldedStacks, speedscopeJson } from '../../../analysis/index.ts'
+import { foldedStacks } from '../../../analysis/readers/profiles/folded.ts'
+import { encodePprof } from '../../../analysis/readers/profiles/pprof.ts'
+import { speedscopeJson } from '../../../analysis/readers/profiles/speedscope.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import type { Profiled } from './backend.ts'
 

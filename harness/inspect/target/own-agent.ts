@@ -3,7 +3,10 @@
  * can show the agent's own numbers beside what the tool saw. It ends when it is disposed of.
  */
 import { randomInt } from 'node:crypto'
-import { type AgentEvent, agentEntry, PRESETS, type ProtocolConfig } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { agentEntry } from '../../../agent/entry.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import { LaunchedProcess, type ProcessObserver } from '../../cluster/launched-process.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'

@@ -1,5 +1,5 @@
 /** An address as commands take it: a port on any address of this machine, or on one of them. */
-import { parseAddress } from '../../../agent/index.ts'
+import { parseAddress } from '../../../agent/wire/address.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWildcard } from '../../machine/socket-table.ts'
 

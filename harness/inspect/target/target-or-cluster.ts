@@ -2,7 +2,7 @@
  * What profilers and clinic look at: the process that somebody named or, when nobody was named, one agent of
  * a small cluster of ours that probes often, so that there is something to see.
  */
-import { configFrom } from '../../../agent/index.ts'
+import { configFrom } from '../../../agent/protocol/presets.ts'
 import { makeKeyFile } from '../../cluster/key-file.ts'
 import { ProcessCluster } from '../../cluster/process-cluster.ts'
 import { UserError } from '../../machine/errors.ts'

@@ -3,7 +3,9 @@
  * that they show are set beside those that its agents reported.
  */
 import { basename, join } from 'node:path'
-import { plural, type SyscallFindings, syscallDocument } from '../../../analysis/index.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
+import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { resolveRun } from '../../records/store/store.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'

@@ -4,7 +4,8 @@
  * same calls, at little cost.
  */
 import { join } from 'node:path'
-import type { CallTiming, CaptureCost, SyscallReport } from '../../../analysis/index.ts'
+import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
+import type { CallTiming, SyscallReport } from '../../../analysis/records/syscall-report.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { bpftrace } from '../../machine/tools/bpftrace.ts'
 import { NETWORK_CALLS } from '../../machine/tools/call-filter.ts'

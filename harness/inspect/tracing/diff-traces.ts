@@ -1,5 +1,7 @@
 /** Compares two captures of system calls. */
-import { type DiffTools, diffSummaries, type SyscallDiff } from '../../../analysis/index.ts'
+
+import { diffSummaries, type SyscallDiff } from '../../../analysis/figures/syscalls/diff.ts'
+import type { DiffTools } from '../../../analysis/reports/syscalls/syscall-diff.ts'
 import { UserError } from '../../machine/errors.ts'
 import { loadTrace } from './load-trace.ts'
 

@@ -1,7 +1,7 @@
 /** Finds what somebody wants to compare: a recorded capture, or files that a tool wrote. */
 import { existsSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import type { SyscallReport } from '../../../analysis/index.ts'
+import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
 import { UserError } from '../../machine/errors.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
 import { resolveCapture } from '../../records/store/capture-store.ts'

@@ -1,6 +1,7 @@
 /** `swimbench trace-syscalls`: what a process asks of the kernel, as strace, perf or bpftrace see it. */
 import { join } from 'node:path'
-import type { CaptureRecord, Warning } from '../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
 import type { Tool } from '../../machine/tools/tool.ts'

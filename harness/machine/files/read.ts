@@ -4,7 +4,7 @@
  */
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { formatBytes } from '../../../analysis/index.ts'
+import { formatBytes } from '../../../analysis/figures/format.ts'
 import { systemCode } from '../errors.ts'
 
 /** Far more than anything that is written in one piece, and half of what V8 can hold as text. */

@@ -2,7 +2,11 @@
  * What `perf script` says of system calls, as `perf trace` would spell it: a line for each call, and not one for its
  * beginning and one for its end. perf 6.12 crashes when `perf trace` reads a file. To check: `perf trace -i perf.data`.
  */
-import { callName, errnoName, perfHead, TextLines } from '../../../analysis/index.ts'
+
+import { errnoName } from '../../../analysis/readers/errno-names.ts'
+import { perfHead } from '../../../analysis/readers/profiles/perf-line.ts'
+import { callName } from '../../../analysis/readers/strace/call-name.ts'
+import { TextLines } from '../../../analysis/records/text-lines.ts'
 
 /** The call's number; then its arguments, or its result. */
 const CALL = /^NR (-?\d+) (?:\((.*)\)|= (-?\d+))$/

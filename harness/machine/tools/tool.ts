@@ -2,7 +2,7 @@
  * What swimbench needs to know about a tool that traces system calls: whether it can be used here, and how
  * it is attached and detached.
  */
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Machine } from '../doctor/finding.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import type { CallFilter } from './call-filter.ts'

@@ -1,5 +1,5 @@
 /** Packets that are on their way or wait at their receiver's door, handed out when their time has come. */
-import { Timers } from '../../../agent/index.ts'
+import { Timers } from '../../../agent/protocol/timers.ts'
 
 /** A packet, and when its receiver sees it; behind a starved member's door, when it arrived there. */
 export type Due<Packet> = { readonly packet: Packet; readonly atMs: number }

@@ -4,7 +4,7 @@
  * and, of starved members, for those that wait already.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { seededRandom } from '../../../agent/index.ts'
+import { seededRandom } from '../../../agent/runtime/random.ts'
 import { CALM, type Conditions, type LinkConditions, type Members, together } from './conditions.ts'
 import { Inbox } from './in-flight.ts'
 import { Link } from './packet-fate.ts'

@@ -4,7 +4,7 @@
  * and so does the process; with it and the members go the namespaces.
  */
 import { readSync, writeSync } from 'node:fs'
-import { nanoseconds } from '../../../agent/index.ts'
+import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import type { HostNamespace, Replies, Reply, Request, WireOptions } from '../messages.ts'
 import { makeHost, openNamespace } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'

@@ -2,7 +2,7 @@
  * Tells the harness of every packet, as pcapng through a pipe. The wire never waits for it: when the harness
  * reads too slowly, or its file has as much as it wants, packets are left out and counted.
  */
-import { nanoseconds } from '../../../agent/index.ts'
+import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import type { WireOptions } from '../messages.ts'
 import {
   type CapturedPacket,

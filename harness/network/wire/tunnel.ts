@@ -2,7 +2,7 @@
  * Packets between this wire and those on other machines: each in a datagram of the network that these have, with a tag
  * that nobody can make without the key that the wires share. What has a wrong one is nothing to us.
  */
-import { SipHash } from '../../../agent/index.ts'
+import { SipHash } from '../../../agent/wire/siphash.ts'
 import type { WireAddress } from '../messages.ts'
 import { internetAddress, type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import {

@@ -1,5 +1,5 @@
 /** The wire's two clocks: packets are timed by CLOCK_MONOTONIC, and the kernel notes CLOCK_REALTIME on them. */
-import { monotonicClock } from '../../../agent/index.ts'
+import { monotonicClock } from '../../../agent/runtime/clock.ts'
 import { addressOf, CLOCK_REALTIME, clockGettime } from './system-calls.ts'
 
 /** CLOCK_REALTIME is corrected by 500 ppm at most: half a microsecond in this time. */

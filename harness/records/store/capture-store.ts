@@ -7,7 +7,7 @@ import {
   type CaptureKind,
   type CaptureRecord,
   parseCaptureRecord,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/records/capture-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs'
 import { readdir, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { parseRunRecord, type RunRecord } from '../../../analysis/index.ts'
+import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { makeFolder } from '../../machine/files/write.ts'

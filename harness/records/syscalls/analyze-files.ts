@@ -1,10 +1,9 @@
 /** Files of a capture → what they say. */
-import {
-  type SyscallReport,
-  SyscallSummary,
-  syscallWarnings,
-  type Warning,
-} from '../../../analysis/index.ts'
+
+import { SyscallSummary } from '../../../analysis/figures/syscalls/summarize.ts'
+import { syscallWarnings } from '../../../analysis/figures/syscalls/syscall-warnings.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
 import type { TracingTool } from './capture-formats.ts'
 import { DatagramWatch } from './datagram-watch.ts'
 import { type ReadOptions, readCapture } from './read-capture.ts'

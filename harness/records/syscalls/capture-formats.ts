@@ -1,12 +1,8 @@
 /** Which tools' captures can be read, and how one tells whose a capture is: by its first bytes. */
-import {
-  BpftraceParser,
-  type CaptureParser,
-  PerfTraceParser,
-  type StraceOptions,
-  StraceParser,
-  type SyscallSink,
-} from '../../../analysis/index.ts'
+import { BpftraceParser } from '../../../analysis/readers/bpftrace/bpftrace-parser.ts'
+import { PerfTraceParser } from '../../../analysis/readers/perf-trace/perf-trace-parser.ts'
+import { type StraceOptions, StraceParser } from '../../../analysis/readers/strace/strace-parser.ts'
+import type { CaptureParser, SyscallSink } from '../../../analysis/readers/syscall.ts'
 
 export type TracingTool = 'strace' | 'perf' | 'bpftrace'
 

@@ -2,8 +2,10 @@
  * Reads the datagrams of a capture, and keeps an eye on what they say about who was watched: a tool
  * that slows a member down may have others suspect it.
  */
-import { describeDatagram } from '../../../agent/index.ts'
-import { formatCount, plural, type SummaryOptions, type Warning } from '../../../analysis/index.ts'
+import { describeDatagram } from '../../../agent/wire/describe-datagram.ts'
+import { formatCount, plural } from '../../../analysis/figures/format.ts'
+import type { SummaryOptions } from '../../../analysis/figures/syscalls/summarize.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { memberlistDescriber } from './describe-memberlist.ts'
 
 type Decode = NonNullable<SummaryOptions['decode']>

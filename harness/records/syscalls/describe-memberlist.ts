@@ -1,5 +1,5 @@
 /** Describes the datagrams of Serf and others around memberlist, as `describeDatagram` does those of our agents. */
-import type { DatagramDescription } from '../../../agent/index.ts'
+import type { DatagramDescription } from '../../../agent/wire/describe-datagram.ts'
 import type { Statement } from '../../cluster/eyewitness/language.ts'
 import { memberlist } from '../../cluster/eyewitness/memberlist.ts'
 

@@ -5,17 +5,17 @@
  */
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
-import {
-  type CaptureParser,
-  type CountedCall,
-  type LineCounts,
-  type ParseOutcome,
-  plural,
-  StraceParser,
-  type SyscallSink,
-  Uncoloured,
-  type Warning,
-} from '../../../analysis/index.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { CountedCall } from '../../../analysis/readers/strace/count-table.ts'
+import { StraceParser } from '../../../analysis/readers/strace/strace-parser.ts'
+import type {
+  CaptureParser,
+  LineCounts,
+  ParseOutcome,
+  SyscallSink,
+} from '../../../analysis/readers/syscall.ts'
+import { Uncoloured } from '../../../analysis/readers/uncoloured.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
 import { type CaptureFile, captureFiles } from './capture-files.ts'

@@ -2,8 +2,8 @@
  * The RTTs that agents tell themselves, by who pinged whom with which sequence number, so that they
  * stand beside those of the system-call boundary.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
-import type { SummaryOptions } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { SummaryOptions } from '../../../analysis/figures/syscalls/summarize.ts'
 
 export class ReportedRtts {
   readonly #rttNs = new Map<string, number>()

@@ -1,6 +1,7 @@
 /** What a tool that watched a run's agents left among its captures. */
 import { join } from 'node:path'
-import type { RunRecord, SyscallFindings } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isRegular } from '../../machine/files/read.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'

@@ -1,6 +1,6 @@
 /** The RTTs of a recorded run, from its spans, or where there are none from what its agents wrote. */
 import { join } from 'node:path'
-import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/index.ts'
+import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import { parseAgentLine } from '../../cluster/parse-agent-line.ts'
 import { plainAttributes, spansOf } from '../../cluster/receiver/otlp.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'

@@ -3,7 +3,8 @@
  * `probe PRIORITY HOST ECHO GAP_MS COUNT`.
  * Each says one line of JSON: where it listens, what it measured, or why this machine cannot.
  */
-import { openBareEcho, probeBareRtt } from '../../../agent/index.ts'
+import { openBareEcho } from '../../../agent/bare-rtt/echo.ts'
+import { probeBareRtt } from '../../../agent/bare-rtt/prober.ts'
 
 /** How long the echo stays blocked when nothing comes; then it looks whether anybody still wants it. */
 const IDLE_MS = 1500

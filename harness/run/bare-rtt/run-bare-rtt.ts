@@ -3,7 +3,9 @@
  * machine that was slow, or that changed, shows in the record. A bare round trip that cannot be measured
  * is noted and left out; the run goes on.
  */
-import { type Distribution, type RunRecord, summarizeLatency } from '../../../analysis/index.ts'
+
+import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import type { Distribution, RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { RunPhases } from '../run-phases.ts'

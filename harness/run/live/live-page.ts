@@ -1,16 +1,14 @@
 /** A page on which a cluster lives, and on which somebody may take part. It is served for as long as there is something to see. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { liveDocument } from '../../../analysis/reports/live/live-document.ts'
+import { evidenceDocument, memberDocument } from '../../../analysis/reports/live/live-member.ts'
 import {
   aboutPath,
-  evidenceDocument,
   evidencePath,
   type LiveNote,
-  liveDocument,
-  liveUpdate,
-  memberDocument,
-  renderAside,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/reports/live/live-state.ts'
+import { liveUpdate, renderAside } from '../../../analysis/reports/render/live-page.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { type PageContent, PageServer, type ServerAddress } from '../../machine/page-server.ts'
 import { readLivePage } from '../../records/page-assets.ts'

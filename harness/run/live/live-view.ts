@@ -1,12 +1,9 @@
 /** How things are in a cluster that is measured, for whoever watches it. Nothing that it works out is part of the record. */
-import { suspicionTimeoutMs } from '../../../agent/index.ts'
-import {
-  checkThresholds,
-  type Fault,
-  isUp,
-  outagesOf,
-  ProbeSample,
-} from '../../../analysis/index.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { isUp, outagesOf } from '../../../analysis/figures/detection/outages.ts'
+import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
+import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
+import type { Fault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { Testimony } from '../../cluster/eyewitness/testimony.ts'
 import { unansweredPing } from '../../cluster/eyewitness/unanswered.ts'

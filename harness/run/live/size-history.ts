@@ -1,5 +1,5 @@
 /** How large members took the cluster to be since somebody could look: what is older is told in wider steps. */
-import type { ClusterSizes } from '../../../analysis/index.ts'
+import type { ClusterSizes } from '../../../analysis/figures/views/cluster-sizes.ts'
 import type { MemberViews } from '../../cluster/views.ts'
 
 const ROWS_MAX = 400

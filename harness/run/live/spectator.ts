@@ -1,5 +1,5 @@
 /** Who looks at a cluster while it lives, and has a stage of their own for that. */
-import type { LiveDetails, LiveState } from '../../../analysis/index.ts'
+import type { LiveDetails, LiveState } from '../../../analysis/reports/live/live-state.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 
 /** Of so many rows of probe cycles a picture is drawn in some 30 ms. */

@@ -2,8 +2,8 @@
  * Notes how members are doing when they accuse others, once for all that a member says within a second. Its newest
  * report may be some seconds old by then, so the next one counts as well.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
-import type { AccuserState } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { AccuserState } from '../../../analysis/records/accuser-state.ts'
 import type { CpuWait } from '../../machine/cpu-waits.ts'
 import type { Totals } from './agent-life.ts'
 

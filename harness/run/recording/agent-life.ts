@@ -2,7 +2,7 @@
  * One agent in one process, from ready to end: its counters at the borders of the measured part, and
  * the probe cycles that it has sent but not yet told the end of.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
 import type { LaunchedProcess } from '../../cluster/launched-process.ts'
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>

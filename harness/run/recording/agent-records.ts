@@ -1,5 +1,5 @@
 /** What a record says of each agent. An agent that was restarted is one agent with several lives. */
-import type { AgentRecord } from '../../../analysis/index.ts'
+import type { AgentRecord } from '../../../analysis/records/run-record.ts'
 import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
 import { type AgentLife, mishapsOf } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'

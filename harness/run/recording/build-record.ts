@@ -1,16 +1,17 @@
 /** Puts a run record together from what was measured. Reads no clock and no file. */
 
-import { type ProtocolConfig, suspicionTimeoutMs } from '../../../agent/index.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { AGENTS_MAX } from '../../../analysis/figures/latency/cycle-figures.ts'
+import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
+import type { Environment } from '../../../analysis/records/environment.ts'
 import {
-  AGENTS_MAX,
   type AgentRecord,
-  clusterSizesOf,
-  type Environment,
   type ProbeCounts,
   type RunRecord,
   SCHEMA_VERSION,
   type Warning,
-} from '../../../analysis/index.ts'
+} from '../../../analysis/records/run-record.ts'
 import type { Setting } from '../../cluster/implementations/implementation.ts'
 import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'

@@ -4,7 +4,7 @@
  * some of it to what agents say rarely.
  */
 
-import { formatBytes } from '../../../analysis/index.ts'
+import { formatBytes } from '../../../analysis/figures/format.ts'
 import { type RunOptions, TRACES_BYTES_MAX } from '../run-options.ts'
 
 const AT_ONCE_SHARE = 0.25

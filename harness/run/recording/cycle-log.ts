@@ -3,15 +3,12 @@
  * are acked or timed out, else in flight. Each is folded into the figures when it is told, so a long run takes no
  * more memory than a short one.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
-import {
-  CycleFigures,
-  histogramOf,
-  type ProbeCycle,
-  ProbeSample,
-  type ProbeTable,
-  samplesNeeded,
-} from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { CycleFigures } from '../../../analysis/figures/latency/cycle-figures.ts'
+import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
+import { samplesNeeded } from '../../../analysis/figures/latency/quantile-interval.ts'
+import { histogramOf } from '../../../analysis/figures/latency/rtt-histogram.ts'
+import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { AgentLife } from './agent-life.ts'
 import { SegmentJoin } from './segment-join.ts'
 

@@ -3,8 +3,8 @@
  * and the same nanosecond, which is what they are joined by. The capture is read line by line, so that
  * memory stays small however many spans there are; a gigabyte takes some seconds.
  */
-import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/index.ts'
-import type { SlowCycle } from '../../../analysis/index.ts'
+import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
+import type { SlowCycle } from '../../../analysis/records/run-record.ts'
 import { type OtlpSpan, plainAttributes, spansOf } from '../../cluster/receiver/otlp.ts'
 import { openRegular } from '../../machine/files/read.ts'
 

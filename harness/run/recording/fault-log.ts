@@ -1,5 +1,5 @@
 /** What was done to members and their packets, on the cluster's clock, until a record places it in the measured part. */
-import type { Fault } from '../../../analysis/index.ts'
+import type { Fault } from '../../../analysis/records/fault.ts'
 
 export type NewFault = Pick<Fault, 'kind' | 'from' | 'to' | 'amount'> & {
   readonly startedAtNs: number

@@ -1,10 +1,8 @@
 /** When a run is over: works out its record, and writes that with its tables and its report. */
-import {
-  checkThresholds,
-  type RunRecord,
-  recordWarnings,
-  type Warning,
-} from '../../../analysis/index.ts'
+
+import { recordWarnings } from '../../../analysis/figures/record-warnings.ts'
+import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
+import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import { unansweredPing } from '../../cluster/eyewitness/unanswered.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { writeReport } from '../../records/render-run.ts'

@@ -1,5 +1,8 @@
 /** What a long run leaves no details of: its figures are of everything, its tables and captures of a part. */
-import { AGENTS_MAX, formatCount, formatPercent, type Warning } from '../../../analysis/index.ts'
+
+import { formatCount, formatPercent } from '../../../analysis/figures/format.ts'
+import { AGENTS_MAX } from '../../../analysis/figures/latency/cycle-figures.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Measurement } from './measurement.ts'
 
 /** `capturesShare`: of the raw captures, what was left out. */

@@ -2,8 +2,8 @@
  * Turns what agents say into what a run has measured. Everything is folded as it is heard: nothing is kept for
  * every event. Every probe cycle that is known to have been sent is acked, timed out or in flight.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
-import type { ProbeCounts } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, type MeasuredProcess } from './agent-life.ts'
 import { CycleLog } from './cycle-log.ts'

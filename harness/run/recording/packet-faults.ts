@@ -1,5 +1,5 @@
 /** Conditions of a network, as the faults of a record: one for each thing that is done to packets. */
-import type { Fault, FaultKind } from '../../../analysis/index.ts'
+import type { Fault, FaultKind } from '../../../analysis/records/fault.ts'
 import type { Conditions, Members } from '../../network/conditions/conditions.ts'
 
 const KINDS: Readonly<Record<Exclude<keyof Conditions, 'from' | 'to' | 'cut'>, FaultKind>> = {

@@ -1,5 +1,5 @@
 /** Parts of a record, each worked out by itself: one that fails is left out, and the record says so. */
-import type { Warning } from '../../../analysis/index.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 
 export class Parts {

@@ -1,5 +1,6 @@
 /** Reasons to doubt a run that its record does not hold by itself. */
-import { formatCount, plural, type RunRecord, type Warning } from '../../../analysis/index.ts'
+import { formatCount, plural } from '../../../analysis/figures/format.ts'
+import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
 import { type MeasuredProcess, mishapsOf } from './agent-life.ts'

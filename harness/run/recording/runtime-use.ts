@@ -2,7 +2,7 @@
  * What the runtime did to the agents in the measured part: the difference of the totals at its borders,
  * once for each process, because agents that share one share these.
  */
-import type { RuntimeUse } from '../../../analysis/index.ts'
+import type { RuntimeUse } from '../../../analysis/records/run-record.ts'
 import type { AgentLife, Totals } from './agent-life.ts'
 
 type RuntimeTotals = NonNullable<Totals['runtime']>

@@ -4,8 +4,8 @@
  * numbers, about a hundred bytes a cycle, and joined when there are many of them. Sequence numbers begin
  * anew with every life of an agent: of several answers, the one that happened between ping and ack counts.
  */
-import type { AgentEvent } from '../../../agent/index.ts'
-import { splitRoundTrip } from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { splitRoundTrip } from '../../../analysis/figures/latency/segments.ts'
 import { NumberRows } from './number-rows.ts'
 
 type Answers = Extract<AgentEvent, { event: 'answers' }>

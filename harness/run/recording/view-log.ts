@@ -3,14 +3,13 @@
  * them. Then the older half is judged, in the order of time, and forgotten except for a table; in a short run
  * all of that happens once, at its end.
  */
-import { type AgentEvent, suspicionTimeoutMs } from '../../../agent/index.ts'
-import {
-  Accusations,
-  Detections,
-  type Outage,
-  type RunRecord,
-  type ViewChange,
-} from '../../../analysis/index.ts'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { Accusations } from '../../../analysis/figures/detection/accusations.ts'
+import { Detections } from '../../../analysis/figures/detection/detections.ts'
+import type { Outage } from '../../../analysis/figures/detection/outages.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import type { RunOptions } from '../run-options.ts'
 import { ViewTable } from './view-table.ts'
 

@@ -2,7 +2,7 @@
  * Changes of mind, for the chart of who thought what of whom. When there are too many, half of the agents are
  * left out with all that they thought: the others still tell which share of them thought what, and when.
  */
-import type { ViewChange } from '../../../analysis/index.ts'
+import type { ViewChange } from '../../../analysis/records/view-change.ts'
 
 const ROWS_MAX = 2 ** 17
 

@@ -1,5 +1,7 @@
 /** What packets told of the measured part, as records have it. */
-import { type AgentRecord, type RunRecord, summarizeSamples } from '../../../analysis/index.ts'
+
+import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
+import type { AgentRecord, RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Testimony } from '../../cluster/eyewitness/testimony.ts'
 import type { FailedCycle } from '../../cluster/eyewitness/unanswered.ts'
 

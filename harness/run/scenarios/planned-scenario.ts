@@ -1,6 +1,6 @@
 /** A scenario together with what this run asks of it, once it is certain that the cluster can have it done to it. */
-import { suspicionTimeoutMs } from '../../../agent/index.ts'
-import type { RunRecord } from '../../../analysis/index.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'

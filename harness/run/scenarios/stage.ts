@@ -2,8 +2,13 @@
  * What a scenario finds on a cluster of any kind. Whatever it does is noted as a fault: that is the truth that
  * members' verdicts are judged by.
  */
-import { type ProtocolConfig, sample, suspicionTimeoutMs } from '../../../agent/index.ts'
-import { type FaultKind, faultText, type Warning } from '../../../analysis/index.ts'
+
+import { sample } from '../../../agent/protocol/chance.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { faultText } from '../../../analysis/figures/fault-text.ts'
+import type { FaultKind } from '../../../analysis/records/fault.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { conditionsProblems } from '../../network/conditions/conditions.ts'

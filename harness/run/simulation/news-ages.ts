@@ -2,7 +2,7 @@
  * How old news is when simulated members first hear it: counted from the first that came to think so, as an eyewitness
  * counts it from packets.
  */
-import { summarizeSamples } from '../../../analysis/index.ts'
+import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
 import { noAges } from '../../cluster/eyewitness/testimony.ts'
 import type { HeardEvent } from '../../cluster/member-rows.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'

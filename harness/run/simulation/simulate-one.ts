@@ -1,5 +1,5 @@
 /** A single simulated run, with all that a real one leaves behind. */
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { newRunId } from '../../records/store/run-id.ts'

@@ -2,7 +2,7 @@
 import { on, once } from 'node:events'
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import type { Surroundings } from './simulate-run.ts'
 import type { SimulationAnswer, SimulationRequest } from './simulation-worker.ts'

@@ -1,6 +1,6 @@
 /** The inside of a `SimulationThread`. */
 import { parentPort, workerData } from 'node:worker_threads'
-import type { RunRecord } from '../../../analysis/index.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { RunObserver, RunOptions, RunProgress } from '../run-options.ts'
 import { type Surroundings, simulateRun } from './simulate-run.ts'
 

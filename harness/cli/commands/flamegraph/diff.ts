@@ -1,6 +1,6 @@
 /** `swimbench flamegraph diff`: what grew and what shrank between two profiles. */
 import { Args, Flags } from '@oclif/core'
-import type { ProfileDiff } from '../../../../analysis/index.ts'
+import type { ProfileDiff } from '../../../../analysis/figures/profiles/diff-profiles.ts'
 import { ReportCommand } from '../../command-line/report-command.ts'
 import { foldersOf, outFlag } from '../../flags/run-flags.ts'
 
@@ -45,7 +45,9 @@ export default class FlamegraphDiff extends ReportCommand {
   override async run(): Promise<Diffed> {
     const { args, flags } = await this.parse(FlamegraphDiff)
     const { diffStored } = await import('../../../inspect/profiling/diff-stored.ts')
-    const { profileDiffDocument } = await import('../../../../analysis/index.ts')
+    const { profileDiffDocument } = await import(
+      '../../../../analysis/reports/flamegraph/profile-diff-document.ts'
+    )
     const { diffs, files } = await diffStored(args.before, args.after, {
       ...foldersOf(flags.out),
       to: flags.to,

@@ -1,5 +1,5 @@
 /** `swimbench flamegraph`: where a process's time goes, function by function. */
-import type { CaptureRecord } from '../../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { targetArgs, targetRequestFrom } from '../../flags/capture-flags.ts'
 import { profileFlags, profileOptionsFrom } from '../../flags/profile-flags.ts'

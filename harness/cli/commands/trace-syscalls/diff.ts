@@ -1,6 +1,6 @@
 /** `swimbench trace-syscalls diff`: two captures side by side. */
 import { Args } from '@oclif/core'
-import type { SyscallDiff } from '../../../../analysis/index.ts'
+import type { SyscallDiff } from '../../../../analysis/figures/syscalls/diff.ts'
 import { ReportCommand } from '../../command-line/report-command.ts'
 import { foldersOf, outFlag } from '../../flags/run-flags.ts'
 
@@ -28,7 +28,9 @@ export default class TraceSyscallsDiff extends ReportCommand {
   override async run(): Promise<SyscallDiff> {
     const { args, flags } = await this.parse(TraceSyscallsDiff)
     const { diffTraces } = await import('../../../inspect/tracing/diff-traces.ts')
-    const { syscallDiffDocument } = await import('../../../../analysis/index.ts')
+    const { syscallDiffDocument } = await import(
+      '../../../../analysis/reports/syscalls/syscall-diff.ts'
+    )
     const { resultsDir } = foldersOf(flags.out)
     const { diff, names, tools } = await diffTraces(args.a, args.b, resultsDir)
     await this.show(syscallDiffDocument(diff, names, tools))

@@ -1,5 +1,7 @@
 /** `swimbench trace-syscalls`: what a process asks of the kernel, watched now or captured before. */
-import type { CaptureRecord, SyscallReport, Warning } from '../../../../analysis/index.ts'
+import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { listenForInterruption } from '../../command-line/interruption.ts'
 import { foldersOf } from '../../flags/run-flags.ts'
@@ -71,7 +73,9 @@ export default class TraceSyscalls extends CaptureCommand {
   ): Promise<Analysis> {
     using interruption = listenForInterruption(() => {})
     const { analyzeCapture } = await import('../../../inspect/tracing/analyze-capture.ts')
-    const { syscallDocument } = await import('../../../../analysis/index.ts')
+    const { syscallDocument } = await import(
+      '../../../../analysis/reports/syscalls/syscall-document.ts'
+    )
     const { signal } = interruption
     const findings = await analyzeCapture(paths, { run, page: html, ...foldersOf(out), signal })
     const files = html === undefined ? [] : [{ label: 'report', path: html }]

@@ -3,13 +3,12 @@
  * privileges but those to send the process a signal. It sees the JavaScript of every thread by name, and
  * nothing below JavaScript. It samples by the clock, so a thread that waits is seen waiting.
  */
-import {
-  mergeProfiles,
-  type Profile,
-  parseCpuProfile,
-  plural,
-  type Warning,
-} from '../../../../analysis/index.ts'
+
+import { plural } from '../../../../analysis/figures/format.ts'
+import { mergeProfiles } from '../../../../analysis/figures/profiles/merge-profiles.ts'
+import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { messageOf } from '../../../machine/errors.ts'
 import type { Watch } from '../../capture/record-capture.ts'
 import type { Target } from '../../target/target.ts'

@@ -2,7 +2,8 @@
  * Warns of stacks that are cut off before they reach the function that their thread began in. perf finds
  * callers by frame pointers; libc, and calls through koffi, use that register for something else.
  */
-import type { Profile, ProfileThread, Warning } from '../../../../analysis/index.ts'
+import type { Profile, ProfileThread } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
 
 const WORTH_SAYING = 0.02
 /** Those of Go begin in its runtime. */

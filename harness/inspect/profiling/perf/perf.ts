@@ -5,7 +5,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PerfScriptParser, type Profile, type Warning } from '../../../../analysis/index.ts'
+import { PerfScriptParser } from '../../../../analysis/readers/profiles/perf-script.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { UserError } from '../../../machine/errors.ts'
 import {

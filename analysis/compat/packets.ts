@@ -1,0 +1,8 @@
+/** The packet readers of `swimbench/analysis` as released in adf5e96. */
+export {
+  type MemberlistDatagram,
+  readMemberlistDatagram,
+  type Unseal,
+} from '../readers/memberlist/datagram.ts'
+export type { MemberlistMessage } from '../readers/memberlist/message.ts'
+export { isPacketFile, PacketFileParser } from '../readers/packet-file/packet-file.ts'
