@@ -37,7 +37,7 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
   ],
   harness: ['cli', 'compare', 'inspect', 'run', 'records', 'cluster', 'network', 'machine'],
 }
-const PUBLIC = /^(?:agent|analysis)\/(?:index\.ts$|compat\/)/
+const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
 const LINES_MAX = 400
 const WRITING =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
@@ -356,10 +356,10 @@ export const RULES: readonly Rule[] = [
     says: ['agent/utils', 'harness/types'],
   },
   {
-    sentence: "nothing but a layer's index re-exports",
+    sentence: 'only the public API re-exports',
     offenders: (tree) =>
       containing(
-        modulesIn(tree, ...LAYERS).filter(([path]) => !/^\w+\/index\.ts$/.test(path)),
+        modulesIn(tree, ...LAYERS).filter(([path]) => !PUBLIC.test(path)),
         /^export (?:type )?(?:\*|\{[^}]*\})[^\n;]* from /m,
       ).map((offence) => offence.split(':', 1)[0] ?? ''),
     broken: {
