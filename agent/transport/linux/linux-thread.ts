@@ -9,7 +9,6 @@ import { findLibuvEpoll } from './libuv-epoll.ts'
 import { Memory } from './memory.ts'
 import { NativeLoop } from './native-loop.ts'
 import { ReceiveBatch } from './receive-batch.ts'
-import { Rehearsal } from './rehearsal.ts'
 import { SendBatch } from './send-batch.ts'
 import { SocketAddresses } from './socket-address.ts'
 import { askForPriority, type Priority } from './thread-priority.ts'
@@ -23,7 +22,6 @@ export type LinuxThread = {
   readonly sending: SendBatch
   readonly socketAddresses: SocketAddresses
   readonly kernelTime: KernelTime
-  readonly rehearsal: Rehearsal
 }
 
 export type OpenedThread =
@@ -54,11 +52,8 @@ export async function openLinuxThread(
     const receiving = new ReceiveBatch(libc, addressOf)
     const sending = new SendBatch(libc, addressOf, datagramBytesMax)
     const socketAddresses = new SocketAddresses(addressOf)
-    const rehearsal = new Rehearsal({ libc, addressOf, socketAddresses, receiving, sending })
-    const loop = new NativeLoop(
-      { libc, addressOf, nowMs, libuvEpoll },
-      { beforeWait: () => kernelTime.refresh(), rehearse: () => rehearsal.run() },
-    )
+    const beforeWait = (): void => kernelTime.refresh()
+    const loop = new NativeLoop({ libc, addressOf, nowMs, libuvEpoll, beforeWait })
     const refusal = askForPriority(libc, addressOf, priority)
     if (refusal !== undefined) return { ok: false, reason: refusal, isRefused: true }
     return {
@@ -72,7 +67,6 @@ export async function openLinuxThread(
         sending,
         socketAddresses,
         kernelTime,
-        rehearsal,
       },
     }
   } catch (error) {

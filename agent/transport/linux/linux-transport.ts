@@ -34,7 +34,6 @@ export async function openLinuxTransport(
   const { datagrams, streams } = await listen(host, port, streamKey, () =>
     bindUdp(host, port, thread),
   )
-  thread.rehearsal.prepare(host, (fd, readable) => thread.loop.watchUnref(fd, readable))
   return new LinuxTransport(thread, host, datagrams, streams)
 }
 

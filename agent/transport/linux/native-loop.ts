@@ -9,7 +9,6 @@
  */
 import { Timers } from '../../protocol/timers.ts'
 import { Epoll } from './epoll.ts'
-import { LeadTime } from './lead-time.ts'
 import type { Libc } from './libc.ts'
 
 /**
@@ -26,8 +25,6 @@ const LIBUV_EVERY_MS = 5000
 const LIBUV_EVERY_MS_MAX = 6000
 /** How long deferred work waits at most for the answer to a ping that has just been sent. */
 const DEFERRED_MS_MAX = 1
-/** After a sleep longer than this, the CPU's caches are cold and the thread rehearses (see `rehearsal.ts`). */
-const LONG_SLEEP_MS = 5
 
 export type LoopOptions = {
   readonly libc: Libc
@@ -35,13 +32,8 @@ export type LoopOptions = {
   readonly nowMs: () => number
   /** The descriptor of the epoll instance that libuv waits on. */
   readonly libuvEpoll: number
-}
-
-export type LoopHooks = {
   /** Called before every wait. */
   readonly beforeWait: () => void
-  /** Called shortly before an alarm that the thread has slept long for. */
-  readonly rehearse: () => void
 }
 
 /** Datagrams of one socket that are written and held back until right before the loop waits. */
@@ -61,7 +53,7 @@ export class NativeLoop {
   /** By descriptor. */
   readonly #watchers: (Watcher | undefined)[] = []
   readonly #alarms = new Timers<() => void>()
-  readonly #hooks: LoopHooks
+  readonly #beforeWait: () => void
   /** How many watched sockets keep the loop running. */
   #watched = 0
   #deferred: (() => void)[] = []
@@ -71,20 +63,16 @@ export class NativeLoop {
   #held: HeldSend | undefined
   /** Turns that libuv is still to get. */
   #libuvTurns = 0
-  /** The alarm at the end of the last long sleep, or of the one that is about to begin. */
-  #longSleepAlarmMs = Number.NaN
-  #isRehearsed = false
   #awakeMs = 0
-  readonly #lead = new LeadTime()
   #libuvRanMs: number
   #isRunning = false
 
   /** Throws where epoll does not work. */
-  constructor(options: LoopOptions, hooks: LoopHooks) {
+  constructor(options: LoopOptions) {
     const { libc, addressOf, nowMs, libuvEpoll } = options
     this.#nowMs = nowMs
     this.#libuvEpoll = libuvEpoll
-    this.#hooks = hooks
+    this.#beforeWait = options.beforeWait
     this.#libuvRanMs = nowMs()
     this.#epoll = new Epoll(libc, addressOf)
     this.#epoll.add(libuvEpoll)
@@ -94,12 +82,6 @@ export class NativeLoop {
   watch(fd: number, readable: Watcher): void {
     this.#watchers[fd] = readable
     this.#watched++
-    this.#epoll.add(fd)
-  }
-
-  /** As `watch`, but does not keep the loop running, like a handle of Node after `unref`. */
-  watchUnref(fd: number, readable: () => void): void {
-    this.#watchers[fd] = readable
     this.#epoll.add(fd)
   }
 
@@ -180,12 +162,10 @@ export class NativeLoop {
 
   /** Waits, reads sockets, rings alarms, in this order. Returns whether it is libuv's turn. */
   #turn(): boolean {
-    this.#hooks.beforeWait()
+    this.#beforeWait()
     const held = this.#held
     const datagrams = this.#read(this.#wait())
     held?.report()
-    const awakeMs = this.#awakeMs
-    if (!this.#isRehearsed && awakeMs >= this.#longSleepAlarmMs - this.#lead.ms) this.#rehearse()
     this.#ringDue()
     this.#runDeferred()
     if (this.#isLibuvDue(datagrams)) {
@@ -232,31 +212,9 @@ export class NativeLoop {
   #dueMs(nowMs: number): number {
     if (this.#libuvTurns > 0) return nowMs
     const libuvMs = this.#libuvRanMs + LIBUV_EVERY_MS_MAX
-    const dueMs = Math.min(this.#wakeMs(this.#alarms.nextMs(), nowMs), libuvMs)
+    const dueMs = Math.min(this.#alarms.nextMs(), libuvMs)
     if (this.#deferred.length === 0) return dueMs
     return this.#isPutOff ? Math.min(dueMs, nowMs + DEFERRED_MS_MAX) : nowMs
-  }
-
-  /**
-   * When to wake up for an alarm: after a long sleep a little earlier, to rehearse. What is then left until
-   * the alarm is spent polling, because another sleep could end late.
-   */
-  #wakeMs(alarmMs: number, nowMs: number): number {
-    const waitMs = alarmMs - nowMs
-    if (waitMs > LONG_SLEEP_MS && alarmMs !== this.#longSleepAlarmMs) {
-      this.#longSleepAlarmMs = alarmMs
-      this.#isRehearsed = false
-    }
-    if (alarmMs !== this.#longSleepAlarmMs) return alarmMs
-    return waitMs > this.#lead.ms ? alarmMs - this.#lead.ms : nowMs
-  }
-
-  #rehearse(): void {
-    this.#isRehearsed = true
-    this.#hooks.rehearse()
-    // Reads the rehearsal's datagram now. After the ping it would keep the CPU busy on which the peer is to wake up.
-    this.#read(this.#epoll.poll())
-    this.#lead.took(this.#nowMs() - (this.#longSleepAlarmMs - this.#lead.ms))
   }
 
   #ringDue(): void {

@@ -195,7 +195,7 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
       setImmediate(() => order.push('libuv'))
     })
     alarm.set(nowMs() + 2)
-    await rung(nowMs() + 20)
+    while (!order.includes('libuv')) await nextTurn()
     assert.deepEqual(order, ['a sent', 'a reported', 'libuv'])
   })
 
