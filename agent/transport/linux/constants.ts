@@ -32,6 +32,7 @@ export const SCHED_BATCH = 3
 export const SCHED_FLAG_RESET_ON_FORK = 1
 /** The number of sched_setattr(2), for which libc has no function. */
 export const SYS_SCHED_SETATTR = arch() === 'x64' ? 314 : 274
+export const SYS_EPOLL_PWAIT2 = 441
 
 const NAMES = new Map<number, string>()
 for (const [name, number] of Object.entries(constants.errno)) {

@@ -3,8 +3,10 @@
  * and structures are laid out by hand (in the other files of this folder), so that no call allocates memory.
  * That layout is the one of 64-bit little-endian Linux.
  */
+
 import { createRequire } from 'node:module'
 import { arch, endianness, platform } from 'node:os'
+import { SYS_EPOLL_PWAIT2 } from './constants.ts'
 
 type Pointer = number
 
@@ -49,8 +51,10 @@ export type LoadedLibc =
   | { readonly ok: true; readonly libc: Libc; readonly addressOf: (bytes: Uint8Array) => Pointer }
   | { readonly ok: false; readonly reason: string }
 
+type Library = { func(prototype: string): (...args: number[]) => number }
+
 type Koffi = {
-  load(path: null): { func(prototype: string): (...args: number[]) => number }
+  load(path: null): Library
   address(view: Uint8Array): bigint
   errno(): number
 }
@@ -96,12 +100,28 @@ function functionsOf(koffi: Koffi): Libc {
     recvmmsg: c.func('int recvmmsg(int, uintptr_t, uint, int, uintptr_t)'),
     epollCreate1: c.func('int epoll_create1(int)'),
     epollCtl: c.func('int epoll_ctl(int, int, int, uintptr_t)'),
-    epollPwait2: c.func('int epoll_pwait2(int, uintptr_t, int, uintptr_t, uintptr_t)'),
+    epollPwait2: epollPwait2Of(c),
     timerfdCreate: c.func('int timerfd_create(int, int)'),
     timerfdSettime: c.func('int timerfd_settime(int, int, uintptr_t, uintptr_t)'),
     clockGettime: c.func('int clock_gettime(int, uintptr_t)'),
     prctl: c.func('int prctl(int, ulong)'),
     syscall: c.func('long syscall(long, int, uintptr_t, uint)'),
     errno: () => koffi.errno(),
+  }
+}
+
+/** Size of the kernel's sigset_t, which the raw system call takes as its last argument. */
+const SIGNAL_SET_BYTES = 8
+
+/** musl and glibc before 2.35 have no wrapper for this system call, so there it is made by number. */
+export function epollPwait2Of(library: Library): Libc['epollPwait2'] {
+  try {
+    return library.func('int epoll_pwait2(int, uintptr_t, int, uintptr_t, uintptr_t)')
+  } catch {
+    const syscall = library.func(
+      'long syscall(long, long, uintptr_t, long, uintptr_t, uintptr_t, long)',
+    )
+    return (epoll, events, count, timeout, signals) =>
+      syscall(SYS_EPOLL_PWAIT2, epoll, events, count, timeout, signals, SIGNAL_SET_BYTES)
   }
 }

@@ -1,9 +1,11 @@
 /** Waiting: when it ends, and for whom. */
+
 import assert from 'node:assert/strict'
+import { createRequire } from 'node:module'
 import { describe, test } from 'node:test'
 import { bindUdp } from '../../../../agent/transport/linux/bind-udp.ts'
 import { Epoll } from '../../../../agent/transport/linux/epoll.ts'
-import { loadLibc } from '../../../../agent/transport/linux/libc.ts'
+import { epollPwait2Of, loadLibc } from '../../../../agent/transport/linux/libc.ts'
 import { libcClock } from '../../../../agent/transport/linux/libc-clock.ts'
 import { ReceiveBatch } from '../../../../agent/transport/linux/receive-batch.ts'
 import { SocketAddresses } from '../../../../agent/transport/linux/socket-address.ts'
@@ -46,12 +48,27 @@ describe('a wait', { skip: FAST_PATH_MISSING }, () => {
     socket.close()
     epoll.close()
   })
+
+  test('works with a libc that has no epoll_pwait2 symbol', () => {
+    const library = createRequire(import.meta.url)('koffi').load(null)
+    const epollPwait2 = epollPwait2Of({
+      func: (prototype) => library.func(prototype.replace('epoll_pwait2', 'missing_symbol')),
+    })
+    const { epoll, elapsedMs, socket, send, wait } = opened({ epollPwait2 })
+    assert.ok(elapsedMs(() => assert.equal(wait(2), 0)) >= 2)
+    send()
+    assert.equal(wait(LONG_MS), 1)
+    assert.equal(epoll.ready(0), socket.fd)
+    socket.close()
+    epoll.close()
+  })
 })
 
-function opened() {
+function opened(replaced = {}) {
   const loaded = loadLibc()
   assert.ok(loaded.ok)
-  const { libc, addressOf } = loaded
+  const { addressOf } = loaded
+  const libc = { ...loaded.libc, ...replaced }
   const nowMs = libcClock(libc, addressOf)
   const epoll = new Epoll(libc, addressOf)
   const socketAddresses = new SocketAddresses(addressOf)
