@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { MemberSpan } from '../../../../harness/cluster/eyewitness/cycle-spans.ts'
-import { SpanExporter } from '../../../../harness/cluster/eyewitness/span-exporter.ts'
 import { Receiver } from '../../../../harness/cluster/receiver/receiver.ts'
+import type { MemberSpan } from '../../../../harness/cluster/spans/cycle-spans.ts'
+import { SpanExporter } from '../../../../harness/cluster/spans/span-exporter.ts'
 
 const SPANS: MemberSpan[] = Array.from({ length: 3 }, (_, index) => ({
   member: `10.0.0.${1 + (index % 2)}:7946`,

@@ -4,8 +4,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
+import type { Ping, RelayAttempt, Way } from '../eyewitness/ping.ts'
 import type { OtlpAttribute, OtlpSpan } from '../receiver/otlp.ts'
-import type { Ping, RelayAttempt, Way } from './ping.ts'
 
 /** A span and whose it is. */
 export type MemberSpan = { readonly member: string; readonly span: OtlpSpan }

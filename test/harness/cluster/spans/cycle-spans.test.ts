@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { cycleSpans, type MemberSpan } from '../../../../harness/cluster/eyewitness/cycle-spans.ts'
 import { Eyewitness } from '../../../../harness/cluster/eyewitness/eyewitness.ts'
 import type { Language, Statement } from '../../../../harness/cluster/eyewitness/language.ts'
 import { spansOf } from '../../../../harness/cluster/receiver/otlp.ts'
+import { cycleSpans, type MemberSpan } from '../../../../harness/cluster/spans/cycle-spans.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
 const [PROBER, TARGET, RELAY] = ['10.0.0.1:1', '10.0.0.2:1', '10.0.0.3:1'] as const
