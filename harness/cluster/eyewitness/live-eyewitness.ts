@@ -3,11 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { monotonicEpochNs } from '../../machine/now-ns.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { HeardEvent } from '../member-rows.ts'
-import { cycleSpans } from './cycle-spans.ts'
+import { cycleSpans } from '../spans/cycle-spans.ts'
+import type { SpanExporter } from '../spans/span-exporter.ts'
 import { Eyewitness } from './eyewitness.ts'
 import type { Language } from './language.ts'
 import type { CycleListener } from './probe-watch.ts'
-import type { SpanExporter } from './span-exporter.ts'
 import type { Testimony } from './testimony.ts'
 
 /** Packets are told of up to a tenth of a second after they were sent; from far away it takes longer. */
