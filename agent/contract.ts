@@ -17,6 +17,9 @@ import type { Address } from './protocol/message.ts'
 /** Raised when a reader of the old form would misread the new one. */
 export const CONTRACT_VERSION = 1
 
+/** The two clock readings that bound this agent's RTT. Change it whenever the timed interval changes. */
+export const RTT_METHOD = 'send call to receive call'
+
 export type AgentEvent =
   | ReadyEvent
   | JoinedEvent
@@ -40,6 +43,8 @@ export type ReadyEvent = {
   readonly implementation?: { readonly name: string; readonly version?: string }
   /** What carries datagrams: `ffi` or `dgram`. */
   readonly transport?: string
+  /** How it times a round trip. `compare` and `history` warn when runs differ in this. */
+  readonly rttMethod?: string
   /** What it goes by, as far as it has such settings, under the names of `ProtocolConfig`. */
   readonly settings?: Readonly<Record<string, number | boolean>>
 }

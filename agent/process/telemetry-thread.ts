@@ -3,8 +3,9 @@
  * the protocol thread, writes what that reports to stdout and to OpenTelemetry,
  * obeys commands, and brings everything to an end, whoever asks for it.
  */
+
 import { randomUUID } from 'node:crypto'
-import { type AgentCommand, type AgentEvent, CONTRACT_VERSION } from '../contract.ts'
+import { type AgentCommand, type AgentEvent, CONTRACT_VERSION, RTT_METHOD } from '../contract.ts'
 import type { Address } from '../protocol/message.ts'
 import type { HostTotals, StopReason } from '../runtime/agent-host.ts'
 import { monotonicClock, nanoseconds } from '../runtime/clock.ts'
@@ -184,6 +185,7 @@ export class TelemetryThread {
         pid: this.#surroundings.processId,
         implementation: version,
         transport: message.transport,
+        rttMethod: RTT_METHOD,
       })
     }
     if (message.fallback !== undefined) {

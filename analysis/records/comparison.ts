@@ -30,6 +30,14 @@ export type RunValues = {
   /** Whether its working tree had changes that are in no commit. */
   readonly dirty?: boolean
   readonly circumstances?: Circumstances
+  readonly methods?: MeasurementMethods
+}
+
+/** How each group of metrics was measured. A group that the run did not measure is absent. */
+export type MeasurementMethods = {
+  readonly rtt?: string
+  readonly baseline?: string
+  readonly resources?: string
 }
 
 export type Side = { readonly label: string; readonly runs: readonly RunValues[] }

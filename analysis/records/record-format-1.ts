@@ -49,7 +49,7 @@ export const fromFormat1 = format1.transform((record) => {
     schemaVersion: 2,
     world: 'local',
     implementation: { ...record.implementation, settings: protocol },
-    measuredUnder: { realtime: false, ...record.measuredUnder },
+    measuredUnder: { realtime: false, methodVersion: 1, ...record.measuredUnder },
     config: { ...asked, scenarioOptions: crashes === null ? {} : { crashes } },
     rtt: { segments: null, ...record.rtt },
     relayed: null,

@@ -256,6 +256,10 @@ const runRecord = z.object({
     /** Whether the protocol threads had real-time priority. */
     realtime: z.boolean(),
     tool: z.enum(['none', 'strace', 'perf', 'bpftrace', '0x', 'clinic']),
+    /** Revision of the harness's measurement methods; absent means 2. See measurement-methods.ts. */
+    methodVersion: count.optional(),
+    /** How members time a round trip, if they report it. */
+    rttMethod: z.string().optional(),
   }),
   config: z.object({
     scenario: z.string(),

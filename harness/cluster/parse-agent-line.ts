@@ -65,6 +65,7 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
       .object({ name: z.string(), version: z.string().exactOptional() })
       .exactOptional(),
     transport: z.string().exactOptional(),
+    rttMethod: z.string().max(200).exactOptional(),
     settings: z.record(z.string(), z.union([z.number(), z.boolean()])).exactOptional(),
   }),
   z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),

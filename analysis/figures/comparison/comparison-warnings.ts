@@ -7,6 +7,7 @@ import { outliersOf } from '../statistics/outliers.ts'
 import { circumstanceWarnings } from './circumstance-warnings.ts'
 import { type Compared, named, primaryOf, valueReader, when } from './compared.ts'
 import { BLOCKS_MIN } from './judge.ts'
+import { methodWarnings } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 import { pairUp } from './pairs.ts'
 import { timeWarnings } from './time-warnings.ts'
@@ -16,6 +17,7 @@ type Rule = (compared: Compared) => readonly Warning[]
 /** In the order in which a reader should hear of them. */
 const RULES: readonly Rule[] = [
   nothingMeasured,
+  ({ base, candidate }) => methodWarnings([base, candidate]),
   tooFewRuns,
   notAllBlocks,
   circumstanceWarnings,

@@ -3,6 +3,7 @@
 import type { RunValues } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { circumstancesOf, settingsOf } from './circumstances.ts'
+import { methodsOf } from './measurement-methods.ts'
 import { bareRttP50S, METRICS } from './metrics.ts'
 
 /** Where a run stands in an interleaved measurement. */
@@ -19,5 +20,6 @@ export function runValues(record: RunRecord, place?: Place): RunValues {
     dirty: record.commit?.dirty === true,
     // What a commit changed of its own defaults is worth a word, too.
     circumstances: { ...circumstancesOf(record), ...settingsOf(record) },
+    methods: methodsOf(record),
   }
 }

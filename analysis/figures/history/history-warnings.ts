@@ -1,6 +1,7 @@
 /** The reasons to doubt a history, each with what to do about it. */
 
 import type { Warning } from '../../records/run-record.ts'
+import { methodWarnings } from '../comparison/measurement-methods.ts'
 import { plural } from '../format.ts'
 import { metricText } from '../metric-text.ts'
 import type { History, HistoryRun, HistorySeries } from './history.ts'
@@ -20,6 +21,7 @@ const NAMED_MAX = 3
 export function historyWarnings(shown: Shown): Warning[] {
   if (shown.points.length === 0) return offLine(shown)
   return [
+    ...methodWarnings(shown.points.map(({ point, runs }) => ({ label: point.label, runs }))),
     ...fewPoints(shown),
     ...offLine(shown),
     ...byTime(shown),

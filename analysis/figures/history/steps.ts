@@ -2,9 +2,11 @@
  * Finds the change points of a metric, and says of each between which commits it lies, how large it is and
  * what else changed there. A value that stands apart from its neighbours is no step and moves none.
  */
+
 import { median } from 'simple-statistics'
 import type { Spread } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
+import { methodWarnings } from '../comparison/measurement-methods.ts'
 import { levelOf, type Ruler, rulerOf } from '../comparison/scale.ts'
 import { formatPercent } from '../format.ts'
 import { changePoints } from '../statistics/change-points.ts'
@@ -88,6 +90,7 @@ function stepOf(
     commits: commitsBetween(points[from], points[to]),
     alongside: [
       ...versionsMoved(points[from], points[to]),
+      ...methodChanged(points[from], points[to]),
       ...(quantity.id.startsWith('bareRtt.') ? [] : bareRttMoved(points, { before, after })),
     ],
   }
@@ -107,6 +110,11 @@ function versionsMoved(from: PointWithRuns | undefined, to: PointWithRuns | unde
   return Object.entries(young)
     .filter(([name, version]) => old[name] !== undefined && old[name] !== version)
     .map(([name, version]) => `${name} ${old[name]} → ${version}`)
+}
+
+function methodChanged(...ends: readonly (PointWithRuns | undefined)[]): string[] {
+  const runs = ends.flatMap((end) => end?.runs ?? [])
+  return methodWarnings([{ label: '', runs }]).length > 0 ? ['a change of measurement method'] : []
 }
 
 function bareRttMoved(points: readonly PointWithRuns[], { before, after }: Sides): string[] {

@@ -2,6 +2,7 @@
 
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { METHOD_VERSION } from '../../../analysis/figures/comparison/measurement-methods.ts'
 import { AGENTS_MAX } from '../../../analysis/figures/latency/cycle-figures.ts'
 import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
 import type { Environment } from '../../../analysis/records/environment.ts'
@@ -94,6 +95,8 @@ export function buildRecord(
       contextOnWire: options.protocol.contextOnWire,
       realtime: options.realtime === true,
       tool: options.tool ?? 'none',
+      methodVersion: METHOD_VERSION,
+      ...(ready?.rttMethod !== undefined && { rttMethod: ready.rttMethod }),
     },
     config: {
       scenario: facts.scenario.name,

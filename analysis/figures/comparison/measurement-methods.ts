@@ -1,0 +1,72 @@
+/**
+ * Identifies how a run was measured, and warns when runs were measured in different ways. A change of
+ * method moves a metric although the implementation is no faster or slower.
+ */
+import type { MeasurementMethods, RunValues } from '../../records/comparison.ts'
+import type { RunRecord, Warning } from '../../records/run-record.ts'
+
+/**
+ * Stored in each record. 1: record format 1. 2: 15-byte baseline, and indirect acks are not RTT samples.
+ * 3: CPU and memory cover the member's process tree and its span exports.
+ */
+export const METHOD_VERSION = 3
+
+const GROUPS: readonly (readonly [keyof MeasurementMethods, string])[] = [
+  ['rtt', 'RTT'],
+  ['baseline', 'baseline RTT'],
+  ['resources', 'CPU and memory'],
+]
+
+export function methodsOf(record: RunRecord): MeasurementMethods {
+  const { methodVersion = 2, spans } = record.measuredUnder
+  const hasIndirectAcks = methodVersion < 2 && (record.probes.ackedIndirect ?? 0) > 0
+  const mainProcess = spans ? 'main process only, span exports deferred' : 'main process only'
+  return {
+    ...(record.rtt !== null && {
+      rtt: rttMethodOf(record) + (hasIndirectAcks ? ', including indirect acks' : ''),
+    }),
+    ...(record.bareRtt !== null && {
+      baseline: methodVersion < 2 ? '9-byte `floor` of record format 1' : '15-byte echo',
+    }),
+    ...(record.cpu.perAgent !== null && {
+      resources: methodVersion < 3 ? mainProcess : 'whole process tree',
+    }),
+  }
+}
+
+function rttMethodOf({ world, implementation, measuredUnder, witnessed }: RunRecord): string {
+  if (world === 'simulated') return 'simulated'
+  if (measuredUnder.rttMethod !== undefined) return measuredUnder.rttMethod
+  if (implementation.name !== 'swimbench') {
+    return witnessed === null ? 'reported by the member' : 'packet timestamps'
+  }
+  // Builds of our agent that report no method sent the extra datagram, on the fast transport only.
+  return implementation.transport === 'ffi'
+    ? 'timed after a cache-warming datagram'
+    : 'send call to receive call'
+}
+
+/** A side of a comparison, or a commit in a history. */
+type LabelledRuns = { readonly label: string; readonly runs: readonly Pick<RunValues, 'methods'>[] }
+
+/** One warning for each group of metrics that was measured by more than one method. */
+export function methodWarnings(sides: readonly LabelledRuns[]): Warning[] {
+  return GROUPS.flatMap(([group, title]) => {
+    const uses = sides.flatMap(({ label, runs }) =>
+      [...new Set(runs.flatMap(({ methods }) => methods?.[group] ?? []))].map((method) => ({
+        label,
+        method,
+      })),
+    )
+    const byMethod = Map.groupBy(uses, ({ method }) => method)
+    if (byMethod.size < 2) return []
+    const listed = [...byMethod].map(([method, [first, ...rest]]) => {
+      return `${first?.label}${rest.length === 0 ? '' : ` and ${rest.length} more`}: ${method}`
+    })
+    return {
+      code: `different-method-${group}`,
+      message: `the measurement method for ${title} differs (${listed.join('; ')})`,
+      advice: `A change in ${title} may come from the method alone. Compare runs that use the same method.`,
+    }
+  })
+}
