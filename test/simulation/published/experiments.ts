@@ -1,4 +1,4 @@
-/** All of them, with how much of each is enough for a test. */
+/** The published experiments that `npm run bench:published` repeats in simulation. */
 import type { Result } from './experiment.ts'
 import { lifeguardArms, lifeguardGrid } from './lifeguard.ts'
 import { memberlistProcesses, memberlistSettings } from './memberlist.ts'
@@ -7,23 +7,21 @@ import { swim } from './swim.ts'
 
 export const EXPERIMENTS: readonly {
   readonly name: string
-  /** Of the runs, or of the members, that `npm run bench:published` takes. */
-  readonly share: number
+  /** The share of the runs that the test repeats. Absent where we claim no agreement within a tolerance. */
+  readonly share?: number
   readonly perform: (share: number) => Promise<Result[]>
 }[] = [
   { name: 'SWIM, the formulas of its paper', share: 0.3, perform: swim },
   { name: 'memberlist, the closed form for its settings', share: 0.3, perform: memberlistSettings },
   { name: 'memberlist, a hundred real processes', share: 0.3, perform: memberlistProcesses },
   { name: 'Lifeguard against plain SWIM, simulated by others', share: 0.2, perform: lifeguardGrid },
-  { name: 'Lifeguard, part by part', share: 0.1, perform: lifeguardArms },
+  { name: 'Lifeguard, part by part', perform: lifeguardArms },
   {
     name: 'Rapid: memberlist when some members hear nothing now and then',
-    share: 0.2,
     perform: rapidUnstable,
   },
   {
     name: 'Rapid: a thousand members of memberlist start at once',
-    share: 0.2,
     perform: rapidStart,
   },
 ]
