@@ -60,7 +60,8 @@ export const runFlags = {
   }),
   'bare-rtt': Flags.boolean({
     aliases: ['floor'],
-    summary: "Measure the machine's round trip without protocol, for 1.5 s right before and after.",
+    summary:
+      "Measure the machine's baseline RTT (no protocol) for up to 1.5 s before and after the run.",
     default: true,
     allowNo: true,
   }),

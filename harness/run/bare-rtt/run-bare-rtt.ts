@@ -11,9 +11,11 @@ import type { RunOptions } from '../run-options.ts'
 import type { RunPhases } from '../run-phases.ts'
 import { type BareRttPlan, measureBareRtt } from './measure-bare-rtt.ts'
 
-/** 1.5 seconds each time: enough for a median with an interval. */
 const GAP_MS = 50
-const ROUNDS = 30
+/** Each baseline takes a twentieth of the run, within these bounds. A median's interval needs six samples. */
+const SHARE_OF_RUN = 1 / 20
+const ROUNDS_MIN = 10
+const ROUNDS_MAX = 30
 
 export class RunBareRtt {
   readonly #options: RunOptions
@@ -54,13 +56,15 @@ export class RunBareRtt {
   }
 
   async #measure(): Promise<Distribution | null> {
-    const { realtime, signal } = this.#options
+    const { realtime, signal, durationMs } = this.#options
+    const fitting = Math.round((durationMs * SHARE_OF_RUN) / GAP_MS)
+    const count = Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, fitting))
     const ends = this.#ends
-    this.#phases.enter('bare-rtt', GAP_MS * ROUNDS)
+    this.#phases.enter('bare-rtt', GAP_MS * count)
     try {
       const { rttS } = await measureBareRtt({
         gapMs: GAP_MS,
-        count: ROUNDS,
+        count,
         realtime,
         ends,
         signal,
