@@ -3,7 +3,6 @@
  * itself with its p50, p90 and p99. Blue is our thread, amber the peer's; numbers tell the segments apart.
  */
 import { formatDuration, formatPercent, plural } from '../figures/format.ts'
-import { overBareRtt } from '../figures/latency/bare-rtt.ts'
 import {
   SEGMENT_LABELS,
   SEGMENT_NAMES,
@@ -38,11 +37,10 @@ const NUMBERED_SHARE_MIN = 0.05
 const NONE: Json = { show: false }
 
 /** Undefined where no cycle could be split. */
-export function segmentsChart(record: Pick<RunRecord, 'rtt' | 'bareRtt'>): Chart | undefined {
+export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined {
   const { segments = null, p50 = null } = record.rtt ?? {}
   const sumS = segments === null ? null : sumOfMedians(segments)
   if (segments === null || sumS === null) return undefined
-  const bareRttS = overBareRtt(record)?.bareRttS
   const rowsPx = SEGMENT_NAMES.length * ROW_PX
   const grid = (top: number, height: number): Json => {
     return { left: NAMES_PX, right: FIGURE_PX, top, height, outerBoundsMode: 'none' }
@@ -62,7 +60,7 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt' | 'bareRtt'>): Chart
       xAxis: [
         {
           ...linearAxis('duration-short'),
-          max: round(Math.max(sumS, bareRttS ?? 0)),
+          max: round(sumS),
           splitNumber: 3,
           gridIndex: 0,
         },
@@ -75,7 +73,7 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt' | 'bareRtt'>): Chart
           SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`),
         ),
       ],
-      series: [...stackOf(segments, sumS, bareRttS), ...SEGMENT_NAMES.map(rowOf(segments))],
+      series: [...stackOf(segments, sumS), ...SEGMENT_NAMES.map(rowOf(segments))],
     }),
     table: segmentTable(segments),
   }
@@ -95,8 +93,8 @@ function summaryOf({ cycles, unsplit, parts }: Segments, sumS: number, p50: numb
   )
 }
 
-/** The medians end to end, and the bare round trip as a line across. */
-function stackOf({ parts }: Segments, sumS: number, bareRttS: number | undefined): ChartOption[] {
+/** The medians end to end. */
+function stackOf({ parts }: Segments, sumS: number): ChartOption[] {
   return SEGMENT_NAMES.map((name, index) => {
     const medianS = parts[name].p50 ?? 0
     return {
@@ -118,29 +116,8 @@ function stackOf({ parts }: Segments, sumS: number, bareRttS: number | undefined
         color: color('background'),
       },
       tooltip: { valueFormatter: fn('duration') },
-      ...(index > 0 || bareRttS === undefined ? {} : { markLine: bareRttLine(bareRttS) }),
     }
   })
-}
-
-function bareRttLine(bareRttS: number): Json {
-  return {
-    silent: true,
-    symbol: 'none',
-    // Seconds of so few microseconds would be rounded to zero.
-    precision: 12,
-    data: [{ xAxis: round(bareRttS) }],
-    lineStyle: { color: color('ink'), type: 'dashed', width: 1.5 },
-    label: {
-      formatter: `bare round trip ${formatDuration(bareRttS)}`,
-      // The top: the axis of rows runs downwards.
-      position: 'start',
-      // To the left there is room above the names at any width.
-      align: 'right',
-      color: color('muted'),
-      fontSize: 11,
-    },
-  }
 }
 
 /** A line through p50, p90 and p99 of one segment, each with its figure. */

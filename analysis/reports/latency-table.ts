@@ -33,8 +33,8 @@ export function latencyTable({
   const others = [
     { name: 'through relays', of: relayed?.count === 0 ? null : relayed, rank: 2 },
     { name: 'lag', of: lag, rank: 2 },
-    { name: 'bare, before', of: bareRtt?.before, rank: 3 },
-    { name: 'bare, after', of: bareRtt?.after, rank: 3 },
+    { name: 'baseline, before', of: bareRtt?.before, rank: 3 },
+    { name: 'baseline, after', of: bareRtt?.after, rank: 3 },
   ].flatMap(({ of, ...column }) => (of ? [{ ...column, of }] : []))
   const row = (label: string, interval: Cell, cell: (distribution: Distribution) => string) => [
     label,
@@ -63,7 +63,7 @@ export function latencyTable({
       plain('max', 'max'),
       plain('mean', 'mean'),
       plain('jitter', 'jitter'),
-      plain('mean successive difference', 'meanSuccessiveDifference'),
+      plain('successive diff.', 'meanSuccessiveDifference'),
     ],
   }
 }

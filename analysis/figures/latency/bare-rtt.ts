@@ -1,35 +1,11 @@
-/**
- * Compares RTTs with the bare round trip: that of the same machine with the same system calls and no
- * protocol.
- */
-import type { BareRtt, Distribution, RunRecord } from '../../records/run-record.ts'
+/** Detects a change of the machine's baseline RTT between the start and the end of a run. */
+import type { BareRtt, Distribution } from '../../records/run-record.ts'
 
 /**
  * If the bare round trip changed by more than this factor, the machine was not the same before and after the
  * run.
  */
 export const BARE_RTT_MOVED_RATIO = 1.25
-
-export type OverBareRtt = {
-  /** RTT p50 ÷ bare round trip p50. */
-  readonly multiple: number
-  /** The mean of the medians before and after, or the one that there is. */
-  readonly bareRttS: number
-}
-
-/** Undefined where either median is missing. */
-export function overBareRtt({
-  rtt,
-  bareRtt,
-}: Pick<RunRecord, 'rtt' | 'bareRtt'>): OverBareRtt | undefined {
-  const p50 = rtt?.p50 ?? null
-  if (bareRtt === null || p50 === null) return undefined
-  const medians = [bareRtt.before?.p50, bareRtt.after?.p50].filter(
-    (median) => typeof median === 'number',
-  )
-  const bareRttS = medians.reduce((sum, median) => sum + median, 0) / medians.length
-  return bareRttS > 0 ? { multiple: p50 / bareRttS, bareRttS } : undefined
-}
 
 /**
  * After ÷ before, if the bare round trip surely changed: by more than `BARE_RTT_MOVED_RATIO` in either

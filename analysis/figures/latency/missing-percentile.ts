@@ -5,9 +5,11 @@ import { PERCENTILES, type PercentileName } from './summarize-latency.ts'
 
 /** So much longer than it should take, so that a few time-outs do not matter. */
 const MARGIN = 1.1
+/** Round values to suggest. Below 10 ms, a small machine starts to skip probes. */
+const PROBE_INTERVALS_MS = [1000, 500, 250, 200, 100, 50, 40, 25, 20, 10]
 
 /**
- * `needs 368 samples: run 1m42s`, which leaves room for other columns beside it. Without a duration where
+ * `needs 368 samples: --duration 1m42s`, which leaves room for other columns beside it. Without a duration where
  * nothing tells how fast samples come.
  */
 export function missingPercentile(
@@ -18,7 +20,17 @@ export function missingPercentile(
   const needed = samplesNeeded(PERCENTILES[percentile])
   const text = `needs ${plural(needed, 'sample')}`
   if (count === 0 || durationS === undefined || !(durationS > 0)) return text
-  return `${text}: run ${durationFor(needed, count / durationS)}`
+  return `${text}: --duration ${durationFor(needed, count / durationS)}`
+}
+
+/** The longest probe interval, in milliseconds, at which the same run would have enough samples. */
+export function probeIntervalFor(
+  percentile: PercentileName,
+  count: number,
+  probeIntervalS: number,
+): number | undefined {
+  const needed = samplesNeeded(PERCENTILES[percentile]) * MARGIN
+  return PROBE_INTERVALS_MS.find((ms) => ms <= (probeIntervalS * 1000 * count) / needed)
 }
 
 /** How long a run has to be for so many samples. */

@@ -1,4 +1,5 @@
 /** The few figures that a run is about, which its scenario decides: how soon crashes were known, or round trips. */
+
 import { type DetectionStage, detectionStages } from '../../figures/detection/detection-stages.ts'
 import { healingsOf } from '../../figures/detection/healings.ts'
 import { interruptionsOf } from '../../figures/detection/interruptions.ts'
@@ -6,7 +7,8 @@ import { formatCount, formatDuration, plural } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-words.ts'
-import { accusationNumber, roundTripNumbers } from './run-numbers.ts'
+import { rttNumbers } from './rtt-numbers.ts'
+import { accusationNumber, cpuNumber } from './run-numbers.ts'
 
 export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
   if (record.detection.length === 0) return calmAnswer(record)
@@ -31,7 +33,9 @@ function calmAnswer(record: RunRecord): HeadlineNumber[] {
     ...(healings === undefined ? [] : [healingNumber(healings)]),
     ...(faults.length === 0 ? [] : [accusationNumber(record)]),
   ]
-  return numbers.length > 1 ? numbers : [...numbers, ...roundTripNumbers(record)]
+  if (numbers.length > 1) return numbers
+  const cpu = record.cpu.perAgent === null ? [] : [cpuNumber(record)]
+  return [...numbers, ...rttNumbers(record), ...cpu]
 }
 
 /** `1.70 s (95 %: 741 ms … 2.66 s; expected 1.82 s)`. */

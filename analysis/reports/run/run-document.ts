@@ -39,12 +39,7 @@ export type RunDetails = RunTold & {
   readonly syscalls?: SyscallFindings | undefined
 }
 
-const BESIDE: readonly string[] = [
-  'rtt-distribution',
-  'rtt-cumulative',
-  'rtt-tail',
-  'rolling-jitter',
-]
+const BESIDE: readonly string[] = ['rtt-cumulative', 'rtt-tail', 'rolling-jitter']
 
 export function runDocument(record: RunRecord, details: RunDetails = {}): Document {
   const { probes, changes = [], links = [], syscalls } = details
@@ -59,10 +54,21 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   ])
   const answer = headlineNumbers(record)
   const isOfCrashes = record.detection.length > 0
+  const isSteady = record.faults.length === 0
+  const latency = part('detail', 'latency', 'Round-trip time', [
+    chartsOf(named('rtt-distribution')),
+    chartsOf(named('rtt-over-time')),
+    chartsOf(named(...BESIDE)),
+    latencyTable(record),
+    textOf(bareRttText(record)),
+    textOf(answerTimeText(record)),
+    probeText(record),
+  ])
   const blocks: (Block | undefined)[] = [
     { kind: 'numbers', numbers: answer },
     thresholdTable(record),
     warningsOf(record.warnings),
+    isSteady ? latency : undefined,
     isOfCrashes ? detection : undefined,
     part('detail', 'views', 'Who thought what of whom', [
       chartsOf(named('cluster-size', 'member-views')),
@@ -70,14 +76,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     part('detail', 'besides', 'Also measured', [
       { kind: 'numbers', numbers: otherNumbers(record, answer) },
     ]),
-    part('detail', 'latency', 'Round trip', [
-      chartsOf(named('rtt-over-time')),
-      chartsOf(named(...BESIDE)),
-      latencyTable(record),
-      textOf(bareRttText(record)),
-      textOf(answerTimeText(record)),
-      probeText(record),
-    ]),
+    isSteady ? undefined : latency,
     part('detail', 'where-it-goes', 'Where the round trip goes', [
       chartsOf(named('segments'), segmentWords(record)),
     ]),

@@ -6,36 +6,23 @@ import {
   formatBytes,
   formatCount,
   formatDuration,
-  formatInterval,
   formatNumber,
   formatPercent,
   plural,
 } from '../../figures/format.ts'
-import { missingPercentile } from '../../figures/latency/missing-percentile.ts'
-import { PERCENTILE_LABELS, type PercentileName } from '../../figures/latency/summarize-latency.ts'
 import { disturbedSuspicions, healthyDeaths } from '../../figures/repeated-runs.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
-import { bareRttMultiple, bareRttSides } from './bare-rtt-text.ts'
+import { rttNumbers } from './rtt-numbers.ts'
 
-/** Round trips, and how far they are above those of the bare machine. */
-export function roundTripNumbers(record: RunRecord): HeadlineNumber[] {
-  const { rtt } = record
-  const tail = (['p99', 'p95', 'p90'] as const).find((name) => typeof rtt?.[name] === 'number')
-  return [
-    percentile(record, 'p50'),
-    percentile(record, tail ?? 'p99'),
-    {
-      label: 'Jitter',
-      value: formatDuration(rtt?.jitter ?? null),
-      note:
-        rtt === null
-          ? ''
-          : `at most ${formatDuration(rtt.max)} of ${plural(rtt.count, 'round trip')}`,
-      alarming: false,
-    },
-    ...overBareRtt(record),
-  ]
+/** Without faults, members only probe each other, so their CPU use is the protocol's idle cost. */
+export function cpuNumber({ cpu, faults }: RunRecord): HeadlineNumber {
+  return {
+    label: faults.length === 0 ? 'Idle CPU' : 'CPU',
+    value: formatPercent(cpu.perAgent),
+    note: 'of one core, per member',
+    alarming: false,
+  }
 }
 
 export function accusationNumber(record: RunRecord): HeadlineNumber {
@@ -64,10 +51,10 @@ export function otherNumbers(
   record: RunRecord,
   answer: readonly HeadlineNumber[],
 ): HeadlineNumber[] {
-  const { messages, cpu, memory, convergenceS, world } = record
+  const { messages, memory, convergenceS, world } = record
   const { sent, timedOut, late } = record.probes
   return [
-    ...[accusationNumber(record), ...roundTripNumbers(record)].filter(
+    ...[accusationNumber(record), ...rttNumbers(record), cpuNumber(record)].filter(
       ({ label }) => !answer.some((one) => one.label === label),
     ),
     {
@@ -91,12 +78,6 @@ export function otherNumbers(
       alarming: false,
     },
     {
-      label: 'CPU',
-      value: formatPercent(cpu.perAgent),
-      note: 'of a core, per agent',
-      alarming: false,
-    },
-    {
       label: 'Memory',
       value: formatBytes(memory.rssBytesPerAgent),
       note: 'resident, per agent',
@@ -105,33 +86,10 @@ export function otherNumbers(
   ]
 }
 
-/** Nothing where no bare round trip was measured. */
-function overBareRtt(record: RunRecord): HeadlineNumber[] {
-  const value = bareRttMultiple(record)
-  if (value === undefined) return []
-  return [
-    { label: 'RTT p50 over bare round trip', value, note: bareRttSides(record), alarming: false },
-  ]
-}
-
 /** Directly or through a relay; nothing where that is not known. */
 function answeredShare({ probes: { sent, acked, ackedIndirect } }: RunRecord): string {
   if (sent === null || sent === 0 || acked === null || ackedIndirect === null) return ''
   return `${formatPercent((acked + ackedIndirect) / sent)} answered`
-}
-
-function percentile({ rtt, durationS }: RunRecord, name: PercentileName): HeadlineNumber {
-  const label = `RTT ${PERCENTILE_LABELS[name]}`
-  if (rtt === null) return { label, value: ABSENT, note: 'not told', alarming: false }
-  const value = rtt[name]
-  const interval = rtt.intervals[name]
-  const note =
-    value === null
-      ? missingPercentile(name, rtt.count, durationS)
-      : interval === null
-        ? ''
-        : `95 %: ${formatInterval(interval)}`
-  return { label, value: formatDuration(value), note, alarming: false }
 }
 
 function convergenceNumber({ convergenceS, config }: RunRecord): HeadlineNumber {

@@ -34,14 +34,6 @@ describe('the picture of the segments', () => {
     }
   })
 
-  test('marks the bare round trip where it was measured', () => {
-    assert.match(JSON.stringify(seriesOf(record)), /bare round trip \d/)
-    assert.doesNotMatch(
-      JSON.stringify(seriesOf({ ...record, bareRtt: null })),
-      /bare round trip \d/,
-    )
-  })
-
   test('says in words what it shows, and what it leaves out', () => {
     const { summary = '', table } = segmentsChart(record) ?? {}
     assert.match(summary, /medians sum to 12\d µs \(the median RTT is 12\d µs\)/)

@@ -104,7 +104,7 @@ describe('a record of format 1', () => {
   })
 
   test('can be reported as any other', () => {
-    assert.match(renderMarkdown(runDocument(record)), /RTT p50 is 1\.74 × the bare round trip/)
+    assert.match(renderMarkdown(runDocument(record)), /Baseline RTT p50 .*\d µs before/)
     assert.deepEqual(recordWarnings(record), [])
   })
 

@@ -30,8 +30,8 @@ describe('latencies in figures', () => {
       latencyTable({ rtt, lag, bareRtt: bareRtt && { ...bareRtt, after } })?.columns.map(
         ({ name }) => name,
       )
-    const always = ['', 'RTT', '95 % interval', 'lag', 'bare, before']
-    assert.deepEqual(namesOf(rtt), [...always, 'bare, after'])
+    const always = ['', 'RTT', '95 % interval', 'lag', 'baseline, before']
+    assert.deepEqual(namesOf(rtt), [...always, 'baseline, after'])
     assert.deepEqual(namesOf(null), always)
     const [, , p50] = latencyTable({ rtt, lag, bareRtt })?.rows ?? []
     assert.deepEqual(p50?.slice(3), ['400 µs', '410 µs', '431 µs'])

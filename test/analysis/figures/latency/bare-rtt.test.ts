@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { bareRttMove, overBareRtt } from '../../../../analysis/figures/latency/bare-rtt.ts'
+import { bareRttMove } from '../../../../analysis/figures/latency/bare-rtt.ts'
 import { summarizeLatency } from '../../../../analysis/figures/latency/summarize-latency.ts'
 
 /** Round trips around a median, spread by a share of it to either side. */
@@ -11,35 +11,8 @@ function around(medianS: number, spread = 0.01, count = 31) {
   return summarizeLatency([Float64Array.from(samples)])
 }
 
-const rtt = { ...around(0.00012), segments: null }
 const before = around(0.00008)
 const bareRtt = { gapS: 0.05, before, after: around(0.00009) }
-
-describe('the RTT over the bare round trip', () => {
-  test('is its median over the mean of the medians before and after', () => {
-    const over = overBareRtt({ rtt, bareRtt })
-    assert.ok(Math.abs((over?.bareRttS ?? 0) - 0.000085) < 1e-12)
-    assert.ok(Math.abs((over?.multiple ?? 0) - 120 / 85) < 1e-9)
-  })
-
-  test('does with one side, and is undefined without any', () => {
-    assert.ok(
-      Math.abs((overBareRtt({ rtt, bareRtt: { ...bareRtt, after: null } })?.multiple ?? 0) - 1.5) <
-        1e-9,
-    )
-    assert.equal(
-      overBareRtt({ rtt, bareRtt: { ...bareRtt, before: null, after: null } }),
-      undefined,
-    )
-    assert.equal(overBareRtt({ rtt, bareRtt: null }), undefined)
-    assert.equal(overBareRtt({ rtt: { ...rtt, p50: null }, bareRtt }), undefined)
-    const tooFew = around(0.00008, 0, 3)
-    assert.equal(
-      overBareRtt({ rtt, bareRtt: { ...bareRtt, before: tooFew, after: null } }),
-      undefined,
-    )
-  })
-})
 
 describe('a bare round trip moved', () => {
   test('when its median did by more than a quarter, up or down', () => {

@@ -7,8 +7,8 @@ import {
 
 describe('a percentile that has too few samples', () => {
   test('says how many it needs and how long a run would have them', () => {
-    assert.equal(missingPercentile('p99', 120, 30), 'needs 368 samples: run 1m42s')
-    assert.equal(missingPercentile('p999', 120, 30), 'needs 3,688 samples: run 16m55s')
+    assert.equal(missingPercentile('p99', 120, 30), 'needs 368 samples: --duration 1m42s')
+    assert.equal(missingPercentile('p999', 120, 30), 'needs 3,688 samples: --duration 16m55s')
   })
 
   test('names no duration when nothing was sampled, or nobody knows for how long', () => {

@@ -21,7 +21,7 @@ describe('what a run is about', () => {
   })
 
   test('is round trips where nothing crashed', () => {
-    assert.equal(headlineNumbers(shownRun())[0]?.label, 'RTT p50')
+    assert.equal(headlineNumbers(shownRun())[0]?.label, 'Samples (n)')
   })
 
   test('says which crashes never came so far', () => {

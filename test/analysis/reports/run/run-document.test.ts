@@ -57,16 +57,10 @@ describe('the document of a run', () => {
     ])
   })
 
-  test('of a run without crashes says who thought what of whom, and then how long round trips took', () => {
+  test('of a steady run opens with the RTT distribution and RTT over time', () => {
     const steady = sampleRun({ agents: 4, durationS: 30 })
-    const ids = partIds(runDocument(steady.record, steady))
-    assert.deepEqual(ids.slice(0, 5), [
-      'views',
-      'besides',
-      'latency',
-      'where-it-goes',
-      'detection-and-accusations',
-    ])
+    const ids = allCharts(runDocument(steady.record, steady).blocks).map(({ id }) => id)
+    assert.deepEqual(ids.slice(0, 2), ['rtt-distribution', 'rtt-over-time'])
   })
 
   test('has eleven charts, each told in words', () => {
@@ -80,9 +74,8 @@ describe('the document of a run', () => {
 
   test('counts what became of every probe cycle', () => {
     assert.equal(
-      saidIn(partIn(runDocument(shownRun()), 'latency')),
-      `RTT p50 is 1.38 × the bare round trip of 420 µs (410 µs before the run, 431 µs after it; a round trip every 50 ms).
-121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked through relays + 2 timed out + 0 in flight. 1 ack came after the time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.`,
+      saidIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')),
+      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked through relays + 2 timed out + 0 in flight. 1 ack came after the time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.`,
     )
   })
 
@@ -100,12 +93,12 @@ describe('the document of a run', () => {
     const rtt = { ...record.rtt, segments: null }
     const old = runDocument({ ...record, rtt, slowest, bareRtt: null, runtime: null }, run)
     assert.ok(!partIds(old).includes('where-it-goes'))
-    assert.doesNotMatch(JSON.stringify(old), /cannot be split|bare round trip|garbage/)
+    assert.doesNotMatch(JSON.stringify(old), /cannot be split|Baseline|garbage/)
   })
 
   test('leaves out what an implementation does not tell, or says that it is not known', () => {
     const document = runDocument(untold(run.record), { changes: run.changes })
-    assert.equal(numberIn(document, 'RTT p50'), '– (not told)')
+    assert.match(numberIn(document, 'RTT'), /^unknown/)
     assert.match(numberIn(document, 'Probes') ?? '', /^–/)
     assert.ok(partIds(document).includes('detection-and-accusations'))
     assert.ok(!partIds(document).includes('latency'))
@@ -128,7 +121,7 @@ describe('the document of a run', () => {
     assert.equal(cut.verdict?.tone, 'bad')
     assert.match(cut.verdict?.text ?? '', /^The run was interrupted/)
     assert.ok(cut.about.includes('never converged'))
-    assert.equal(numberIn(cut, 'RTT p50'), '– (needs 6 samples)')
+    assert.match(numberIn(cut, 'Samples (n)'), /^0 /)
     assert.equal(numberIn(cut, 'Converged in'), '– (not all members were seen by all)')
   })
 

@@ -109,14 +109,39 @@ test('a run says what came out, how far to trust it, and where the rest is', () 
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
 converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 with changes
 
-  RTT p50                       579 µs  95 %: 558 µs … 606 µs
-  RTT p95                       804 µs  95 %: 752 µs … 1.11 ms
-  Jitter                        140 µs  at most 1.18 ms of 120 round trips
-  RTT p50 over bare round trip  1.38 ×  410 µs before the run, 431 µs after it;
-                                        a round trip every 50 ms
+  Samples (n)  120      probes acknowledged directly
+  RTT min      249 µs
+  RTT mean     595 µs
+  RTT p50      579 µs   95 % CI 558 µs … 606 µs
+  RTT p95      804 µs   95 % CI 752 µs … 1.11 ms
+  RTT p99      –        needs 368 samples: --duration 1m42s or, for a shorter
+                        run, --probe-interval 250ms
+  RTT max      1.18 ms
+  Jitter       140 µs   standard deviation of RTT
+  Idle CPU     0.26 %   of one core, per member
 
   ! the machine was busy
     → Wait a moment.
+
+Round-trip time
+                        RTT  95 % interval                               lag
+  samples               120                                              120
+  min                249 µs                                           249 µs
+  p50                579 µs  558 µs … 606 µs                          400 µs
+  p90                736 µs  700 µs … 813 µs                          736 µs
+  p95                804 µs  752 µs … 1.11 ms                         804 µs
+  p99                     –  needs 368 samples: --duration 1m42s           –
+  p99.9                   –  needs 3,688 samples: --duration 16m55s        –
+  max               1.18 ms                                          1.32 ms
+  mean               595 µs                                           595 µs
+  jitter             140 µs                                           140 µs
+  successive diff.   100 µs                                           100 µs
+  Baseline RTT p50 (a UDP echo every 50 ms, no protocol): 410 µs before the run,
+  431 µs after it. It shows whether the machine changed during the run, and is
+  not comparable with the members' RTT.
+  121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1
+  acked through relays + 2 timed out + 0 in flight. 1 ack came after the
+  time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.
 
 Also measured
   False accusations  0         no healthy member declared dead
@@ -124,27 +149,7 @@ Also measured
   Timed out          2         1 late ack
   Converged in       412 ms    3 agents
   Messages           19.9 /s   179 B/s per member
-  CPU                0.26 %    of a core, per agent
   Memory             64.0 MiB  resident, per agent
-
-Round trip
-                                  RTT  95 % interval                        lag
-  samples                         120                                       120
-  min                          249 µs                                    249 µs
-  p50                          579 µs  558 µs … 606 µs                   400 µs
-  p90                          736 µs  700 µs … 813 µs                   736 µs
-  p95                          804 µs  752 µs … 1.11 ms                  804 µs
-  p99                               –  needs 368 samples: run 1m42s           –
-  p99.9                             –  needs 3,688 samples: run 16m55s        –
-  max                         1.18 ms                                   1.32 ms
-  mean                         595 µs                                    595 µs
-  jitter                       140 µs                                    140 µs
-  mean successive difference   100 µs                                    100 µs
-  RTT p50 is 1.38 × the bare round trip of 420 µs (410 µs before the run, 431 µs
-  after it; a round trip every 50 ms).
-  121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1
-  acked through relays + 2 timed out + 0 in flight. 1 ack came after the
-  time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.
 
 Where the round trip goes
                            p50      p90      max
