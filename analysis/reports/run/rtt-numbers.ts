@@ -41,7 +41,7 @@ function moreSamples(record: RunRecord, count: number, name: PercentileName): st
   const intervalMs = probeIntervalFor(name, count, probeIntervalS)
   return intervalMs === undefined
     ? longer
-    : `${longer} or, for a shorter run, --probe-interval ${intervalMs}ms`
+    : `${longer} or, in the same time, --probe-interval ${intervalMs}ms`
 }
 
 function row(label: string, value: string, note = ''): HeadlineNumber {

@@ -21,7 +21,7 @@ describe('latencies in figures', () => {
       ['max', '1.18 ms', ''],
       ['mean', '595 µs', ''],
       ['jitter', '140 µs', ''],
-      ['mean successive difference', '100 µs', ''],
+      ['successive diff.', '100 µs', ''],
     ])
   })
 
