@@ -15,15 +15,16 @@ export async function writeCharts(
   charts: readonly Chart[],
   prefix = '',
 ): Promise<string[]> {
-  const names: string[] = []
-  for (const chart of charts) {
-    const svg = await renderSvg(chart, { palette: LIGHT, widthPx: WIDTH_PX })
-    const png = await pngOf(svg)
-    await writeWhole(folder, `${prefix}${chart.id}.svg`, svg)
-    names.push(`${prefix}${chart.id}.svg`)
-    if (png === undefined) continue
-    await writeWhole(folder, `${prefix}${chart.id}.png`, png)
-    names.push(`${prefix}${chart.id}.png`)
-  }
-  return names
+  // PNGs are rasterized on other threads, in parallel.
+  const names = await Promise.all(charts.map((chart) => writeChart(folder, chart, prefix)))
+  return names.flat()
+}
+
+async function writeChart(folder: string, chart: Chart, prefix: string): Promise<string[]> {
+  const name = `${prefix}${chart.id}`
+  const svg = await renderSvg(chart, { palette: LIGHT, widthPx: WIDTH_PX })
+  const [png] = await Promise.all([pngOf(svg), writeWhole(folder, `${name}.svg`, svg)])
+  if (png === undefined) return [`${name}.svg`]
+  await writeWhole(folder, `${name}.png`, png)
+  return [`${name}.svg`, `${name}.png`]
 }
