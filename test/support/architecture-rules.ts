@@ -19,7 +19,7 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   agent: [],
   analysis: [],
   harness: ['agent', 'analysis'],
-  test: ['agent', 'analysis', 'harness'],
+  test: ['agent', 'analysis', 'harness', 'packaging'],
 }
 const LAYERS = ['agent', 'analysis', 'harness'] as const
 /** The wings of each folder, top floor first: a wing imports only from itself and from those below it. */
@@ -35,7 +35,17 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
     'readers',
     'records',
   ],
-  harness: ['cli', 'compare', 'inspect', 'run', 'records', 'cluster', 'network', 'machine'],
+  harness: [
+    'library',
+    'cli',
+    'compare',
+    'inspect',
+    'run',
+    'records',
+    'cluster',
+    'network',
+    'machine',
+  ],
 }
 const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
 const LINES_MAX = 400
@@ -47,7 +57,7 @@ const OF_PROCESS =
 const READS_PROCESS = `(?<![\\w.'"\`])process\\.${OF_PROCESS}\\w*`
 /** Tests that are not about one file. */
 const FREE_TESTS =
-  /^test\/(?:architecture\.test|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
+  /^test\/(?:architecture\.test|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
 
 /** `folder/a.ts imports folder/b.ts`, resolved, for every relative import. */
 function relativeImports(path: string, text: string): string[] {

@@ -26,7 +26,10 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
       rtt: rttMethodOf(record) + (hasIndirectAcks ? ', including indirect acks' : ''),
     }),
     ...(record.bareRtt !== null && {
-      baseline: methodVersion < 2 ? '9-byte `floor` of record format 1' : '15-byte echo',
+      baseline:
+        methodVersion < 2
+          ? 'format 1 floor, a 9-byte echo that may include setting a timer'
+          : '15-byte echo',
     }),
     ...(record.cpu.perAgent !== null && {
       resources: methodVersion < 3 ? mainProcess : 'whole process tree',
