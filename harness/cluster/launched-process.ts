@@ -255,6 +255,9 @@ export class LaunchedProcess {
       if (this.#lastError?.code === 'realtime-refused') return undefined
       return 'Run one by hand to see more: swimbench agent --bind 127.0.0.1:0'
     }
+    if (this.exit?.code === 0) {
+      return 'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
+    }
     if (!this.isRunning || this.program.translate !== undefined) return undefined
     if (this.stderrTail.includes('"event"')) {
       return 'It has to write its events to stdout, and wrote them to stderr.'

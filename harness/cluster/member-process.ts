@@ -30,7 +30,7 @@ export type StartProgram = (
 ) => Promise<MemberProcess>
 
 export const startHere: StartProgram = async ({ file, args, ...place }, environment) => {
-  const options = { ...place, environment, stdin: 'pipe', bound: true } as const
+  const options = { ...place, environment, stdin: 'pipe', wholeTree: true } as const
   return new LocalProcess(await startCommand(file, args, options))
 }
 

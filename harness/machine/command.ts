@@ -13,6 +13,8 @@ import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { fileURLToPath } from 'node:url'
 import { systemCode, ToolUnavailableError, UserError } from './errors.ts'
+import type { ProcessInfo } from './process-info.ts'
+import { ProcessTree, TREE_MARKER } from './process-tree.ts'
 
 export type CommandOptions = {
   readonly cwd?: string
@@ -21,6 +23,8 @@ export type CommandOptions = {
   readonly stdin?: 'pipe' | 'ignore'
   /** Ctrl-C in the terminal does not reach it: it ends when it is told to by us. */
   readonly bound?: boolean
+  /** Signals reach everything it starts, and it counts as exited once all of that is gone. Implies `bound`. */
+  readonly wholeTree?: boolean
   /** It is not ours any more once it runs, as a browser is not. */
   readonly outlives?: boolean
   /** A fourth descriptor: a pipe for more output, or a channel on which it may hand a socket over. */
@@ -68,11 +72,17 @@ export async function startCommand(
   options: CommandOptions = {},
 ): Promise<RunningCommand> {
   const mark = options.outlives ? { [MARK]: undefined } : guarded()
+  const marker = options.wholeTree ? randomUUID() : undefined
   const child = around(() =>
     spawn(file, args, {
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
-      env: { ...process.env, ...options.environment, ...mark },
-      detached: options.bound ?? false,
+      env: {
+        ...process.env,
+        ...options.environment,
+        ...mark,
+        ...(marker && { [TREE_MARKER]: marker }),
+      },
+      detached: options.bound === true || options.wholeTree === true,
       stdio: [
         options.stdin ?? 'ignore',
         'pipe',
@@ -81,7 +91,8 @@ export async function startCommand(
       ],
     }),
   )
-  const running = new RunningCommand(child)
+  const tree = marker && child.pid ? new ProcessTree(child.pid, marker, announceToGuard) : undefined
+  const running = new RunningCommand(child, tree)
   await new Promise<void>((resolve, reject) => {
     child.once('spawn', resolve)
     child.once('error', (error) => reject(startFailure(file, error, options.install)))
@@ -131,10 +142,12 @@ export class RunningCommand implements AsyncDisposable {
   readonly fourth: Readable | undefined
   readonly exited: Promise<Exit>
   #child: ChildProcess
+  readonly #tree: ProcessTree | undefined
   #exit: Exit | undefined
   #stderrTail = ''
 
-  constructor(child: ChildProcess) {
+  constructor(child: ChildProcess, tree?: ProcessTree) {
+    this.#tree = tree
     this.#child = child
     this.pid = child.pid ?? 0
     this.stdout = child.stdout as Readable
@@ -146,8 +159,9 @@ export class RunningCommand implements AsyncDisposable {
       this.#stderrTail = (this.#stderrTail + text).slice(-STDERR_TAIL_CHARS)
     })
     this.exited = new Promise((resolve) => {
-      child.once('exit', (code, signal) => {
+      child.once('exit', async (code, signal) => {
         const atNs = Number(process.hrtime.bigint())
+        if (tree !== undefined) await tree.close()
         this.#exit = { code: code ?? undefined, signal: signal ?? undefined, atNs }
         resolve(this.#exit)
       })
@@ -196,7 +210,10 @@ export class RunningCommand implements AsyncDisposable {
 
   /** Returns whether there still was a process to signal. */
   signal(signal: NodeJS.Signals): boolean {
-    return this.#exit === undefined && this.#child.kill(signal)
+    if (this.#exit !== undefined) return false
+    if (this.#tree === undefined) return this.#child.kill(signal)
+    this.#tree.signal(signal)
+    return true
   }
 
   /** SIGTERM, and SIGKILL if that is not enough. Resolves when the process is gone. */
@@ -251,7 +268,7 @@ function startFailure(file: string, error: Error, install: string | undefined): 
   const code = systemCode(error)
   if (code === 'ENOENT' || code === 'EACCES') {
     const reason = code === 'ENOENT' ? 'is not installed' : 'may not be run'
-    const suggestion = install ?? `See that ${file} is installed and on the PATH.`
+    const suggestion = install ?? `Check that ${file} is installed and on the PATH.`
     return new ToolUnavailableError(`${file} ${reason}`, { suggestion, cause: error })
   }
   return new UserError(`${file} could not be started: ${error.message}`, { cause: error })
@@ -259,6 +276,11 @@ function startFailure(file: string, error: Error, install: string | undefined): 
 
 const MARK = 'SWIMBENCH_STARTED_BY'
 let markOfOurs: string | undefined
+let guardInput: Socket | undefined
+
+function announceToGuard(found: ProcessInfo): void {
+  guardInput?.write(`${JSON.stringify(found)}\n`)
+}
 
 /**
  * What a process has in its environment that is to end with this one. The first time, it starts the guard; only
@@ -284,8 +306,8 @@ function startGuard(variable: string): void {
   // Without it, what we start still ends when we tell it to.
   guard.on('error', () => {})
   guard.unref()
-  const stdin = guard.stdin as Socket
-  stdin.on('error', () => {}).unref()
+  guardInput = guard.stdin as Socket
+  guardInput.on('error', () => {}).unref()
 }
 
 /** The file that would run as `name`, looked up along the PATH. */

@@ -3,7 +3,7 @@
  * are only so many looks a second, however many processes there are: with more of them the past that is told grows
  * longer.
  */
-import { readThreadTimes, type ThreadTimes } from './thread-times.ts'
+import { readTreeTimes, type ThreadTimes } from './thread-times.ts'
 
 export type CpuWait = Pick<ThreadTimes, 'usedS' | 'waitedS'> & {
   /** How long ago this began. */
@@ -71,7 +71,7 @@ export class CpuWaits {
 
   #look(pid: number): Look | undefined {
     if (this.#threadsLeft <= 0) return undefined
-    const times = readThreadTimes(pid)
+    const times = readTreeTimes(pid)
     this.#threadsLeft -= times?.threads ?? 1
     return times && { ...times, atS: nowS() }
   }

@@ -1,44 +1,41 @@
 /**
- * A process of its own that outlives the one that started it by a moment. When that one is gone, in whatever
- * way, it kills what is left of the processes that were started: they, and all that they started themselves, are
- * known by a variable in their environment. It needs no help from other programs, and stopped processes end, too.
+ * A separate process that cleans up after the one that started it, however that one ends. It kills every process
+ * that inherited a marker variable, and those announced on stdin (one `ProcessInfo` per line) with their
+ * descendants, which may have cleared their environment. Stopped processes are killed too.
  */
-import { readdirSync, readFileSync, readSync } from 'node:fs'
+import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  descendantsOf,
+  isRunning,
+  killProcess,
+  listPids,
+  type ProcessInfo,
+  readProcess,
+  readVariable,
+} from './process-info.ts'
 
-/** A process that was being started at the end shows itself a little later. */
-const LOOKS = 4
-const LOOK_EVERY_MS = 100
+/** A process that was just being started appears a little later. */
+const SCANS = 4
+const SCAN_EVERY_MS = 100
 
-const [, , variable = ''] = process.argv
+const [name = '', value = ''] = (process.argv[2] ?? '').split('=')
 
-// Whoever tells everybody to end means the one that is guarded first.
+// A signal sent to all processes must end the guarded one first.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
-// Nothing is ever written there: reading ends with the guarded process. Meanwhile this one does nothing at all.
-readSync(0, new Uint8Array(1))
-for (let look = 0; look < LOOKS; look++) {
-  for (const pid of processesWith(`${variable}\0`)) kill(pid)
-  await sleep(LOOK_EVERY_MS)
-}
 
-function processesWith(text: string): number[] {
-  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
-  return pids.filter((pid) => environmentOf(pid).includes(text)).map(Number)
+const announced = new Map<number, ProcessInfo>()
+// Stdin closes when the guarded process ends.
+for await (const line of createInterface({ input: process.stdin })) {
+  if (!line.endsWith('}')) continue
+  const one = JSON.parse(line) as ProcessInfo
+  announced.set(one.pid, one)
 }
-
-/** Empty for processes of others, and for those that are gone. */
-function environmentOf(pid: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, 'latin1')
-  } catch {
-    return ''
-  }
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, 'SIGKILL')
-  } catch {
-    // Gone since it was looked at.
-  }
+const running = [...announced.values()].filter(isRunning)
+for (const one of [...running, ...running.flatMap(({ pid }) => descendantsOf(pid))])
+  killProcess(one)
+for (let scan = 0; scan < SCANS; scan++) {
+  const marked = listPids().filter((pid) => readVariable(pid, name) === value)
+  for (const one of marked.flatMap((pid) => readProcess(pid) ?? [])) killProcess(one)
+  await sleep(SCAN_EVERY_MS)
 }

@@ -5,6 +5,7 @@ export type ProcessInfo = {
   /** Of the process, also when asked about one of its threads. */
   readonly pid: number
   readonly parentPid: number
+  readonly sessionId: number
   readonly uid: number
   /** It has ended, but its parent has not asked for its exit code yet. */
   readonly isZombie: boolean
@@ -19,8 +20,18 @@ export function readProcess(pid: number): ProcessInfo | undefined {
   const [state = '', ...fields] = statFields(`/proc/${owner}/stat`)
   const startTicks = Number(fields[18])
   if (Number.isNaN(owner) || !Number.isFinite(startTicks)) return undefined
-  const parentPid = Number(fields[0])
-  return { pid: owner, parentPid, uid, isZombie: 'ZXx'.includes(state), startTicks }
+  const [parentPid, sessionId] = [Number(fields[0]), Number(fields[2])]
+  return { pid: owner, parentPid, sessionId, uid, isZombie: 'ZXx'.includes(state), startTicks }
+}
+
+export function listPids(): number[] {
+  return namesIn('/proc').map(Number).filter(Number.isInteger)
+}
+
+/** One variable of the environment that a process started with. Undefined for other users' processes. */
+export function readVariable(pid: number, name: string): string | undefined {
+  const entries = readText(`/proc/${pid}/environ`).split('\0')
+  return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1)
 }
 
 /** Whether this very process still runs, and not another one that has got its pid since. */

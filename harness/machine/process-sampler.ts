@@ -1,17 +1,18 @@
 /**
- * Reads the CPU time and memory of processes from /proc: when it starts, when it stops, and once a second
+ * Reads the CPU time and memory of process trees from /proc: when it starts, when it stops, and once a second
  * in between, which takes some ten microseconds for each process. At both ends it also looks at the machine.
  */
 import { readFileSync } from 'node:fs'
 import { runCommand } from './command.ts'
 import { type CpuTime, cpuTimeBetween, readCpuTime } from './cpu-time.ts'
+import { pidsOfTree } from './process-tree.ts'
 import { readThreadTimes } from './thread-times.ts'
 
 export type ProcessUsage = {
   /** CPU time that was used in `wallS`. */
   readonly cpuS: number
   readonly wallS: number
-  /** The highest that was seen. */
+  /** The peak of the sum over the process tree. */
   readonly rssBytes: number
 }
 
@@ -28,7 +29,18 @@ export interface CostSampler {
   readonly machine: CpuTime | undefined
 }
 
+type Reading = {
+  readonly parentPid: number
+  /** Includes the children that the process has waited for. */
+  readonly cpuS: number
+  readonly rssBytes: number
+}
+
 type Samples = {
+  /** The last reading of each process in the tree. */
+  readings: ReadonlyMap<number, Reading>
+  /** CPU time of exited processes that no parent in the tree accounts for. */
+  orphansCpuS: number
   firstCpuS: number
   firstAtNs: number
   lastCpuS: number
@@ -89,24 +101,35 @@ export class ProcessSampler implements CostSampler {
    */
   #look(isBorder: boolean): void {
     for (const pid of this.#pids()) {
-      const read = readProcess(pid, this.#ticksPerSecond, isBorder)
-      if (read === undefined) continue
-      const atNs = Number(process.hrtime.bigint())
-      const seen = this.#samples.get(pid)
-      if (seen === undefined) {
-        this.#samples.set(pid, {
-          firstCpuS: read.cpuS,
-          firstAtNs: atNs,
-          lastCpuS: read.cpuS,
-          lastAtNs: atNs,
-          rssBytesMax: read.rssBytes,
-        })
-      } else {
-        seen.lastCpuS = read.cpuS
-        seen.lastAtNs = atNs
-        seen.rssBytesMax = Math.max(seen.rssBytesMax, read.rssBytes)
+      const readings = new Map<number, Reading>()
+      for (const one of pidsOfTree(pid)) {
+        const reading = readProcess(one, this.#ticksPerSecond, isBorder)
+        if (reading !== undefined) readings.set(one, reading)
       }
+      if (readings.has(pid)) this.#samples.set(pid, updated(this.#samples.get(pid), readings))
     }
+  }
+}
+
+function updated(before: Samples | undefined, readings: ReadonlyMap<number, Reading>): Samples {
+  const atNs = Number(process.hrtime.bigint())
+  const sum = (key: 'cpuS' | 'rssBytes') =>
+    [...readings.values()].reduce((total, reading) => total + reading[key], 0)
+  let orphansCpuS = before?.orphansCpuS ?? 0
+  for (const [pid, { cpuS }] of before?.readings ?? []) {
+    let heir: number | undefined = pid
+    while (heir !== undefined && !readings.has(heir)) heir = before?.readings.get(heir)?.parentPid
+    if (heir === undefined) orphansCpuS += cpuS
+  }
+  const cpuS = sum('cpuS') + orphansCpuS
+  return {
+    readings,
+    orphansCpuS,
+    firstCpuS: before?.firstCpuS ?? cpuS,
+    firstAtNs: before?.firstAtNs ?? atNs,
+    lastCpuS: Math.max(before?.lastCpuS ?? 0, cpuS),
+    lastAtNs: atNs,
+    rssBytesMax: Math.max(before?.rssBytesMax ?? 0, sum('rssBytes')),
   }
 }
 
@@ -121,11 +144,7 @@ export async function readTicksPerSecond(): Promise<number> {
 }
 
 /** Undefined when the process is gone, or there is no /proc. */
-function readProcess(
-  pid: number,
-  ticksPerSecond: number,
-  isExact: boolean,
-): { readonly cpuS: number; readonly rssBytes: number } | undefined {
+function readProcess(pid: number, ticksPerSecond: number, isExact: boolean): Reading | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
     // The command name may hold anything, spaces and parentheses too; the fields follow its last one.
@@ -135,7 +154,12 @@ function readProcess(
     // Both are too low: ticks because parts of one are not counted, threads because those that have ended
     // are missing.
     const cpuS = Math.max(ticks / ticksPerSecond, isExact ? (readThreadTimes(pid)?.usedS ?? 0) : 0)
-    return { cpuS, rssBytes: Number(kibibytes ?? 0) * 1024 }
+    const childrenS = (Number(fields[13]) + Number(fields[14])) / ticksPerSecond
+    return {
+      parentPid: Number(fields[1]),
+      cpuS: cpuS + childrenS,
+      rssBytes: Number(kibibytes ?? 0) * 1024,
+    }
   } catch {
     return undefined
   }

@@ -1,5 +1,6 @@
 /** What the kernel's scheduler counts of threads, to the nanosecond. */
 import { readdirSync, readFileSync } from 'node:fs'
+import { pidsOfTree } from './process-tree.ts'
 
 export type ThreadTimes = {
   /** On a CPU. */
@@ -26,6 +27,14 @@ export function readThreadTimes(pid: number): ThreadTimes | undefined {
   }
   // Whoever runs has been on a CPU: a kernel that does not count says zero.
   return usedNs === 0 ? undefined : { usedS: usedNs / 1e9, waitedS: waitedNs / 1e9, threads }
+}
+
+/** The sum over the process tree whose root is `pid`. */
+export function readTreeTimes(pid: number): ThreadTimes | undefined {
+  const all = pidsOfTree(pid).flatMap((one) => readThreadTimes(one) ?? [])
+  if (all.length === 0) return undefined
+  const sum = (key: keyof ThreadTimes) => all.reduce((total, times) => total + times[key], 0)
+  return { usedS: sum('usedS'), waitedS: sum('waitedS'), threads: sum('threads') }
 }
 
 /** Zeros for a thread that has just ended. */

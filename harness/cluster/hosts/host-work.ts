@@ -128,7 +128,7 @@ export class HostWork implements HostServices, AsyncDisposable {
       ...place,
       environment,
       stdin: 'pipe',
-      bound: true,
+      wholeTree: true,
     })
     this.#commands.set(number, command)
     void this.#listen(number, command)

@@ -1,0 +1,147 @@
+/**
+ * A process and everything it starts. A process belongs to a tree if its parent does, if it is in the root's
+ * session, or if it inherited the tree's marker variable. Together these cover wrapper scripts, `setsid`, double
+ * forks and `env -i` without privileges. Without /proc, a tree is the root's process group.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import {
+  isRunning,
+  killProcess,
+  listPids,
+  type ProcessInfo,
+  readProcess,
+  readVariable,
+} from './process-info.ts'
+
+export const TREE_MARKER = 'SWIMBENCH_PROCESS_TREE'
+
+/** Sampling many trees in a row shares one scan of /proc. */
+const SCAN_VALID_MS = 100
+const POLL_MS = 10
+/** Bounds the work on processes that ignore us, such as those of another user. */
+const STOP_ROUNDS_MAX = 20
+const KILL_WAIT_MS_MAX = 2000
+
+/** By the pid of the root. */
+const trees = new Map<number, ProcessTree>()
+/** Each process on the machine is examined only once. */
+let examined: ReadonlySet<number> = new Set()
+let scannedAtMs = Number.NEGATIVE_INFINITY
+
+/** The pids in the tree whose root is `pid`, root first. Just `pid` if it is not the root of a tree. */
+export function pidsOfTree(pid: number): readonly number[] {
+  return trees.get(pid)?.pids ?? [pid]
+}
+
+export class ProcessTree {
+  readonly #rootPid: number
+  readonly #marker: string
+  readonly #onFound: (found: ProcessInfo) => void
+  /** Parents come before their children. */
+  readonly #processes = new Map<number, ProcessInfo>()
+  #isTerminating = false
+  #killedAtMs = Number.POSITIVE_INFINITY
+
+  /** The root has just been started, in a new session and with `TREE_MARKER` set to `marker`. */
+  constructor(rootPid: number, marker: string, onFound: (found: ProcessInfo) => void) {
+    this.#rootPid = rootPid
+    this.#marker = marker
+    this.#onFound = onFound
+    trees.set(rootPid, this)
+    const root = readProcess(rootPid)
+    if (root !== undefined) this.#add(root)
+  }
+
+  get pids(): readonly number[] {
+    if (performance.now() - scannedAtMs > SCAN_VALID_MS) ProcessTree.#scan()
+    return [...this.#processes.keys()]
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    if (signal === 'SIGKILL') this.#killedAtMs = Math.min(this.#killedAtMs, performance.now())
+    else if (signal !== 'SIGSTOP' && signal !== 'SIGCONT') this.#isTerminating = true
+    if (process.platform !== 'linux') {
+      this.#signalGroup(signal)
+      return
+    }
+    // Stopping first keeps a supervisor from restarting a killed child, and children from escaping as orphans.
+    if (signal === 'SIGSTOP' || signal === 'SIGKILL') this.#stopAll()
+    else ProcessTree.#scan()
+    if (signal === 'SIGSTOP') return
+    // Children first: a wrapper with job control must not wake up to find its child stopped.
+    for (const one of [...this.#processes.values()].reverse()) killProcess(one, signal)
+  }
+
+  /**
+   * Call when the root has exited; resolves when the rest is gone. The rest is killed unless it was signalled to
+   * terminate: a wrapper dies of SIGTERM at once, while its child may still be leaving gracefully.
+   */
+  async close(): Promise<void> {
+    if (!this.#isTerminating) this.signal('SIGKILL')
+    while (this.#isAlive() && performance.now() < this.#killedAtMs + KILL_WAIT_MS_MAX) {
+      await sleep(POLL_MS)
+    }
+    trees.delete(this.#rootPid)
+  }
+
+  #isAlive(): boolean {
+    ProcessTree.#scan()
+    return [...this.#processes.values()].some(isRunning)
+  }
+
+  /** Repeats until a scan finds nothing new, because a process may fork just before it stops. */
+  #stopAll(): void {
+    const stopped = new Set<ProcessInfo>()
+    for (let round = 0; round < STOP_ROUNDS_MAX; round++) {
+      for (const one of this.#processes.values()) {
+        if (!stopped.has(one)) killProcess(one, 'SIGSTOP')
+        stopped.add(one)
+      }
+      ProcessTree.#scan()
+      if ([...this.#processes.values()].every((one) => stopped.has(one))) return
+    }
+  }
+
+  #signalGroup(signal: NodeJS.Signals): void {
+    try {
+      process.kill(-this.#rootPid, signal)
+    } catch {
+      // The group is empty.
+    }
+  }
+
+  #add(found: ProcessInfo): void {
+    if (this.#processes.get(found.pid)?.startTicks === found.startTicks) return
+    this.#processes.set(found.pid, found)
+    this.#onFound(found)
+  }
+
+  #isAncestorOf({ parentPid, sessionId }: ProcessInfo): boolean {
+    return (
+      sessionId === this.#rootPid ||
+      [parentPid, sessionId].some((pid) => {
+        const known = this.#processes.get(pid)
+        return known !== undefined && isRunning(known)
+      })
+    )
+  }
+
+  /** Assigns new processes to their trees, and forgets those that are gone. */
+  static #scan(): void {
+    const present = new Set(listPids())
+    const all = [...trees.values()]
+    const fresh = [...present]
+      .filter((pid) => !examined.has(pid))
+      .flatMap((pid) => readProcess(pid) ?? [])
+    for (const one of fresh.sort((a, b) => a.startTicks - b.startTicks)) {
+      const marker = readVariable(one.pid, TREE_MARKER)
+      const owner = all.find((tree) => tree.#marker === marker || tree.#isAncestorOf(one))
+      if (owner !== undefined) owner.#add(one)
+    }
+    for (const tree of all) {
+      for (const pid of tree.#processes.keys()) if (!present.has(pid)) tree.#processes.delete(pid)
+    }
+    examined = present
+    scannedAtMs = performance.now()
+  }
+}
