@@ -45,7 +45,8 @@ export function detectionChart(
     tooltip: { valueFormatter: fn('percent') },
   })
   const series: ChartOption[] = [
-    steps('first suspicion', 'suspect', suspect),
+    // A flat line would claim that nobody suspected, when suspicions may just not be reported.
+    ...(suspect.length === 0 ? [] : [steps('first suspicion', 'suspect', suspect)]),
     steps('first dead verdict', 'second', dead),
     steps('all survivors agree', 'dead', all),
   ]

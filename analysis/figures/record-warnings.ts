@@ -9,6 +9,9 @@ import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { processOf } from './process-of.ts'
 import { healthyDeaths, healthySuspicions } from './repeated-runs.ts'
 
+/** The code of the warning that says why a cluster failed to form. */
+export const NOT_FORMED = 'cluster-not-formed'
+
 type Unwarned = Omit<RunRecord, 'warnings'>
 type Rule = (record: Unwarned) => readonly Warning[]
 
@@ -57,15 +60,22 @@ function when(holds: boolean, code: string, message: string, advice: string): Wa
 
 function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
   return when(
-    outcome !== 'complete',
+    // A cluster that failed to form has a warning of its own.
+    outcome === 'interrupted' || (outcome === 'failed' && durationS > 0),
     `run-${outcome}`,
     `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
     'What was measured until then is whole; run it again for the rest.',
   )
 }
 
-/** Simulated members know each other from the start. */
-export function hasNotConverged({ convergenceS, outcome, world }: Unwarned): boolean {
+/** False where it is unknown, and for simulated members, which know each other from the start. */
+export function hasNotConverged({
+  convergenceS,
+  outcome,
+  world,
+  falsePositives,
+}: Unwarned): boolean {
+  if (falsePositives.deaths === null) return false
   return convergenceS === null && outcome === 'complete' && world !== 'simulated'
 }
 
@@ -118,17 +128,17 @@ function agentsDied({ perAgent, hosts }: Unwarned): Warning[] {
 function falsePositives(record: Unwarned): Warning[] {
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
   return when(
-    (suspicions ?? 0) > 0,
+    (suspicions ?? deaths ?? 0) > 0,
     'false-positives',
-    `healthy members were suspected ${plural(suspicions ?? 0, 'time')} and declared dead ${plural(deaths ?? 0, 'time')}`,
+    `healthy members were ${suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `}declared dead ${plural(deaths ?? 0, 'time')}`,
     'See in the report whether the accusers were late themselves (lag), or raise --probe-timeout.',
   )
 }
 
-function missedCrashes({ detection }: Unwarned): Warning[] {
+function missedCrashes({ detection, falsePositives }: Unwarned): Warning[] {
   const missed = detection.filter(({ allDeadS }) => allDeadS === null).length
   return when(
-    missed > 0,
+    missed > 0 && falsePositives.deaths !== null,
     'crashes-missed',
     `${missed} of ${plural(detection.length, 'crash', 'crashes')} had not been noticed by every survivor when the member came back or the run ended`,
     'Leave more time between crash and restart, or run for longer.',

@@ -1,6 +1,7 @@
-/** How the cluster learned of crashes, and whom it accused wrongly. */
+/** The tables of detected crashes and of false positives. */
 import { agreementText } from '../../charts/detection-chart.ts'
 import { checkDetection } from '../../figures/detection/agreement.ts'
+import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatCount, formatDuration, formatDurationShort, plural } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
@@ -10,7 +11,9 @@ const ACCUSATIONS_MAX = 200
 /** What stands in for the chart of crashes. */
 export function detectionWords(record: RunRecord): (Block | undefined)[] {
   const never = { text: 'never', tone: 'bad' } as const
-  const after = (afterS: number | null): Cell => (afterS === null ? never : formatDuration(afterS))
+  const reported = reportedStates(record)
+  const after = (afterS: number | null, isReported = reported.membership): Cell =>
+    afterS !== null ? formatDuration(afterS) : isReported ? never : 'unknown'
   const table: Table = {
     kind: 'table',
     label: 'Crashes',
@@ -25,10 +28,10 @@ export function detectionWords(record: RunRecord): (Block | undefined)[] {
     rows: record.detection.map((crash) => [
       crash.member,
       formatDurationShort(crash.goneAtS),
-      after(crash.firstSuspectS),
+      after(crash.firstSuspectS, reported.suspicions),
       after(crash.firstDeadS),
       after(crash.allDeadS),
-      `${crash.detectedBy} of ${crash.survivors}`,
+      reported.membership ? `${crash.detectedBy} of ${crash.survivors}` : 'unknown',
     ]),
   }
   return [textOf(agreementText(checkDetection(record)).replace(/\.$/, '')), table]
@@ -38,22 +41,23 @@ export function accusationBlocks({
   accusations,
   falsePositives,
 }: RunRecord): (Block | undefined)[] {
-  const { suspicions, deaths } = falsePositives
-  if (suspicions === null || deaths === null) return []
+  const { deaths } = falsePositives
+  if (deaths === null) return []
+  const suspicions = falsePositives.suspicions ?? deaths
   if (suspicions + deaths + accusations.length === 0)
-    return [textOf('no healthy member was accused')]
+    return [textOf('no false positives were reported')]
   const left = suspicions - ACCUSATIONS_MAX
   const listed =
     accusations.length < suspicions ? `the first ${formatCount(accusations.length)} ` : ''
   const table: Table = {
     kind: 'table',
-    label: 'Accusations of healthy members',
+    label: 'False positives',
     columns: [
-      { name: 'accused', holds: 'text', rank: 0 },
-      { name: 'by', holds: 'text', rank: 0 },
-      { name: 'ended', holds: 'text', rank: 1 },
+      { name: 'member', holds: 'text', rank: 0 },
+      { name: 'reporter', holds: 'text', rank: 0 },
+      { name: 'outcome', holds: 'text', rank: 1 },
       { name: 'at', holds: 'number', rank: 2 },
-      { name: 'after', holds: 'number', rank: 3 },
+      { name: 'duration', holds: 'number', rank: 3 },
     ],
     rows: accusations
       .slice(0, ACCUSATIONS_MAX)
@@ -67,6 +71,8 @@ export function accusationBlocks({
     rowsShort: 5,
     ...(left > 0 && { more: `and ${formatCount(left)} more, ${listed}in record.json` }),
   }
-  const told = `healthy members were suspected ${plural(suspicions, 'time')} and declared dead ${plural(deaths, 'time')}`
-  return [textOf(told), part('detail', 'accusations', 'Accusations of healthy members', [table])]
+  const suspected =
+    falsePositives.suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `
+  const told = `healthy members were ${suspected}declared dead ${plural(deaths, 'time')}`
+  return [textOf(told), part('detail', 'accusations', 'False positives', [table])]
 }

@@ -13,10 +13,8 @@ export function interruptionSentences(summary: InterruptionSummary): string[] {
   const first =
     firstDeadS === undefined ? '' : `, after ${formatDuration(firstDeadS.mean)} on average`
   const verdict =
-    dead === 0
-      ? 'nobody declared them dead'
-      : `${dead === count ? 'all' : dead} declared dead${first}`
-  return [who, verdict]
+    dead === 0 ? 'none declared dead' : `${dead === count ? 'all' : dead} declared dead${first}`
+  return summary.isDeadKnown ? [who, verdict] : [who]
 }
 
 export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumber[] {
@@ -30,28 +28,28 @@ export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumbe
     },
     {
       label: 'Declared dead',
-      value: `${formatCount(dead)} of ${formatCount(count)}`,
+      value: summary.isDeadKnown ? `${formatCount(dead)} of ${formatCount(count)}` : 'unknown',
       note:
         shortestDeadS === undefined
           ? ''
           : kind === 'pause'
-            ? `the shortest pause of them: ${formatDuration(shortestDeadS)}`
+            ? `shortest such pause: ${formatDuration(shortestDeadS)}`
             : `after ${formatDuration(firstDeadS?.mean)}`,
       alarming: false,
     },
   ]
 }
 
-/** `all agreed again 1.20 s after the end`. */
+/** `reconverged 1.20 s after the fault ended`. */
 export function healingSentence({ agreedAfterS, never }: Healings): string {
-  if (never > 0 || agreedAfterS === undefined) return 'not all agreed again'
-  return `all agreed again ${formatDuration(agreedAfterS.mean)} after the end`
+  if (never > 0 || agreedAfterS === undefined) return 'the cluster did not reconverge'
+  return `reconverged ${formatDuration(agreedAfterS.mean)} after the fault ended`
 }
 
 export function healingNumber({ agreedAfterS, never }: Healings): HeadlineNumber {
   const interval = agreedAfterS?.interval?.map(formatDuration).join(' … ')
   return {
-    label: 'All agree again after',
+    label: 'Reconverged after',
     value: agreedAfterS === undefined ? 'never' : formatDuration(agreedAfterS.mean),
     note: never > 0 ? `not after ${plural(never, 'fault')}` : interval ? `95 %: ${interval}` : '',
     alarming: never > 0,

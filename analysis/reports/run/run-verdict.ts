@@ -1,8 +1,9 @@
 /** A run in one sentence: whether it can be used, and the first thing a reader should know of it. */
 import { healingsOf } from '../../figures/detection/healings.ts'
 import { interruptionsOf } from '../../figures/detection/interruptions.ts'
+import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatDurationShort, plural } from '../../figures/format.ts'
-import { hasNotConverged } from '../../figures/record-warnings.ts'
+import { hasNotConverged, NOT_FORMED } from '../../figures/record-warnings.ts'
 import {
   disturbedSuspicions,
   healthyDeaths,
@@ -13,7 +14,11 @@ import { asSentence, type Verdict } from '../document.ts'
 import { healingSentence, interruptionSentences } from './interruption-words.ts'
 
 export function verdictOf(record: RunRecord): Verdict {
+  if (record.warnings.some(({ code }) => code === NOT_FORMED)) {
+    return { tone: 'bad', text: 'The cluster did not form, so nothing was measured.' }
+  }
   const { outcome, detection } = record
+  const reported = reportedStates(record)
   const { sent, skipped, timedOut } = record.probes
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
   const ofDisturbed = disturbedSuspicions(record)
@@ -22,12 +27,12 @@ export function verdictOf(record: RunRecord): Verdict {
   const bad: string[] = []
   if (outcome === 'failed') bad.push('the run failed')
   if (outcome === 'interrupted') bad.push('the run was interrupted')
-  if (died > 0)
-    bad.push(`${plural(died, 'agent')} ended by ${died === 1 ? 'itself' : 'themselves'}`)
+  if (died > 0) bad.push(`${plural(died, 'agent')} exited unexpectedly`)
   if (sent !== null && skipped !== null && skipped > sent) {
     bad.push('most probes could not be sent in time')
   }
-  if (missed > 0) bad.push(`${plural(missed, 'crash', 'crashes')} not noticed by every survivor`)
+  if (missed > 0 && reported.membership)
+    bad.push(`${plural(missed, 'crash', 'crashes')} not detected by every survivor`)
   if (deaths !== null && deaths > 0) {
     bad.push(`healthy members declared dead ${plural(deaths, 'time')}`)
   }
@@ -38,31 +43,41 @@ export function verdictOf(record: RunRecord): Verdict {
   }
 
   const care: string[] = []
+  if (!reported.membership) {
+    care.push('failure detection is unknown: the implementation reported no member states')
+  } else if (!reported.failures && record.faults.length > 0) {
+    care.push(
+      'no member was ever reported as suspect or dead: check that the implementation reports these states',
+    )
+  }
   if (hasNotConverged(record)) care.push('not every member saw every other one alive')
   if (record.warnings.some(({ code }) => code === 'unreadable-events')) {
-    care.push('not all that members wrote could be read')
+    care.push('some member output could not be parsed')
   }
   if (suspicions !== null && suspicions > 0) {
     care.push(`healthy members suspected ${plural(suspicions, 'time')}`)
   }
   if (ofDisturbed > 0) {
-    care.push(`those to whom something was done suspected ${plural(ofDisturbed, 'time')}`)
+    care.push(`members with an injected fault suspected ${plural(ofDisturbed, 'time')}`)
   }
   // Probes of a crashed member must time out; of a healthy cluster none should.
   if (timedOut !== null && timedOut > 0 && record.faults.length === 0) {
     care.push(`${plural(timedOut, 'probe')} timed out`)
   }
 
-  // What nobody told is neither good nor bad.
+  // What is not reported is neither good nor bad.
   const fine: string[] = []
   if (detection.length > 0 && missed === 0) {
-    fine.push(`${allOf(detection.length)} noticed by every survivor`)
+    fine.push(`${allOf(detection.length)} detected by every survivor`)
   }
-  if (suspicions === 0) fine.push('no healthy member accused')
+  if (suspicions === 0 && reported.suspicions) fine.push('no false positives')
+  else if (deaths === 0 && !reported.suspicions)
+    fine.push('no healthy member reported dead (suspicions unknown)')
   if (timedOut === 0 && sent !== null && sent > 0) fine.push('every probe answered')
 
   const interruptions = interruptionsOf(record)
-  const healings = detection.length === 0 ? healingsOf(record.faults) : undefined
+  const healings =
+    detection.length === 0 && reported.failures ? healingsOf(record.faults) : undefined
   const story = [
     ...(interruptions === undefined ? [] : interruptionSentences(interruptions)),
     ...(healings === undefined ? [] : [healingSentence(healings)]),

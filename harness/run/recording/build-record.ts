@@ -67,7 +67,12 @@ export function buildRecord(
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
   )
-  const { cycles, members, lag } = measurement.told
+  const { cycles, lag } = measurement.told
+  const members = measurement.told.members && measurement.beganAtNs !== undefined
+  const omitsSuspicions =
+    options.program?.isOurs === false &&
+    facts.witnessed === undefined &&
+    measurement.views.omitsSuspicions
   const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
     goneAtS >= 0 && goneAtS < durationS
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
@@ -116,7 +121,9 @@ export function buildRecord(
     // When all go down at once, nobody is left to notice.
     detection: detection.filter((crash) => isMeasured(crash) && crash.survivors > 0),
     interruptions: interruptions.filter(isMeasured),
-    falsePositives: members ? falsePositives : UNKNOWN_ACCUSATIONS,
+    falsePositives: members
+      ? { ...falsePositives, ...(omitsSuspicions && { suspicions: null }) }
+      : UNKNOWN_ACCUSATIONS,
     accusations,
     ...sumsOf(perAgent, measurement, facts.sampler, durationS),
     telemetry: telemetryOf(measurement, facts.spansReceived),

@@ -41,7 +41,7 @@ export class ViewLog {
   #waiting: MemberEvent[] = []
   #waitingMax = WAITING_MAX
   #beganAtNs: number | undefined
-  #hasHeard = false
+  readonly #states = new Set<MemberEvent['state']>()
   readonly #unknown = new Set<string>()
 
   constructor(truth: Truth) {
@@ -51,7 +51,12 @@ export class ViewLog {
 
   /** Whether any agent tells what it thinks of others. */
   get isTold(): boolean {
-    return this.#hasHeard
+    return this.#states.size > 0
+  }
+
+  /** Members were declared dead, yet not one suspicion was reported. */
+  get omitsSuspicions(): boolean {
+    return this.#states.has('dead') && !this.#states.has('suspect')
   }
 
   /**
@@ -64,7 +69,7 @@ export class ViewLog {
   }
 
   take(event: MemberEvent): void {
-    this.#hasHeard = true
+    this.#states.add(event.state)
     this.#waiting.push(event)
     if (this.#waiting.length >= this.#waitingMax) this.#makeRoom()
   }

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import { interruptionsOf } from '../../../../analysis/figures/detection/interruptions.ts'
 import type { RunRecord } from '../../../../analysis/index.ts'
 import { interruptionSentences } from '../../../../analysis/reports/run/interruption-words.ts'
+import { shownRun } from '../../../support/shown-run.ts'
 
 type Interruption = RunRecord['interruptions'][number]
 
@@ -23,7 +24,7 @@ function away(member: string, some: Partial<Interruption> = {}): Interruption {
 }
 
 function said(...interruptions: Interruption[]): string {
-  const summary = interruptionsOf({ interruptions })
+  const summary = interruptionsOf(shownRun({ interruptions }))
   return summary === undefined ? '' : interruptionSentences(summary).join('; ')
 }
 
@@ -39,7 +40,7 @@ describe('members that were away and came back', () => {
     const unnoticed = { firstSuspectS: null, firstDeadS: null, allDeadS: null }
     assert.equal(
       said(away('a', { kind: 'pause', backAtS: 5.1, rejoinedAtS: 5.1, ...unnoticed })),
-      '1 member was paused for 100 ms; nobody declared them dead',
+      '1 member was paused for 100 ms; none declared dead',
     )
     assert.equal(said(), '')
   })

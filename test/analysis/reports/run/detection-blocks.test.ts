@@ -7,6 +7,7 @@ import {
 } from '../../../../analysis/reports/run/detection-blocks.ts'
 import { rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'
 import { shownRun } from '../../../support/shown-run.ts'
+import { untold } from '../../../support/untold-record.ts'
 
 const crash = {
   member: '127.0.0.1:9001',
@@ -29,6 +30,11 @@ describe('the detection of crashes', () => {
     assert.deepEqual(rowsIn(words, 'Crashes'), [
       ['127.0.0.1:9001', '10 s', '1.50 s', '3.50 s', '3.75 s', '2 of 2'],
     ])
+  })
+
+  test('says unknown for suspicions that an implementation does not report', () => {
+    const record = untold(shownRun({ detection: [{ ...crash, firstSuspectS: null }] }))
+    assert.equal(rowsIn(holding(detectionWords(record)), 'Crashes')[0]?.[2], 'unknown')
   })
 
   test('says never where nobody, or not everybody, noticed', () => {
@@ -55,7 +61,7 @@ describe('accusations of healthy members', () => {
   }
 
   test('are said to be none', () => {
-    assert.equal(saidIn(holding(accusationBlocks(shownRun()))), 'No healthy member was accused.')
+    assert.equal(saidIn(holding(accusationBlocks(shownRun()))), 'No false positives were reported.')
   })
 
   test('are counted, and told one by one', () => {
@@ -64,7 +70,7 @@ describe('accusations of healthy members', () => {
     const record = shownRun({ falsePositives, accusations: [accusation, open] })
     const told = holding(accusationBlocks(record))
     assert.equal(saidIn(told), 'Healthy members were suspected 2 times and declared dead 0 times.')
-    assert.deepEqual(rowsIn(told, 'Accusations of healthy members'), [
+    assert.deepEqual(rowsIn(told, 'False positives'), [
       ['b', 'a', 'refuted', '14.5 s', '400 ms'],
       ['b', 'a', 'open', '14.5 s', 'open at the end'],
     ])
@@ -73,7 +79,7 @@ describe('accusations of healthy members', () => {
   test('that are too many for a page are counted', () => {
     const accusations = Array.from({ length: 1500 }, () => accusation)
     const record = shownRun({ falsePositives: { suspicions: 1500, deaths: 0 }, accusations })
-    const table = tableIn(holding(accusationBlocks(record)), 'Accusations of healthy members')
+    const table = tableIn(holding(accusationBlocks(record)), 'False positives')
     assert.equal(table.rows.length, 200)
     assert.equal(table.more, 'and 1,300 more, in record.json')
   })
@@ -81,7 +87,7 @@ describe('accusations of healthy members', () => {
   test('that are too many for a record are counted, too', () => {
     const accusations = Array.from({ length: 1000 }, () => accusation)
     const record = shownRun({ falsePositives: { suspicions: 5e6, deaths: 0 }, accusations })
-    const table = tableIn(holding(accusationBlocks(record)), 'Accusations of healthy members')
+    const table = tableIn(holding(accusationBlocks(record)), 'False positives')
     assert.equal(table.more, 'and 4,999,800 more, the first 1,000 in record.json')
   })
 })

@@ -28,7 +28,7 @@ describe('the document of a run', () => {
 
   test('says what the run was, how it went, and how to make it again', () => {
     assert.equal(document.title, '8 agents, crash, 1m, preset default')
-    assert.match(document.verdict?.text ?? '', /all 4 crashes noticed by every survivor/)
+    assert.match(document.verdict?.text ?? '', /all 4 crashes detected by every survivor/)
     assert.deepEqual(runDocument(shownRun()).about, [
       '20261122-193301-steady-3x-ab12',
       'started 2026-11-22 19:33 UTC',

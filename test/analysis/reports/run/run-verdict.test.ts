@@ -11,23 +11,43 @@ describe('the verdict', () => {
   test('of a quiet run is good', () => {
     assert.deepEqual(verdictOf(steady), {
       tone: 'good',
-      text: 'No healthy member accused; every probe answered.',
+      text: 'No false positives; every probe answered.',
     })
     assert.equal(subjectOf(steady), '4 agents, steady, 30 s, preset default')
   })
 
   test('claims nothing of what nobody told', () => {
-    assert.equal(verdictOf(untold(steady)).text, 'No healthy member accused.')
+    assert.equal(
+      verdictOf(untold(steady)).text,
+      'No healthy member reported dead (suspicions unknown).',
+    )
     const silent = { ...untold(steady), falsePositives: { suspicions: null, deaths: null } }
-    assert.equal(verdictOf(silent).text, 'Nothing was measured.')
+    assert.equal(verdictOf(silent).tone, 'attention')
     assert.equal(subjectOf(silent), '4 members of serf, steady, 30 s')
+  })
+
+  test('of undetected pauses is good only if the implementation is known to report failures', () => {
+    const unnoticed = { firstSuspectS: null, firstDeadS: null, allDeadS: null, detectedBy: 0 }
+    const paused = {
+      ...crashed,
+      detection: [],
+      interruptions: crashed.detection.map((one) => ({
+        ...one,
+        ...unnoticed,
+        kind: 'pause' as const,
+      })),
+    }
+    assert.deepEqual(
+      [verdictOf(paused).tone, verdictOf(untold(paused)).tone],
+      ['good', 'attention'],
+    )
   })
 
   test('is not good where members never met, or wrote what nobody could read', () => {
     const warnings = [{ code: 'unreadable-events', message: '', advice: null }]
     assert.deepEqual(verdictOf({ ...steady, convergenceS: null, warnings }), {
       tone: 'attention',
-      text: 'Not every member saw every other one alive; not all that members wrote could be read; no healthy member accused; every probe answered.',
+      text: 'Not every member saw every other one alive; some member output could not be parsed; no false positives; every probe answered.',
     })
   })
 
@@ -35,7 +55,7 @@ describe('the verdict', () => {
     assert.ok(crashed.probes.timedOut > 0)
     assert.deepEqual(verdictOf(crashed), {
       tone: 'good',
-      text: 'All 4 crashes noticed by every survivor; no healthy member accused.',
+      text: 'All 4 crashes detected by every survivor; no false positives.',
     })
   })
 
@@ -62,7 +82,7 @@ describe('the verdict', () => {
     assert.equal(tone, 'bad')
     assert.equal(
       text,
-      'The run was interrupted; 1 agent ended by itself; 1 crash not noticed by every survivor; ' +
+      'The run was interrupted; 1 agent exited unexpectedly; 1 crash not detected by every survivor; ' +
         'healthy members declared dead 1 time; healthy members suspected 1 time.',
     )
   })

@@ -105,7 +105,7 @@ test('a run says what came out, how far to trust it, and where the rest is', () 
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
     `3 agents, steady, 30 s, preset default
-✗ 1 agent ended by itself; 2 probes timed out.
+✗ 1 agent exited unexpectedly; 2 probes timed out.
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
 converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 with changes
 
@@ -162,7 +162,7 @@ Where the round trip goes
   116 cycles split, 1 other could not be.
 
 Failure detection
-  No healthy member was accused.
+  No false positives were reported.
 
 Load and cost
   sent per agent                        19.9 messages/s, 179 B/s
