@@ -2,13 +2,10 @@
  * A cluster whose members are processes, here or on other hosts: started, watched, disturbed and ended. Use it with `await
  * using`: when it is disposed of, none of its processes is left.
  */
-import type { ProtocolConfig } from '../../agent/protocol/config.ts'
-import type { TransportChoice } from '../../agent/transport/transport.ts'
 import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
 import type { Cluster } from './cluster.ts'
-import type { LiveEyewitness } from './eyewitness/live-eyewitness.ts'
-import type { MemberProgram } from './implementations/implementation.ts'
+import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import { inParallel } from './in-parallel.ts'
 import { Incarnations } from './incarnations.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
@@ -17,34 +14,6 @@ import { loopback, type Place } from './place.ts'
 import { isRunning, type Slot, seedsFor } from './slot.ts'
 import { MemberViews } from './views.ts'
 import { Waiters } from './waiters.ts'
-
-export type ClusterOptions = {
-  /** Agents only understand members of a cluster with the same name. */
-  readonly name?: string
-  /** Whoever can read it may take part; without one, whoever reaches the agents (see `key-file.ts`). */
-  readonly keyFile?: string | undefined
-  readonly nodes: number
-  readonly agentsPerProcess: number
-  /** On loopback, 0 takes free ports; undefined those from 9000 on, or free ones. */
-  readonly basePort: number | undefined
-  /** Loopback when left out. */
-  readonly place?: Place
-  readonly protocol: ProtocolConfig
-  readonly seed: number
-  readonly spans: boolean
-  readonly transport: TransportChoice
-  /** SCHED_FIFO for the agents' protocol threads. */
-  readonly realtime?: boolean
-  /** How often our own agents report probe cycles; their default when left out. */
-  readonly reportMs?: number
-  /** Added to the agents' environment. */
-  readonly environment: Readonly<Record<string, string>>
-  readonly signal: AbortSignal
-  /** Our own agent of this build when left out. */
-  readonly program?: MemberProgram
-  /** Sees their packets, where members do not tell all by themselves. */
-  readonly eyewitness?: LiveEyewitness | undefined
-}
 
 /** What ended an agent, in its own words. */
 export type AgentFailure = {
@@ -295,21 +264,13 @@ export class ProcessCluster implements Cluster {
     addresses: readonly string[],
     seeds = seedsFor(addresses, this.slots),
   ): Promise<LaunchedProcess> {
-    const { name = 'swimbench', seed, reportMs, program, ...same } = this.#options
-    const number = this.#launches++
-    const options = {
-      ...same,
-      number,
+    const run = this.#place.at(addresses[0] ?? '')
+    const options = launchOptions(this.#options, {
+      number: this.#launches++,
       addresses,
       join: seeds,
-      clusterName: name,
-      // Spread out, so that runs with neighbouring seeds share no process's seed.
-      seed: Math.imul(seed + number + 1, 0x9e3779b1) >>> 0,
-      // Where other machines reach them, our agents have a key.
-      isWithoutKey: true,
-      run: this.#place.at(addresses[0] ?? ''),
-      ...(program === undefined ? { reportMs } : { program }),
-    }
+      run,
+    })
     const started = await LaunchedProcess.start(options, {
       line: async (one, text, isEvent) => {
         for (const observer of this.#observers) await observer.line(one, text, isEvent)

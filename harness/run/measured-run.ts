@@ -2,7 +2,6 @@
  * The part of a run that needs agents: they are started, come to agree, warm up, are measured while
  * the scenario has its way with them, and end. What they say ends up in a `Measurement`.
  */
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { isolationsOf } from '../../analysis/figures/detection/isolations.ts'
@@ -16,16 +15,20 @@ import { collectGarbage } from '../machine/collect-garbage.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import type { CostSampler } from '../machine/process-sampler.ts'
+import { pidsOfTree } from '../machine/process-tree.ts'
 import { NETWORK_CALLS } from '../machine/tools/call-filter.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
 import type { Attachment } from '../machine/tools/tool.ts'
 import type { NetworkUsage } from '../network/messages.ts'
 import type { VirtualNetwork } from '../network/virtual-network.ts'
+import { Formation } from './formation.ts'
 import { LiveView } from './live/live-view.ts'
 import { visit } from './live/visit.ts'
-import type { OpenCluster } from './open-cluster.ts'
+import type { ClusterObserver, OpenCluster } from './open-cluster.ts'
+import { awaitOpenCycles, REPORT_MS } from './open-cycles.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
 import { FaultLog } from './recording/fault-log.ts'
+import { recordHostGaps } from './recording/host-gaps.ts'
 import { Measurement } from './recording/measurement.ts'
 import { packetFaults } from './recording/packet-faults.ts'
 import type { RunCaptures } from './recording/run-captures.ts'
@@ -37,19 +40,6 @@ import type { RunPhases, RunState } from './run-phases.ts'
 import { perform } from './scenarios/perform.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'
 import { stageOn } from './scenarios/stage.ts'
-
-const REPORT_MS = 2000
-/** What agents may take to agree beyond the time they have for joining; starting them costs CPU. */
-const CONVERGENCE_SLACK_MS = 15_000
-const CONVERGENCE_MS_PER_AGENT = 200
-const OPEN_CYCLES_MS_MAX = 10_000
-
-/** After the end they are asked no more often. */
-const ASK_AGAIN_MS_MIN = 500
-const CROWD_ADVICE =
-  'So many agents may be more than this machine has room for while they join: take fewer of them, or give them more time with --join-timeout. '
-/** So many agents to a core join on a machine of 2 GHz in a few seconds. */
-const AGENTS_PER_CORE_EASY = 50
 
 export type MeasuredRunParts = {
   readonly id: string
@@ -138,20 +128,29 @@ export class MeasuredRun {
     const stop = AbortSignal.any([options.signal, this.#broken.signal])
     captures.failed.catch(() => this.#broken.abort())
     parts.network?.failed.catch((error) => this.#lose(error))
-    await using cluster = await parts.open(
-      {
-        line: (process, text, isEvent) => captures.event(process, text, isEvent),
-        event: (process, event) => {
-          this.measurement.take(process, event)
-          if (parts.spectator && event.event === 'member') this.#live.hear(event)
-        },
-        ended: (process) => this.#ended(process, parts.note),
+    const formation = new Formation(options)
+    const observer: ClusterObserver = {
+      line: (process, text, isEvent) => captures.event(process, text, isEvent),
+      event: (process, event) => {
+        formation.take(process, event)
+        this.measurement.take(process, event)
+        if (parts.spectator && event.event === 'member') this.#live.hear(event)
       },
-      stop,
-    )
-    this.#cluster = cluster
-    cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
-    const convergenceS = await this.#converge(cluster, parts, stop)
+      ended: (process) => this.#ended(process, parts.note),
+    }
+    const open = async () => {
+      this.#cluster = await parts.open(observer, stop)
+      this.#cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
+      return this.#cluster
+    }
+    await using cluster = await formation.form(open, phases, stop)
+    this.warnings.push(...formation.warnings)
+    if (cluster === undefined) return this.#result('failed', [...formation.started], null)
+    // Simulated members know each other from the start.
+    const convergenceS =
+      formation.convergedAtNs === undefined || parts.scenario.world === 'simulated'
+        ? null
+        : (formation.convergedAtNs - cluster.startedAtNs) / 1e9
     await this.#setWeather(cluster, options)
     phases.enter('warming-up', options.warmupMs)
     collectGarbage()
@@ -165,7 +164,14 @@ export class MeasuredRun {
       : options.signal.aborted
         ? 'interrupted'
         : 'failed'
-    const { addresses } = cluster
+    return this.#result(outcome, cluster.addresses, convergenceS)
+  }
+
+  #result(
+    outcome: RunRecord['outcome'],
+    addresses: readonly string[],
+    convergenceS: number | null,
+  ) {
     const [networkUsage, witnessed] = [this.#networkUsage, this.#witnessed]
     return { outcome, convergenceS, addresses, networkUsage, witnessed }
   }
@@ -178,34 +184,6 @@ export class MeasuredRun {
     for (const fault of packetFaults(weather)) this.#faults.add({ ...fault, startedAtNs })
   }
 
-  /** Waits until everybody sees everybody; null when that does not happen in time. */
-  async #converge(
-    cluster: Cluster,
-    { options, phases, id, scenario }: MeasuredRunParts,
-    stop: AbortSignal,
-  ): Promise<number | null> {
-    const { protocol, nodes, tracesDir } = options
-    const deadlineMs =
-      protocol.joinTimeoutMs + CONVERGENCE_SLACK_MS + nodes * CONVERGENCE_MS_PER_AGENT
-    phases.enter('converging', deadlineMs)
-    const isBroken = () => cluster.brokenBy !== undefined
-    // Kept when it is seen: what the same line goes on to say may undo it.
-    let convergedAtNs: number | undefined
-    const isConverged = () => {
-      convergedAtNs ??= cluster.convergedAtNs
-      return convergedAtNs !== undefined
-    }
-    await cluster.until(() => isConverged() || isBroken(), deadlineMs, stop)
-    if (isBroken() && !options.signal.aborted) {
-      throw new UserError(`${cluster.brokenBy} before the cluster had formed`, {
-        suggestion: `${isCrowded(options) ? CROWD_ADVICE : ''}What the agents said stands in ${tracesDir}/${id}/events.jsonl`,
-      })
-    }
-    // Simulated members know each other from the start: that is no figure.
-    if (convergedAtNs === undefined || scenario.world === 'simulated') return null
-    return (convergedAtNs - cluster.startedAtNs) / 1e9
-  }
-
   /** Has the tool that was asked for watch the agents from now on. */
   async #watch(
     cluster: Cluster,
@@ -216,7 +194,7 @@ export class MeasuredRun {
     const tool = TOOLS[options.tool]
     const capturePath = join(options.tracesDir, id, tool.captureName)
     try {
-      const { pids } = cluster
+      const pids = cluster.pids.flatMap(pidsOfTree)
       return await tool.attach({ pids, calls: NETWORK_CALLS, capturePath, signal })
     } catch (error) {
       // What an interruption cuts short is for the measured part to tell.
@@ -283,7 +261,8 @@ export class MeasuredRun {
       if (!scenario.endsRun) await cluster.wait((parts.endsAtNs - cluster.nowNs()) / 1e6, stop)
       isWhole = !stop.aborted
     } catch (error) {
-      const advice = error instanceof UserError ? error.suggestion : 'Look into the scenario.'
+      const advice =
+        error instanceof UserError ? error.suggestion : 'Check the code of the scenario.'
       const message = `the scenario failed: ${messageOf(error)}`
       this.warnings.push({ code: 'scenario-failed', message, advice: advice ?? null })
     }
@@ -293,62 +272,23 @@ export class MeasuredRun {
     this.#networkUsage = await network?.usage().catch(() => undefined)
     this.#cpuWaits.stop()
     if (hasProcesses) await sampler.stop()
-    if (hosts !== undefined) this.#tellGaps(hosts, cluster.addresses)
+    if (hosts !== undefined) {
+      this.warnings.push(...recordHostGaps(hosts, cluster.addresses, this.#faults))
+    }
     for (const message of (await watching?.stop()) ?? []) {
       this.warnings.push({ code: 'capture-incomplete', message, advice: null })
     }
     await this.#ask(cluster, patient, 'ended')
     this.#witnessed = testimony && witnessedBy(testimony, cluster.addresses)
     measurement.freeze()
-    if (isWhole) await this.#awaitOpenCycles(cluster, options)
+    if (isWhole) this.unaccounted = await awaitOpenCycles(cluster, measurement, options)
     return isWhole
-  }
-
-  /** A host that we could not reach was out of reach for the other hosts as well, as far as anybody knows. */
-  #tellGaps(hosts: Hosts, members: readonly string[]): void {
-    for (const host of hosts.all) {
-      const [away = [], others = []] = [true, false].map((isThere) =>
-        members.filter((member) => (hosts.hostOf(member) === host) === isThere),
-      )
-      for (const { fromNs, toNs } of host.gaps) {
-        for (const [from, to] of [
-          [away, others],
-          [others, away],
-        ] as const) {
-          this.#faults.add({ kind: 'cut', from, to, amount: null, startedAtNs: fromNs })(toNs)
-        }
-        const lastedS = (toNs - fromNs) / 1e9
-        this.warnings.push({
-          code: 'host-out-of-reach',
-          message: `host ${host.name} was out of reach for ${lastedS.toFixed(1)} s; its members count as cut off`,
-          advice: null,
-        })
-      }
-    }
   }
 
   /** Has everybody report, and says who did not. */
   async #ask(cluster: Cluster, signal: AbortSignal, when: 'began' | 'ended'): Promise<void> {
     const silent = await cluster.report(REPORT_MS, signal)
     this.warnings.push(...silentAgents(silent, when))
-  }
-
-  /** Until the end of every cycle that is still open has been told, or could have been. */
-  async #awaitOpenCycles(cluster: Cluster, { protocol, signal }: RunOptions): Promise<void> {
-    const { measurement } = this
-    const nowMs = () => cluster.nowNs() / 1e6
-    const healthMax = Math.max(...measurement.lives.map((life) => life.localHealthMax))
-    const longestMs = protocol.probeIntervalMs * (healthMax + 1) + REPORT_MS
-    // Agents report rarely by themselves, and most cycles are over after one interval.
-    const askEveryMs = Math.max(protocol.probeIntervalMs, ASK_AGAIN_MS_MIN)
-    const endMs = nowMs() + Math.min(longestMs, OPEN_CYCLES_MS_MAX)
-    while (nowMs() < endMs && !signal.aborted) {
-      const waitMs = Math.min(askEveryMs, endMs - nowMs())
-      await cluster.until(() => measurement.isSettled, waitMs, signal)
-      if (measurement.isSettled) return
-      await cluster.report(REPORT_MS, signal)
-    }
-    this.unaccounted = measurement.unaccounted
   }
 
   /** Without its network the cluster can only fall apart. */
@@ -365,12 +305,12 @@ export class MeasuredRun {
     }
     const words = process.describeEnd()
     // With a host, all of its members end for the same reason.
-    if (!this.#ends.has(words)) note(`${process.name} ended by itself: ${words}`)
+    const isNew = !this.#ends.has(words)
+    // Before the measurement, the error or the record's warnings give the reason.
+    if (isNew && this.measurement.beganAtNs !== undefined) {
+      note(`${process.name} exited unexpectedly: ${words}`)
+    }
     this.#ends.add(words)
     if (this.#cluster?.running.length === 0) this.#broken.abort()
   }
-}
-
-function isCrowded({ nodes }: RunOptions): boolean {
-  return nodes > AGENTS_PER_CORE_EASY * availableParallelism()
 }

@@ -1,5 +1,6 @@
 /** One run from start to record: everything is checked and opened, measured, and written down. */
 import { join } from 'node:path'
+import { NOT_FORMED } from '../../analysis/figures/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { LiveEyewitness } from '../cluster/eyewitness/live-eyewitness.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'
@@ -12,7 +13,7 @@ import { bystandersStandBack } from '../machine/bystanders.ts'
 import { staySmall } from '../machine/collect-garbage.ts'
 import { readCommit } from '../machine/commit.ts'
 import { readEnvironment } from '../machine/environment.ts'
-import { interrupted } from '../machine/errors.ts'
+import { interrupted, UserError } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import type { SeenPacket } from '../network/packet-reader.ts'
 import { VirtualNetwork } from '../network/virtual-network.ts'
@@ -35,7 +36,7 @@ const LONG_MS = 10 * 60_000
 /** Every export costs an idle agent some milliseconds of cold code; nobody waits for spans before the run is over. */
 const EXPORT_DELAY_MS = '60000'
 
-/** Runs `options.scenario` and leaves the record and its report on disk. */
+/** Runs `options.scenario` and leaves the record and its report on disk, even if it throws because no cluster formed. */
 export async function recordRun(options: RunOptions, observer: RunObserver): Promise<RunRecord> {
   const scenario = await plannedScenario(options)
   if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) staySmall()
@@ -45,13 +46,18 @@ export async function recordRun(options: RunOptions, observer: RunObserver): Pro
   const id = options.name ?? newRunId(what, startedAt, Math.random)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
   const run = new MeasuredRun(options)
+  let recorded: RunRecord
   try {
-    return await record(run, { options, observer, scenario, folders, startedAt })
+    recorded = await record(run, { options, observer, scenario, folders, startedAt })
   } catch (error) {
     await abandonRun(folders)
     if (!options.signal.aborted || run.measurement.beganAtNs !== undefined) throw error
     throw interrupted('interrupted before anything was measured', error)
   }
+  const failure = recorded.warnings.find(({ code }) => code === NOT_FORMED)
+  if (failure === undefined) return recorded
+  const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, 'events.jsonl')}`
+  throw new UserError(failure.message, { suggestion: `${failure.advice ?? ''} ${files}`.trim() })
 }
 
 type RunPlan = {
@@ -73,7 +79,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     readTicksPerSecond(),
   ])
   const { hosts: choice, basePort, signal } = options
-  if (choice !== undefined) plan.observer.note('Reaching the hosts.')
+  if (choice !== undefined) plan.observer.note('Connecting to the hosts.')
   await using hosts = choice && (await Hosts.open(choice, basePort, signal))
   const ofRoom = roomNote(options)
   if (ofRoom !== undefined) plan.observer.note(ofRoom)

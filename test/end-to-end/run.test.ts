@@ -2,14 +2,11 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
-import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
 import { ATTRIBUTES, SPAN_NAMES } from '../../agent/index.ts'
 import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
-import { ownAgent } from '../../harness/cluster/implementations/own-agent.ts'
 import { plainAttributes, spansOf } from '../../harness/cluster/receiver/otlp.ts'
 import { Receiver } from '../../harness/cluster/receiver/receiver.ts'
 import { UserError } from '../../harness/machine/errors.ts'
@@ -18,8 +15,6 @@ import { REALTIME_MISSING } from '../support/realtime.ts'
 import { agentPids, isGone, runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import type { ToldRecord } from '../support/told-record.ts'
-
-const ODD_AGENT = fileURLToPath(new URL('../support/odd-agent.ts', import.meta.url))
 
 function assertBalanced(counts: ToldRecord['probes']): void {
   assert.equal(counts.intended, counts.sent + counts.skipped)
@@ -305,26 +300,6 @@ describe('an interruption', () => {
     await assert.rejects(running, (error) => error instanceof UserError && error.exitCode === 130)
     assert.equal(isGone(pid), true)
     assert.deepEqual(await readdir(options.resultsDir), [])
-  })
-})
-
-describe('an agent that cannot join', () => {
-  test('ends the run at once, and is named with its process and what to do', async () => {
-    await using base = await temporaryFolder()
-    const odd = ownAgent({ file: process.execPath, args: [ODD_AGENT, 'stranded'] })
-    const program = { ...odd, commit: null }
-    const options = shortRun(base.path, { nodes: 200, agentsPerProcess: 200, program })
-    await assert.rejects(runShort(options), (error) => {
-      assert.ok(error instanceof UserError)
-      assert.match(
-        error.message,
-        /^agent 127\.0\.0\.1:\d+, one of 200 in process \d+, ended \(nobody answered\) before the cluster had formed$/,
-      )
-      const isSmall = 200 <= 50 * availableParallelism()
-      assert.equal(error.suggestion?.includes('--join-timeout'), !isSmall)
-      assert.match(error.suggestion ?? '', /events\.jsonl$/)
-      return true
-    })
   })
 })
 

@@ -1,6 +1,8 @@
 /** Starts a cluster, holds it under a prompt, and ends it. */
+
+import type { ClusterOptions } from '../../cluster/cluster-options.ts'
 import { makeKeyFile } from '../../cluster/key-file.ts'
-import { type ClusterOptions, ProcessCluster } from '../../cluster/process-cluster.ts'
+import { ProcessCluster } from '../../cluster/process-cluster.ts'
 import { ClusterPrompt } from './cluster-prompt.ts'
 
 /** After this the prompt comes anyhow: a cluster that does not meet is worth looking at. */

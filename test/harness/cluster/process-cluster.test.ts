@@ -4,8 +4,9 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { configFrom } from '../../../agent/index.ts'
 import { statusOf } from '../../../harness/cluster/agent-status.ts'
+import type { ClusterOptions } from '../../../harness/cluster/cluster-options.ts'
 import { ownAgent } from '../../../harness/cluster/implementations/own-agent.ts'
-import { type ClusterOptions, ProcessCluster } from '../../../harness/cluster/process-cluster.ts'
+import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 
 const NOBODY = { line() {}, event() {}, ended() {} }

@@ -1,0 +1,51 @@
+/** The options of a cluster of processes, and the launch options that follow from them for each process. */
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import type { TransportChoice } from '../../agent/transport/transport.ts'
+import type { LiveEyewitness } from './eyewitness/live-eyewitness.ts'
+import type { MemberProgram } from './implementations/implementation.ts'
+import type { LaunchOptions } from './launched-process.ts'
+import type { Place } from './place.ts'
+
+export type ClusterOptions = {
+  /** Agents only understand members of a cluster with the same name. */
+  readonly name?: string
+  /** Whoever can read it may take part; without one, whoever reaches the agents (see `key-file.ts`). */
+  readonly keyFile?: string | undefined
+  readonly nodes: number
+  readonly agentsPerProcess: number
+  /** On loopback, 0 takes free ports; undefined those from 9000 on, or free ones. */
+  readonly basePort: number | undefined
+  /** Loopback when left out. */
+  readonly place?: Place
+  readonly protocol: ProtocolConfig
+  readonly seed: number
+  readonly spans: boolean
+  readonly transport: TransportChoice
+  /** SCHED_FIFO for the agents' protocol threads. */
+  readonly realtime?: boolean
+  /** How often our own agents report probe cycles; their default when left out. */
+  readonly reportMs?: number
+  /** Added to the agents' environment. */
+  readonly environment: Readonly<Record<string, string>>
+  readonly signal: AbortSignal
+  /** Our own agent of this build when left out. */
+  readonly program?: MemberProgram
+  /** Sees their packets, where members do not tell all by themselves. */
+  readonly eyewitness?: LiveEyewitness | undefined
+}
+
+export function launchOptions(
+  { name = 'swimbench', seed, reportMs, program, ...shared }: ClusterOptions,
+  own: Pick<LaunchOptions, 'number' | 'addresses' | 'join' | 'run'>,
+): LaunchOptions {
+  return {
+    ...shared,
+    ...own,
+    clusterName: name,
+    // Spread out, so that runs with neighbouring seeds share no process's seed.
+    seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,
+    // Where other machines reach them, our agents have a key.
+    isWithoutKey: true,
+    ...(program === undefined ? { reportMs } : { program }),
+  }
+}

@@ -1,0 +1,30 @@
+/** Collects the outcomes of probe cycles that were still open when the measurement ended. */
+import type { Cluster } from '../cluster/cluster.ts'
+import type { Measurement } from './recording/measurement.ts'
+import type { RunOptions } from './run-options.ts'
+
+/** How long members may take to answer a request for their counters. */
+export const REPORT_MS = 2000
+const OPEN_CYCLES_MS_MAX = 10_000
+const ASK_AGAIN_MS_MIN = 500
+
+/** Returns the number of cycles whose outcome was never reported. */
+export async function awaitOpenCycles(
+  cluster: Cluster,
+  measurement: Measurement,
+  { protocol, signal }: RunOptions,
+): Promise<number> {
+  const nowMs = () => cluster.nowNs() / 1e6
+  const healthMax = Math.max(...measurement.lives.map((life) => life.localHealthMax))
+  const longestMs = protocol.probeIntervalMs * (healthMax + 1) + REPORT_MS
+  // Agents report rarely by themselves, and most cycles are over after one interval.
+  const askEveryMs = Math.max(protocol.probeIntervalMs, ASK_AGAIN_MS_MIN)
+  const endMs = nowMs() + Math.min(longestMs, OPEN_CYCLES_MS_MAX)
+  while (nowMs() < endMs && !signal.aborted) {
+    const waitMs = Math.min(askEveryMs, endMs - nowMs())
+    await cluster.until(() => measurement.isSettled, waitMs, signal)
+    if (measurement.isSettled) return 0
+    await cluster.report(REPORT_MS, signal)
+  }
+  return measurement.unaccounted
+}
