@@ -9,6 +9,7 @@ import { resolve } from 'node:path'
 
 const UNIT = globSync([
   'test/architecture.test.ts',
+  'test/compatibility/surface.test.ts',
   'test/{analysis,simulation}/**/*.test.ts',
   'test/agent/{process,protocol,wire}/**/*.test.ts',
   'test/harness/cli/{flags,interactive,terminal}/**/*.test.ts',

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { describe, test } from 'node:test'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'
 import { cli } from '../../../support/cli.ts'
-import { commandSurface, loadCommands } from '../../../support/command-surface.ts'
+import { loadCommands } from '../../../support/command-surface.ts'
 
 const manifest = JSON.parse(
   await readFile(new URL('../../../../package.json', import.meta.url), 'utf8'),
@@ -51,11 +51,6 @@ describe('the command line', () => {
       for (const line of help.split('\n').slice(1)) assert.ok(widthOf(line) <= 60, line)
     })
   }
-
-  test('offers what it has always offered: change test/fixtures/commands.json on purpose', async () => {
-    const fixture = new URL('../../../fixtures/commands.json', import.meta.url)
-    assert.deepEqual(await commandSurface(), JSON.parse(await readFile(fixture, 'utf8')))
-  })
 
   const misuses: readonly (readonly [string[], RegExp])[] = [
     [['rnu'], /^error: there is no command rnu\n {2}Did you mean swimbench run\?\n$/],
