@@ -1,9 +1,9 @@
 /** The scenario that somebody named: a built-in one, or a module of theirs. */
-import { basename, extname, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { basename, extname } from 'node:path'
 import { z } from 'zod'
 import { closest } from '../../machine/closest.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { importUserModule } from '../../machine/user-module.ts'
 import { SCENARIOS } from './registry.ts'
 import type { Scenario } from './scenario.ts'
 
@@ -49,7 +49,7 @@ export async function findScenario(nameOrFile: string): Promise<Scenario> {
   }
   let module: unknown
   try {
-    module = (await import(pathToFileURL(resolve(nameOrFile)).href)).default
+    module = await importUserModule(nameOrFile)
   } catch (error) {
     throw new UserError(`scenario ${nameOrFile} cannot be read: ${messageOf(error)}`, {
       suggestion:
