@@ -3,22 +3,22 @@
 import { type DetectionStage, detectionStages } from '../../figures/detection/detection-stages.ts'
 import { healingsOf } from '../../figures/detection/healings.ts'
 import { interruptionsOf } from '../../figures/detection/interruptions.ts'
+import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatCount, formatDuration, plural } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-words.ts'
 import { rttNumbers } from './rtt-numbers.ts'
-import { accusationNumber, cpuNumber } from './run-numbers.ts'
+import { accusationNumber, cpuNumber, unknownNumber } from './run-numbers.ts'
 
 export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
   if (record.detection.length === 0) return calmAnswer(record)
   const { firstSuspectS, firstDeadS, allDeadS } = detectionStages(record)
-  // Nobody is declared dead without a suspicion: where there was none, members do not tell of them.
-  const isTold = firstSuspectS.measured !== undefined || firstDeadS.measured === undefined
+  const { suspicions, membership } = reportedStates(record)
   return [
-    ...(isTold ? [stageNumber('Suspected after', firstSuspectS)] : []),
-    stageNumber('Declared dead after', firstDeadS),
-    stageNumber('Known to all after', allDeadS),
+    stageNumber('Suspected after', firstSuspectS, suspicions),
+    stageNumber('Declared dead after', firstDeadS, membership),
+    stageNumber('Known to all after', allDeadS, membership),
     accusationNumber(record),
   ]
 }
@@ -27,7 +27,7 @@ export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
 function calmAnswer(record: RunRecord): HeadlineNumber[] {
   const { faults } = record
   const interruptions = interruptionsOf(record)
-  const healings = healingsOf(faults)
+  const healings = reportedStates(record).failures ? healingsOf(faults) : undefined
   const numbers = [
     ...(interruptions === undefined ? [] : interruptionNumbers(interruptions)),
     ...(healings === undefined ? [] : [healingNumber(healings)]),
@@ -42,7 +42,9 @@ function calmAnswer(record: RunRecord): HeadlineNumber[] {
 function stageNumber(
   label: string,
   { measured, missed, expected }: DetectionStage,
+  isReported: boolean,
 ): HeadlineNumber {
+  if (!isReported) return unknownNumber(label)
   const range = measured?.interval?.map(formatDuration).join(' … ')
   const theory = expected && [...new Set(expected.map(formatDuration))].join(' … ')
   const notes = [

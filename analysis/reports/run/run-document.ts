@@ -1,5 +1,7 @@
 /** What there is to say of a run: how it went, its figures and their doubts, then what explains them. */
+
 import { runCharts } from '../../charts/run-charts.ts'
+import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatDuration } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import {
@@ -107,9 +109,10 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   }
 }
 
-function convergenceOf({ convergenceS, world }: RunRecord): string[] {
+function convergenceOf(record: RunRecord): string[] {
+  const { convergenceS, world } = record
   if (convergenceS !== null) return [`converged in ${formatDuration(convergenceS)}`]
-  return world === 'simulated' ? [] : ['never converged']
+  return world === 'simulated' || !reportedStates(record).membership ? [] : ['never converged']
 }
 
 function aboutOf(record: RunRecord): string[] {

@@ -1,6 +1,7 @@
 /** The numbers a reader looks for first, each with what is needed to judge it.  */
 
 import { lossTheory } from '../../figures/detection/loss-theory.ts'
+import { reportedStates } from '../../figures/detection/reported-states.ts'
 import {
   ABSENT,
   formatBytes,
@@ -25,9 +26,19 @@ export function cpuNumber({ cpu, faults }: RunRecord): HeadlineNumber {
   }
 }
 
+export function unknownNumber(label: string): HeadlineNumber {
+  return { label, value: 'unknown', note: 'not reported by the members', alarming: false }
+}
+
 export function accusationNumber(record: RunRecord): HeadlineNumber {
   const { suspicions } = record.falsePositives
   const [deaths, ofDisturbed] = [healthyDeaths(record), disturbedSuspicions(record)]
+  const label = 'False accusations'
+  if (suspicions === null) {
+    if (deaths === null) return unknownNumber(label)
+    const note = 'healthy members declared dead; suspicions are not reported'
+    return { label, value: formatCount(deaths), note, alarming: deaths > 0 }
+  }
   const theory = lossTheory(record)
   const notes = [
     deaths === null
@@ -39,10 +50,10 @@ export function accusationNumber(record: RunRecord): HeadlineNumber {
     theory === undefined ? '' : `SWIM paper: ${theory.interval.map(formatCount).join(' … ')}`,
   ]
   return {
-    label: 'False accusations',
+    label,
     value: formatCount(suspicions),
     note: notes.filter((note) => note !== '').join('; '),
-    alarming: suspicions !== null && suspicions > 0,
+    alarming: suspicions > 0,
   }
 }
 
@@ -92,8 +103,11 @@ function answeredShare({ probes: { sent, acked, ackedIndirect } }: RunRecord): s
   return `${formatPercent((acked + ackedIndirect) / sent)} answered`
 }
 
-function convergenceNumber({ convergenceS, config }: RunRecord): HeadlineNumber {
+function convergenceNumber(record: RunRecord): HeadlineNumber {
+  const { convergenceS, config, outcome } = record
   const isMissing = convergenceS === null
+  if (isMissing && outcome !== 'failed' && !reportedStates(record).membership)
+    return unknownNumber('Converged in')
   const note = isMissing ? 'not all members were seen by all' : plural(config.nodes, 'agent')
   const value = formatDuration(convergenceS)
   return { label: 'Converged in', value, note, alarming: isMissing }

@@ -41,3 +41,17 @@ describe('what a run is about', () => {
     assert.doesNotMatch(suspected?.note ?? '', /expected/)
   })
 })
+
+test('detection times are unknown when members report no membership', () => {
+  const { record } = sampleRun({ agents: 4, durationS: 60, crashes: 2 })
+  const unseen = { firstSuspectS: null, firstDeadS: null, allDeadS: null, detectedBy: 0 }
+  const numbers = headlineNumbers({
+    ...record,
+    falsePositives: { suspicions: null, deaths: null },
+    detection: record.detection.map((crash) => ({ ...crash, ...unseen })),
+  })
+  assert.deepEqual(
+    numbers.map(({ value }) => value),
+    Array(4).fill('unknown'),
+  )
+})
