@@ -1,19 +1,24 @@
 /** Bytes in pieces of any size → lines of text, without colours. */
+
+import { TextNormalizer } from '../records/text-decoding.ts'
 import { TextLines } from '../records/text-lines.ts'
 import { Uncoloured } from './uncoloured.ts'
 
 export class PlainLines {
+  readonly #normalizer = new TextNormalizer()
   readonly #colours = new Uncoloured()
   readonly #decoder = new TextDecoder()
   readonly #lines = new TextLines()
 
   /** The lines that end in this piece. */
   push(piece: Uint8Array): string[] {
-    return this.#lines.push(this.#decoder.decode(this.#colours.read(piece), { stream: true }))
+    const bytes = this.#colours.read(this.#normalizer.push(piece))
+    return this.#lines.push(this.#decoder.decode(bytes, { stream: true }))
   }
 
   /** The last line, if no line break ends it. */
   end(): string[] {
-    return [...this.#lines.push(this.#decoder.decode()), ...this.#lines.end()]
+    const bytes = this.#colours.read(this.#normalizer.end())
+    return [...this.#lines.push(this.#decoder.decode(bytes)), ...this.#lines.end()]
   }
 }

@@ -1,15 +1,29 @@
 /** The little of CSV (RFC 4180) that the text tables need: quoting a field, splitting a line, reading rows. */
 import { TextLines } from './text-lines.ts'
 
-const NEEDS_QUOTES = /[",\r\n]/
+/** Spreadsheets may also split fields at semicolons and tabs. */
+const NEEDS_QUOTES = /[",;\t\r\n]/
+/** Text that a spreadsheet would evaluate. Leading apostrophes match too, which makes the guard reversible. */
+const FORMULA = /^'*(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
 
-export function csvField(text: string): string {
+/** Formats one field. Text that looks like a formula gets a leading apostrophe, which `splitCsvLine` removes. */
+export function csvField(value: string | number | boolean | null | undefined): string {
+  if (typeof value !== 'string') return String(value ?? '')
+  const text = FORMULA.test(value) ? `'${value}` : value
   return NEEDS_QUOTES.test(text) ? `"${text.replaceAll('"', '""')}"` : text
+}
+
+function withoutFormulaGuard(field: string): string {
+  return field.startsWith("'") && FORMULA.test(field) ? field.slice(1) : field
 }
 
 /** Undefined when the quotes do not match. */
 export function splitCsvLine(line: string): string[] | undefined {
-  if (!line.includes('"')) return line.split(',')
+  const fields = line.includes('"') ? splitQuoted(line) : line.split(',')
+  return line.includes("'") ? fields?.map(withoutFormulaGuard) : fields
+}
+
+function splitQuoted(line: string): string[] | undefined {
   const fields: string[] = []
   let position = 0
   for (;;) {
@@ -104,6 +118,9 @@ export class TableReader {
   #row = ''
   #hasOpenQuote = false
   #lineNumber = 1
+  /** The text up to the end of the header, which shows whether CR ends lines or is data in quoted fields. */
+  #head: string | undefined = ''
+  #hasCrLineEnds = false
 
   /** The table has one of the headers. `take` gets as many fields as that names, and says why they are no row. */
   constructor(
@@ -114,11 +131,22 @@ export class TableReader {
     this.#take = take
   }
 
-  push(text: string): void {
+  push(chunk: string): void {
+    let text = chunk
+    if (this.#head !== undefined) {
+      this.#head += chunk
+      const lineEnd = /\n|\r(?=[^\n])/.exec(this.#head)?.[0]
+      if (lineEnd === undefined && this.#head.length <= ROW_CHARS_MAX) return
+      this.#hasCrLineEnds = lineEnd === '\r'
+      text = this.#head
+      this.#head = undefined
+    }
+    if (this.#hasCrLineEnds) text = text.replaceAll('\r', '\n')
     for (const line of this.#lines.push(text)) this.#line(line)
   }
 
   end(): { readonly problems: readonly LineProblem[]; readonly problemCount: number } {
+    if (this.#head) this.#line(this.#head)
     for (const line of this.#lines.end()) this.#line(line)
     if (this.#row !== '') this.#endRow()
     if (this.#columns === 0) this.#problems.add(1, 'the text is empty')

@@ -5,7 +5,7 @@
 
 type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-type DecodingOptions = {
+export type DecodingOptions = {
   /** Leave CR and CRLF unchanged, for formats in which they can be data (quoted CSV fields). */
   readonly keepLineEnds?: boolean
 }
@@ -114,6 +114,16 @@ export class StreamingTextDecoder {
 export function decodeText(bytes: Uint8Array, options: DecodingOptions = {}): string {
   const decoder = new StreamingTextDecoder(options)
   return decoder.push(bytes) + decoder.end()
+}
+
+/** Decodes a stream. */
+export async function* decodeChunks(
+  chunks: AsyncIterable<Uint8Array>,
+  options: DecodingOptions = {},
+): AsyncGenerator<string, void> {
+  const decoder = new StreamingTextDecoder(options)
+  for await (const chunk of chunks) yield decoder.push(chunk)
+  yield decoder.end()
 }
 
 function concatenate(first: Uint8Array, second: Uint8Array): Uint8Array {

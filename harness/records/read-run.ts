@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { ProbeTableParser } from '../../analysis/records/probe-csv.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
+import { decodeChunks } from '../../analysis/records/text-decoding.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { parseViewChanges } from '../../analysis/records/view-csv.ts'
 import { messageOf, systemCode } from '../machine/errors.ts'
@@ -31,7 +32,7 @@ export async function readRunData(folder: string): Promise<RunData> {
   }
   let views: readonly ViewChange[] = []
   try {
-    const read = parseViewChanges(await readText(viewsPath))
+    const read = parseViewChanges(await readText(viewsPath, { keepLineEnds: true }))
     views = read.changes
     if (read.problemCount > 0) problems.push(lines(viewsPath, read))
   } catch (error) {
@@ -46,11 +47,14 @@ async function readProbes(
 ): Promise<ReturnType<ProbeTableParser['end']> & { readonly damage: unknown }> {
   const file = (await openRegular(path)).createReadStream()
   // Whoever reads hears of failures.
-  const text = pipeline(file, createGunzip(), () => {}).setEncoding('utf8')
+  const text = decodeChunks(
+    pipeline(file, createGunzip(), () => {}),
+    { keepLineEnds: true },
+  )
   const parser = new ProbeTableParser()
   let damage: unknown
   try {
-    for await (const chunk of text as AsyncIterable<string>) parser.push(chunk)
+    for await (const chunk of text) parser.push(chunk)
   } catch (error) {
     if (systemCode(error)?.startsWith('Z_') !== true) throw error
     damage = error

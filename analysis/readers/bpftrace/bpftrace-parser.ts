@@ -51,7 +51,7 @@ export class BpftraceParser implements CaptureParser {
   }
 
   #line(line: string): void {
-    const text = line.endsWith('\r') ? line.slice(0, -1) : line
+    const text = line.trimEnd()
     const noted = text.startsWith('@') ? NOTED.exec(text) : null
     if (noted !== null) {
       this.#noted(text, noted)

@@ -16,7 +16,7 @@ import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import { descriptorIn, PrintedCall } from './printed-call.ts'
 
 const LINE =
-  /^ *(?<start>\?|\d{1,14}\.\d{1,6}) \( *(?:(?<duration>\d{1,14}\.\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<said>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
+  /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<said>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
 const CONTINUED = /^ ?\.\.\. \[continued\]: (?<name>\w+)\(\)\) +=(?: (?<result>.*))?$/
 /** Of a process that perf has not met, as `getppid` may return, it prints nothing. */
 const WHOLE = /^(?<name>\w+)\((?<args>.*)\) +=(?: (?<result>\S.*))?$/
@@ -119,7 +119,7 @@ export class PerfTraceParser implements CaptureParser {
 type Times = { readonly tid: number; readonly startNs: number; readonly durationNs: number }
 
 function nanoseconds(ms: string): number {
-  return Math.round(Number(ms) * 1e6)
+  return Math.round(Number(ms.replace(',', '.')) * 1e6)
 }
 
 /** `17`, `0x7fdd700de000`, `0 (Timeout)`, `1923 (sh)`; NaN for `?` and for names such as `RDWR|NONBLOCK`. */

@@ -2,7 +2,8 @@
 
 export const NUL = 0x00
 export const NEWLINE = 0x0a
-export const RETURN = 0x0d
+const TAB = 0x09
+const RETURN = 0x0d
 export const SPACE = 0x20
 export const QUOTE = 0x22
 export const PERCENT = 0x25
@@ -60,4 +61,20 @@ export function asciiText(bytes: Uint8Array, from: number, to: number): string {
   }
   for (; at < to; at++) text += String.fromCharCode(bytes[at] ?? 0)
   return text
+}
+
+/** A point, or the comma that some locales use. */
+export function isDecimalMark(byte: number): boolean {
+  return byte === DOT || byte === COMMA
+}
+
+/** Where `bytes[from..to]` ends without trailing whitespace. */
+export function trimmedEnd(bytes: Uint8Array, from: number, to: number): number {
+  let end = to
+  while (end > from && isPadding(bytes[end - 1] ?? NUL)) end--
+  return end
+}
+
+function isPadding(byte: number): boolean {
+  return byte <= SPACE && (byte === SPACE || byte === TAB || byte === RETURN || byte === NUL)
 }

@@ -53,7 +53,7 @@ export class CountTable {
     for (const [index, width] of this.#widths.entries()) {
       const isLast = index === this.#widths.length - 1
       const cell = isLast ? line.slice(at) : line.slice(at, at + width)
-      cells.set(this.#headings[index] ?? '', cell.trim())
+      cells.set(this.#headings[index] ?? '', cell.trim().replace(',', '.'))
       at += width + 1
     }
     const name = cells.get('syscall') ?? ''

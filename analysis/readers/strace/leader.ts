@@ -9,6 +9,7 @@ import {
   COLON,
   DOT,
   GREATER,
+  isDecimalMark,
   LESS,
   LETTER_P,
   NINE,
@@ -184,7 +185,7 @@ export class Leader {
     }
     this.#whole = whole
     this.#digits = at - from
-    this.#hasFraction = byte === DOT
+    this.#hasFraction = isDecimalMark(byte)
     this.#fractionNs = 0
     return this.#hasFraction ? this.#fraction(bytes, at + 1) : at
   }

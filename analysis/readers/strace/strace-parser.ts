@@ -12,9 +12,9 @@ import {
   OPEN_PAREN,
   PERCENT,
   PLUS,
-  RETURN,
   SPACE,
   spells,
+  trimmedEnd,
 } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
 import { type CallName, callName } from './call-name.ts'
@@ -106,13 +106,9 @@ export class StraceParser implements CaptureParser {
   #line(bytes: Uint8Array, start: number, end: number, isCut = false): void {
     this.#counts.lines++
     let from = start
-    let to = end
-    const last = bytes[end - 1]
-    if (last === RETURN || last === NUL || bytes[start] === NUL) {
-      while (to > from && (bytes[to - 1] === RETURN || bytes[to - 1] === NUL)) to--
-      // A hole in front: somebody emptied the file while strace wrote it.
-      while (from < to && bytes[from] === NUL) from++
-    }
+    const to = trimmedEnd(bytes, start, end)
+    // Leading NUL bytes remain when a file is truncated while strace writes to it.
+    while (from < to && bytes[from] === NUL) from++
     if (from === to) {
       this.#counts.continuations++
       return

@@ -10,6 +10,7 @@ import {
   EQUALS,
   GREATER,
   hexDigit,
+  isDecimalMark,
   isDigit,
   LESS,
   LETTER_E,
@@ -96,7 +97,7 @@ export class Tail {
       if (byte >= ZERO && byte <= NINE) {
         value += (byte - ZERO) * scale
         scale *= 10
-      } else if (byte === DOT && digits === 0) digits = to - 2 - at
+      } else if (isDecimalMark(byte) && digits === 0) digits = to - 2 - at
       else break
     }
     const durationNs = value * (UNIT_NS[digits] ?? Number.NaN)

@@ -56,13 +56,7 @@ export function comparisonCsv({ metrics }: Comparison): string {
       verdict: metric.verdict,
       blocks_to_decide: metric.blocksToDecide,
     }
-    return COLUMNS.map((column) => csvCell(cells[column])).join(',')
+    return COLUMNS.map((column) => csvField(cells[column])).join(',')
   })
   return `${[COLUMNS.join(','), ...rows].join('\n')}\n`
-}
-
-/** A spreadsheet takes what begins like a formula for one. */
-function csvCell(value: string | number | null): string {
-  if (typeof value !== 'string') return value === null ? '' : String(value)
-  return csvField(/^[=+@\t-]/.test(value) ? `'${value}` : value)
 }

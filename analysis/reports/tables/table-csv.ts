@@ -3,9 +3,9 @@ import { csvField } from '../../records/csv.ts'
 import type { RunTable } from './run-tables.ts'
 
 export function tableCsv({ columns }: RunTable): string {
-  const lines = [columns.map(({ name }) => name).join(',')]
+  const lines = [columns.map(({ name }) => csvField(name)).join(',')]
   for (const row of columns[0]?.values.keys() ?? []) {
-    lines.push(columns.map(({ values }) => csvField(String(values[row] ?? ''))).join(','))
+    lines.push(columns.map(({ values }) => csvField(values[row])).join(','))
   }
   return `${lines.join('\n')}\n`
 }

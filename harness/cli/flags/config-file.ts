@@ -5,6 +5,7 @@
 import { readFile } from 'node:fs/promises'
 import { type Command, Parser } from '@oclif/core'
 import { z } from 'zod'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { closest } from '../../machine/closest.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { describeFailure } from '../command-line/failure.ts'
@@ -91,7 +92,7 @@ function argsOf(
 async function readConfig(path: string): Promise<z.infer<typeof configFile>> {
   let text: string
   try {
-    text = await readFile(path, 'utf8')
+    text = decodeText(await readFile(path))
   } catch (error) {
     const why = systemCode(error) === 'ENOENT' ? 'there is no such file' : messageOf(error)
     throw refused(path, why, error)

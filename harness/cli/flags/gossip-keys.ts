@@ -1,6 +1,7 @@
 /** The keys of clusters that encrypt what they say, as Serf, Consul, Nomad and Docker do. */
 import { readFile } from 'node:fs/promises'
 import { Flags } from '@oclif/core'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { UserError } from '../../machine/errors.ts'
 
 const KEY_BYTES = [16, 24, 32]
@@ -8,14 +9,14 @@ const LOGGED = /Keys:\[\[([\d \][]+)\]\]/g
 
 export const gossipKeyFlag = Flags.string({
   summary:
-    'A file with the keys of an encrypted cluster, as serf keygen makes them; of Docker Swarm, the log of dockerd until 12 hours after its start.',
+    'File with the gossip keys of an encrypted cluster (base64, as from serf keygen). For Docker Swarm, pass the dockerd log (usable for 12 hours after startup).',
   helpValue: '<file>',
 })
 
 /** One in each line, in base64; a keyring as it lies beside a member; or a log that has them. */
 export async function readGossipKeys(path: string | undefined): Promise<Uint8Array[]> {
   if (path === undefined) return []
-  const text = await readFile(path, 'utf8').catch((cause: Error) => {
+  const text = await readFile(path).then(decodeText, (cause: Error) => {
     throw new UserError(`${path} cannot be read: ${cause.message}`, { cause, exitCode: 2 })
   })
   const logged = loggedIn(text)

@@ -11,6 +11,7 @@ import { SAMPLE_UNITS, sampleRuns } from '../../../analysis/figures/history/samp
 import { type ParsedSamples, parseSampleText } from '../../../analysis/readers/sample-text.ts'
 import type { Side } from '../../../analysis/records/comparison.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 
 /** A label has no slash, so that a path with a = in one of its folders is a path. */
@@ -103,7 +104,7 @@ async function readSamples(path: string): Promise<SampleFile> {
     const found = await stat(path)
     if (found.isDirectory()) throw new Error('it is a folder; name the files in it: folder/*')
     if (found.size > FILE_BYTES_MAX) throw new Error('it is larger than 256 MiB')
-    return { path, ...parseSampleText(await readFile(path, 'utf8')) }
+    return { path, ...parseSampleText(decodeText(await readFile(path))) }
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${messageOf(error)}`, { cause: error })
   }

@@ -4,25 +4,31 @@
  */
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
+import { createInterface } from 'node:readline'
+import { Readable } from 'node:stream'
 import { formatBytes } from '../../../analysis/figures/format.ts'
+import {
+  type DecodingOptions,
+  decodeChunks,
+  decodeText,
+} from '../../../analysis/records/text-decoding.ts'
 import { systemCode } from '../errors.ts'
 
 /** Far more than anything that is written in one piece, and half of what V8 can hold as text. */
 const TEXT_BYTES_MAX = 256 * 1024 ** 2
 
-export async function readText(path: string): Promise<string> {
+export async function readText(path: string, options: DecodingOptions = {}): Promise<string> {
   await using file = await openRegular(path)
   const { size } = await file.stat()
-  if (size <= TEXT_BYTES_MAX) return await file.readFile('utf8')
-  throw new Error(
-    `it has ${formatBytes(size)}, and at most ${formatBytes(TEXT_BYTES_MAX)} are read`,
-  )
+  if (size <= TEXT_BYTES_MAX) return decodeText(await file.readFile(), options)
+  throw new Error(`the file is ${formatBytes(size)}; the limit is ${formatBytes(TEXT_BYTES_MAX)}`)
 }
 
-/** However many there are. */
+/** Streams the lines of a file of any size. */
 export async function* linesIn(path: string): AsyncGenerator<string, void> {
   await using file = await openRegular(path)
-  yield* file.readLines()
+  await using input = Readable.from(decodeChunks(file.createReadStream()))
+  yield* createInterface({ input })
 }
 
 export function isRegular(path: string): boolean {

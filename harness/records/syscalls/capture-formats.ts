@@ -24,7 +24,7 @@ const CAPTURE_FORMATS: readonly CaptureFormat[] = [
     tool: 'perf',
     isWrittenBy: (head) =>
       head.includes('# swimbench perf-trace') ||
-      /^ *(?:\d+\.\d+|\?) \( *(?:(?:\d+\.\d+ ms|\.\.\.) *)?\): /m.test(head),
+      /^ *(?:\d+[.,]\d+|\?) \( *(?:(?:\d+[.,]\d+ ms|\.\.\.) *)?\): /m.test(head),
     parser: (sink) => new PerfTraceParser(sink),
   },
   {

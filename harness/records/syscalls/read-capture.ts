@@ -16,6 +16,7 @@ import type {
 } from '../../../analysis/readers/syscall.ts'
 import { Uncoloured } from '../../../analysis/readers/uncoloured.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { decodeText, TextNormalizer } from '../../../analysis/records/text-decoding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
 import { type CaptureFile, captureFiles } from './capture-files.ts'
@@ -93,24 +94,31 @@ async function readPart(
   let tool: TracingTool = 'strace'
   let parser: CaptureParser | undefined
   let isDamaged = false
+  const normalizer = new TextNormalizer()
+  const parse = (bytes: Uint8Array) => {
+    if (bytes.length === 0) return
+    if (parser === undefined) {
+      const head = Buffer.from(new Uncoloured().read(bytes.subarray(0, HEAD_BYTES))).toString(
+        'latin1',
+      )
+      if (head.startsWith(PERF_DATA)) throw perfData(path)
+      const format = formatOf(head)
+      tool = format.tool
+      parser = format.parser(sink, { tid, originS })
+    }
+    parser.push(bytes)
+  }
   try {
     for await (const piece of captureBytes({ path, tid, ...file }, stdin)) {
       signal?.throwIfAborted()
-      if (parser === undefined) {
-        const text = new Uncoloured().read(piece.subarray(0, HEAD_BYTES))
-        const head = Buffer.from(text).toString('latin1')
-        if (head.startsWith(PERF_DATA)) throw perfData(path)
-        const format = formatOf(head)
-        tool = format.tool
-        parser = format.parser(sink, { tid, originS })
-      }
-      parser.push(piece)
+      parse(normalizer.push(piece))
     }
   } catch (error) {
     if (!(error instanceof DamagedArchive)) throw error
     isDamaged = true
     warnings.push(damaged(path, error))
   }
+  parse(normalizer.end())
   if (parser === undefined) {
     if (!isDamaged) warnings.push(empty(path))
     return undefined
@@ -123,8 +131,8 @@ async function readPart(
 /** From which the times of all files can count; undefined when they do not say. */
 function firstSecond(files: readonly CaptureFile[]): number | undefined {
   const seconds = files.map((file) => {
-    const head = firstBytes(file, HEAD_BYTES).toString('latin1')
-    return Number(/^(?:\d{1,7} +)?(?<second>\d{9,12})(?:\.\d+)? /m.exec(head)?.groups?.['second'])
+    const head = decodeText(firstBytes(file, HEAD_BYTES))
+    return Number(/^(?:\d{1,7} +)?(?<second>\d{9,12})(?:[.,]\d+)? /m.exec(head)?.groups?.['second'])
   })
   const known = seconds.filter((second) => !Number.isNaN(second))
   return known.length === 0 ? undefined : Math.min(...known)

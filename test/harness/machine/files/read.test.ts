@@ -48,6 +48,6 @@ describe('a file is read', () => {
     const path = join(folder.path, 'huge')
     await writeFile(path, '')
     await truncate(path, 2 ** 40)
-    await assert.rejects(readText(path), /TiB, and at most 256 MiB are read/)
+    await assert.rejects(readText(path), /TiB.*256 MiB/)
   })
 })
