@@ -1,88 +1,88 @@
 /**
- * How often `explain` names the member that something was done to, in real clusters of Serf: by their packets alone, and by
- * their logs alone. `npm run build && node dist/test/benchmarks/explaining.js --runs 3`, a minute for each run of all three.
+ * Measures how often `explain` names the member and the cause of faults planted in real clusters.
+ * docs/diagnosis-accuracy.md lists the requirements and the scoring rules.
+ *
+ *     node test/benchmarks/explaining.ts [collect | score] --corpus DIR [--seed 1] [--parallel 20] [--only NAME]...
  */
-import { readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { getPriority, setPriority } from 'node:os'
+import { join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { PRESETS } from '../../agent/index.ts'
-import { type Explanation, explain, findingsOf } from '../../analysis/index.ts'
-import type { Column } from '../../harness/cli/terminal/table.ts'
-import { serf } from '../../harness/cluster/implementations/serf.ts'
-import { findStory } from '../../harness/inspect/explain/find-story.ts'
-import { recordRun } from '../../harness/run/run.ts'
-import { shortRun } from '../support/short-run.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
-import { printTable } from './rtt/targets.ts'
+import { inParallel } from '../../harness/cluster/in-parallel.ts'
+import { findProgram } from '../../harness/machine/command.ts'
+import { collect, FILES } from './explaining/collect.ts'
+import { type Plan, planRuns } from './explaining/plan.ts'
+import { score } from './explaining/score.ts'
 
-const { values } = parseArgs({ options: { runs: { type: 'string', default: '3' } } })
-const SCENARIOS = {
-  crash: { crashes: 2 },
-  pause: { pauseFor: 8000 },
-  starve: { late: 1500 },
-} as const
-const COLUMNS: readonly Column[] = [
-  { header: 'scenario', align: 'left' },
-  { header: 'known from', align: 'left' },
-  { header: 'accusations', align: 'right' },
-  { header: 'of whom the right one is blamed', align: 'right' },
-  { header: 'wrong with certainty', align: 'right' },
-]
+/** Members inherit it, so that other work on the machine does not make them miss probes. */
+const NICENESS = -15
+const START_INTERVAL_MS = 2000
 
-type Score = { accusations: number; right: number; wrong: number }
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    corpus: { type: 'string', default: 'traces/accuracy' },
+    seed: { type: 'string', default: '1' },
+    parallel: { type: 'string', default: '26' },
+    only: { type: 'string', multiple: true },
+  },
+})
+const [step] = positionals
+if (![undefined, 'collect', 'score'].includes(step))
+  fail(`unknown step ${step}: use collect or score`)
+const plans = planRuns(positiveInteger('seed')).filter(isSelected)
+if (plans.length === 0) fail('--only matches no product, fault or run')
 
-const scores = new Map<string, Score>()
-for (let seed = 1; seed <= Number(values.runs); seed++) {
-  for (const [scenario, scenarioOptions] of Object.entries(SCENARIOS)) {
-    await using base = await temporaryFolder()
-    const options = shortRun(base.path, {
-      ...{ scenario, scenarioOptions, seed, nodes: 8, durationMs: 15_000 },
-      ...{ preset: 'local' as const, protocol: PRESETS.local },
-      program: { ...(await serf.open('local', () => {})), commit: null },
-    })
-    const { id, faults } = await recordRun(options, { progress() {}, note() {} })
-    const befallen = new Set(faults.flatMap(({ from, to }) => [...(from ?? []), ...(to ?? [])]))
-    const asked = { resultsDir: options.resultsDir, keys: [] }
-    const logs = await logsOf(join(options.tracesDir, id, 'events.jsonl'), base.path)
-    judge(`${scenario}\tpackets`, explain(await findStory([id], asked)), befallen)
-    judge(`${scenario}\tlogs`, explain(await findStory(logs, asked)), befallen)
-  }
-}
-printTable(
-  COLUMNS,
-  [...scores].map(([key, { accusations, right, wrong }]) => [
-    ...key.split('\t'),
-    String(accusations),
-    `${right} (${((100 * right) / accusations).toFixed(0)} %)`,
-    String(wrong),
-  ]),
-)
+if (step !== 'score') await collectAll(plans.filter((plan) => !isCollected(plan)))
+const collected = plans.filter(isCollected)
+console.log(`Seed ${values.seed}: ${collected.length} of ${plans.length} runs collected\n`)
+if (collected.length === 0) fail(`no runs of this seed in ${values.corpus}`)
+if (step !== 'collect') await score(collected.map(folderOf))
 
-function judge(key: string, explanation: Explanation, befallen: ReadonlySet<string>): void {
-  const score = scores.get(key) ?? { accusations: 0, right: 0, wrong: 0 }
-  scores.set(key, score)
-  for (const { guilty } of explanation.accusations) {
-    score.accusations += 1
-    if (guilty !== undefined && befallen.has(guilty)) score.right += 1
-  }
-  for (const { member, isCertain } of findingsOf(explanation)) {
-    if (isCertain && member !== undefined && !befallen.has(member)) score.wrong += 1
-  }
+async function collectAll(missing: readonly Plan[]): Promise<void> {
+  if (process.geteuid?.() !== 0) fail('collecting needs root, for network namespaces')
+  const programs = new Set(['ip', 'nft', 'tcpdump', ...missing.map(({ product }) => product)])
+  const absent = [...programs].filter((program) => findProgram(program) === undefined)
+  if (absent.length > 0) fail(`not on PATH: ${absent.join(', ')}; see docs/diagnosis-accuracy.md`)
+  const priority = getPriority()
+  setPriority(NICENESS)
+  let turn = Promise.resolve()
+  await inParallel(missing, positiveInteger('parallel'), async (plan) => {
+    turn = turn.then(() => sleep(START_INTERVAL_MS))
+    await turn
+    const result = await collect(plan, folderOf(plan)).then(
+      () => 'collected',
+      (error: Error) => `discarded: ${error.message}`,
+    )
+    console.error(`${labelsOf(plan).join(' ')}: ${result}`)
+  })
+  setPriority(priority)
 }
 
-/** What each member wrote, as a file of its own. */
-async function logsOf(capture: string, folder: string): Promise<string[]> {
-  const texts = new Map<number, string[]>()
-  for (const said of (await readFile(capture, 'utf8')).split('\n').filter(Boolean)) {
-    const { process: number, line: text } = JSON.parse(said) as { process: number; line: unknown }
-    if (typeof text !== 'string') continue
-    texts.set(number, [...(texts.get(number) ?? []), text])
-  }
-  const paths: string[] = []
-  for (const [number, lines] of texts) {
-    const path = join(folder, `serf-${number}.log`)
-    await writeFile(path, `${lines.join('\n')}\n`)
-    paths.push(path)
-  }
-  return paths
+function labelsOf({ id, product, faults }: Plan): string[] {
+  return [id, product, ...faults.map(({ name }) => name)]
+}
+
+function isSelected(plan: Plan): boolean {
+  return values.only?.some((label) => labelsOf(plan).includes(label)) ?? true
+}
+
+function folderOf({ id }: Plan): string {
+  return resolve(values.corpus, id)
+}
+
+function isCollected(plan: Plan): boolean {
+  return existsSync(join(folderOf(plan), FILES.truth))
+}
+
+function positiveInteger(flag: 'seed' | 'parallel'): number {
+  return /^[1-9]\d*$/.test(values[flag])
+    ? Number(values[flag])
+    : fail(`--${flag} must be a positive integer`)
+}
+
+function fail(message: string): never {
+  console.error(message)
+  process.exit(2)
 }

@@ -1,0 +1,132 @@
+/** Runs one planned cluster and stores every member's log, the observer's capture and the ground truth. */
+import { mkdir, rm, stat, truncate, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { monitorEventLoopDelay } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { writeWhole } from '../../../harness/machine/files/write.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { type Effect, FAULTS } from './faults.ts'
+import { Member } from './member.ts'
+import { Namespace } from './namespace.ts'
+import { addressOf, nameOf, type Plan, type PlannedFault } from './plan.ts'
+import { type MemberSettings, PRODUCTS } from './products.ts'
+
+export type Truth = Omit<Plan, 'faults'> & {
+  readonly faults: readonly (PlannedFault & Effect & { readonly plantedAt: string })[]
+}
+
+/** `truth` is written last, so its presence marks a complete run. */
+export const FILES = { truth: 'truth.json', capture: 'observer.pcap', key: 'gossip.key' }
+
+/** Long enough for one of Alertmanager's state syncs, 60 s apart, to start and time out after the latest fault. */
+const DURATION_MS = 110_000
+const FORMING_TIMEOUT_MS = 90_000
+/** memberlist's probe timeout: a longer stall of the machine would be a fault that was not planted. */
+const STALL_MS_MAX = 500
+const KEY = Buffer.alloc(32, 'benchmark').toString('base64')
+
+export function logPaths(folder: string, size: number): string[] {
+  return Array.from({ length: size }, (_, index) => join(folder, `${nameOf(index + 1)}.log`))
+}
+
+/** Throws if the run does not match its plan, for example because a fault had no effect. */
+export async function collect(plan: Plan, folder: string): Promise<void> {
+  await rm(folder, { recursive: true, force: true })
+  await mkdir(folder, { recursive: true })
+  if (plan.isEncrypted) await writeFile(join(folder, FILES.key), `${KEY}\n`)
+  await using scratch = await temporaryFolder()
+  await using cleanup = new AsyncDisposableStack()
+  const bridge = cleanup.use(await Namespace.withBridge())
+  const logs = logPaths(folder, plan.size)
+  const members: Member[] = []
+  for (const [index, log] of logs.entries()) {
+    const settings = settingsOf(plan, index + 1)
+    const host = cleanup.use(await bridge.addHost(settings.address))
+    const workDir = join(scratch.path, settings.name)
+    members.push(new Member(plan.product, host, settings, { log, workDir }))
+  }
+  const killAll = async (): Promise<void> => {
+    await Promise.all(members.map((member) => member.kill()))
+  }
+  cleanup.defer(killAll)
+  const { host } = members[plan.observer - 1] as Member
+  const command = `tcpdump -i eth0 -Z root -w ${FILES.capture} port ${PRODUCTS[plan.product].port}`
+  await using capture = await host.start(command.split(' '), join(scratch.path, 'tcpdump'), folder)
+
+  await formCluster(plan, members)
+  const faults = await plantFaults(plan, members, bridge)
+
+  if ((await capture.stop()).code !== 0) throw new Error('tcpdump failed')
+  // Cut off the members' reactions to the teardown.
+  const ends = await Promise.all(logs.map((log) => stat(log)))
+  await killAll()
+  await Promise.all(logs.map((log, index) => truncate(log, ends[index]?.size)))
+  await writeWhole(folder, FILES.truth, JSON.stringify({ ...plan, faults }, null, 2))
+}
+
+function settingsOf(plan: Plan, member: number): MemberSettings {
+  return {
+    name: nameOf(member),
+    address: addressOf(member),
+    advertise: addressOf(member),
+    seeds: member === plan.observer ? [] : [addressOf(plan.observer)],
+    key: plan.isEncrypted ? KEY : null,
+    cluster: 'east',
+    logLevel: plan.logLevel,
+    isServer: member === plan.observer,
+  }
+}
+
+/** Members that start before the seed fail their first join, as they do in production. */
+async function formCluster(plan: Plan, members: readonly Member[]): Promise<void> {
+  const late = plan.faults.filter(({ name }) => FAULTS[name].joinsLate).map(({ victim }) => victim)
+  const founders = members.filter((_, index) => !late.includes(index + 1))
+  for (const member of founders) {
+    await member.start()
+    await sleep(300)
+  }
+  const deadlineMs = performance.now() + FORMING_TIMEOUT_MS
+  for (const member of founders) {
+    for (const { settings } of founders) {
+      while (!(await member.knows(settings.address))) {
+        if (!member.isRunning || performance.now() > deadlineMs) {
+          throw new Error(`${member.settings.name} did not see ${settings.name} join`)
+        }
+        await sleep(500)
+      }
+    }
+  }
+}
+
+async function plantFaults(
+  plan: Plan,
+  members: readonly Member[],
+  bridge: Namespace,
+): Promise<Truth['faults']> {
+  const member = (number: number): Member => members[number - 1] as Member
+  const stalls = monitorEventLoopDelay({ resolution: 100 })
+  stalls.enable()
+  const planting = plan.faults.map(async (fault) => {
+    await sleep(fault.atMs)
+    const plantedAt = new Date().toISOString()
+    const effect = await FAULTS[fault.name].plant({
+      bridge,
+      members,
+      victim: member(fault.victim),
+      partner: member(fault.partner),
+      observer: member(plan.observer),
+      durationMs: DURATION_MS - fault.atMs,
+      severity: fault.severity,
+    })
+    if (!effect.tookEffect) throw new Error(`${fault.name} had no effect (${effect.detail})`)
+    return { ...fault, ...effect, plantedAt }
+  })
+  await Promise.allSettled([...planting, sleep(DURATION_MS)])
+  stalls.disable()
+  const stallMs = Math.round(stalls.max / 1e6)
+  if (stallMs > STALL_MS_MAX) throw new Error(`the machine stalled for ${stallMs} ms`)
+  const victims = plan.faults.map(({ victim }) => member(victim))
+  const exited = members.find((one) => !one.isRunning && !victims.includes(one))
+  if (exited !== undefined) throw new Error(`${exited.settings.name} exited unexpectedly`)
+  return Promise.all(planting)
+}

@@ -1,0 +1,226 @@
+/** The faults of the benchmark: how each is planted, how its effect is verified, and which diagnosis is correct. */
+import { extname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Member } from './member.ts'
+import type { Namespace } from './namespace.ts'
+import type { Feature, MemberSettings } from './products.ts'
+
+type Site = {
+  readonly bridge: Namespace
+  readonly victim: Member
+  /** A second member, for the faults that involve two. */
+  readonly partner: Member
+  /** The healthy member that supplies the single log and the capture. */
+  readonly observer: Member
+  readonly members: readonly Member[]
+  /** The time left until the run ends. */
+  readonly durationMs: number
+  /** From 0 to 1. */
+  readonly severity: number
+}
+
+export type Effect = {
+  readonly tookEffect: boolean
+  readonly detail: string
+  /** Packet counters show that the fault never touched the observer's traffic. */
+  readonly missedObserver?: boolean
+}
+
+type Fault = {
+  /** The correct diagnoses; empty if nothing is wrong. */
+  readonly causes: readonly string[]
+  /** Diagnoses that are true but less specific. They are counted separately. */
+  readonly symptoms?: readonly string[]
+  readonly needs?: Feature
+  /** Who may be named besides the victim. */
+  readonly involves?: 'partner' | 'cluster'
+  /** The victim is first started by `plant`. */
+  readonly joinsLate?: boolean
+  plant(site: Site): Promise<Effect>
+}
+
+export const UNUSED_ADDRESS = '10.88.0.99'
+const OTHER_KEY = Buffer.alloc(32, 'other').toString('base64')
+const SILENT = ['unreachable', 'flapping']
+
+const faults = {
+  crash: {
+    causes: ['down'],
+    symptoms: ['unreachable'],
+    plant: async ({ victim }) => ({ tookEffect: await victim.kill(), detail: 'SIGKILL' }),
+  },
+  pause: { causes: ['stalled'], symptoms: ['unreachable'], plant: pause },
+  'crash-loop': { causes: ['flapping', 'down'], symptoms: ['unreachable'], plant: crashLoop },
+  'interface-down': {
+    causes: ['unreachable', 'send-failure', 'partition'],
+    async plant({ victim }) {
+      await victim.host.ip('link set eth0 down')
+      const link = await victim.host.ip('link show eth0')
+      return { tookEffect: link.includes('state DOWN'), detail: 'eth0 down' }
+    },
+  },
+  loss: {
+    causes: ['packet-loss'],
+    symptoms: SILENT,
+    plant: (site) =>
+      drop(site, bothWays(site, `numgen random mod 100 < ${Math.round(20 + 25 * site.severity)}`)),
+  },
+  partition: {
+    causes: ['partition'],
+    symptoms: ['unreachable'],
+    involves: 'partner',
+    plant(site) {
+      const side = `{ ${site.victim.settings.address}, ${site.partner.settings.address} }`
+      return drop(site, [
+        `ip saddr ${side} ip daddr != ${side}`,
+        `ip saddr != ${side} ip daddr ${side}`,
+      ])
+    },
+  },
+  'one-way': {
+    causes: ['partition'],
+    symptoms: SILENT,
+    plant: (site) => drop(site, [`ip daddr ${site.victim.settings.address}`]),
+  },
+  'udp-blocked': {
+    causes: ['udp-blocked'],
+    plant: (site) => drop(site, bothWays(site, 'ip protocol udp')),
+  },
+  'tcp-blocked': {
+    causes: ['tcp-blocked'],
+    async plant(site) {
+      const effect = await drop(site, bothWays(site, 'ip protocol tcp'))
+      // A SYN that is dropped on its way to the observer leaves no trace there.
+      return { ...effect, missedObserver: effect.fromObserver === 0 }
+    },
+  },
+  mtu: {
+    causes: ['mtu'],
+    async plant(site) {
+      // Below the compressed state of four members, and above a ping.
+      const effect = await drop(site, bothWays(site, 'ip length > 300'))
+      return { ...effect, missedObserver: effect.fromObserver + effect.toObserver === 0 }
+    },
+  },
+  'send-failure': {
+    causes: ['send-failure'],
+    symptoms: ['udp-blocked'],
+    plant: (site) => drop(site, ['ip protocol udp'], 'output'),
+  },
+  'wrong-key': {
+    causes: ['key-mismatch'],
+    needs: 'key',
+    joinsLate: true,
+    plant: (site) =>
+      joinWith(site, { key: OTHER_KEY }, /no installed keys|encryption is not configured/i),
+  },
+  'duplicate-name': {
+    causes: ['name-conflict'],
+    needs: 'name',
+    involves: 'partner',
+    joinsLate: true,
+    plant: (site) => joinWith(site, { name: site.partner.settings.name }, /conflict/i),
+  },
+  'wrong-address': {
+    causes: ['wrong-address'],
+    symptoms: SILENT,
+    joinsLate: true,
+    plant: (site) => joinWith(site, { advertise: UNUSED_ADDRESS }, new RegExp(UNUSED_ADDRESS)),
+  },
+  'foreign-cluster': {
+    causes: ['foreign-cluster'],
+    needs: 'cluster',
+    joinsLate: true,
+    plant: (site) => joinWith(site, { cluster: 'west' }, /wrong datacenter|unacceptable label/i),
+  },
+  'event-storm': { causes: ['overload'], needs: 'events', involves: 'cluster', plant: eventStorm },
+  'rolling-restart': { causes: [], involves: 'cluster', plant: rollingRestart },
+} satisfies Record<string, Fault>
+
+export type FaultName = keyof typeof faults
+export const FAULTS: Readonly<Record<FaultName, Fault>> = faults
+
+async function pause({ victim, severity }: Site): Promise<Effect> {
+  const seconds = Math.round(15 + 25 * severity)
+  victim.signal('SIGSTOP')
+  await sleep(seconds * 1000)
+  const wasPaused = await victim.isPaused()
+  return { tookEffect: victim.signal('SIGCONT') && wasPaused, detail: `SIGSTOP for ${seconds} s` }
+}
+
+async function crashLoop({ victim, durationMs }: Site): Promise<Effect> {
+  const [downMs, upMs] = [14_000, 6000]
+  const rounds = Math.floor(durationMs / (downMs + upMs))
+  let kills = 0
+  for (let round = 0; round < rounds; round++) {
+    if (await victim.kill()) kills++
+    await sleep(downMs)
+    await victim.start()
+    await sleep(upMs)
+  }
+  return { tookEffect: kills === rounds, detail: `killed and restarted ${kills} times` }
+}
+
+/** Restarts as many members as fit into the run. */
+async function rollingRestart({ members, observer, partner, durationMs }: Site): Promise<Effect> {
+  const lastStartMs = performance.now() + durationMs - 20_000
+  const clean: boolean[] = []
+  for (const member of members) {
+    if (performance.now() > lastStartMs) break
+    clean.push(await member.leave())
+    await member.start({ seeds: [observer.settings.address, partner.settings.address] })
+    await sleep(5000)
+  }
+  return { tookEffect: clean.every(Boolean), detail: `${clean.length} graceful restarts` }
+}
+
+async function eventStorm({ victim, durationMs }: Site): Promise<Effect> {
+  const sender = join(import.meta.dirname, `send-serf-events${extname(import.meta.filename)}`)
+  await Promise.all([victim.host.run(process.execPath, sender), sleep(durationMs)])
+  return logged(victim, /queue depth/)
+}
+
+async function joinWith(
+  site: Site,
+  settings: Partial<MemberSettings>,
+  proof: RegExp,
+): Promise<Effect> {
+  await site.victim.start(settings)
+  await sleep(site.durationMs)
+  return logged(site.observer, proof)
+}
+
+async function logged(member: Member, proof: RegExp): Promise<Effect> {
+  const line = (await member.log()).split('\n').find((text) => proof.test(text))
+  return { tookEffect: line !== undefined, detail: line?.trim() ?? `no log line matches ${proof}` }
+}
+
+function bothWays({ victim }: Site, match: string): string[] {
+  return ['saddr', 'daddr'].map((end) => `ip ${end} ${victim.settings.address} ${match}`)
+}
+
+/** Drops and counts packets until the run ends: on the bridge, or in the victim's own output chain. */
+async function drop(
+  { bridge, victim, observer, durationMs }: Site,
+  matches: readonly string[],
+  hook: 'forward' | 'output' = 'forward',
+): Promise<Effect & { fromObserver: number; toObserver: number }> {
+  const [place, family] = hook === 'forward' ? [bridge, 'bridge'] : [victim.host, 'ip']
+  const table = `table ${family} ${victim.settings.name}`
+  const { address } = observer.settings
+  await place.run(
+    'nft',
+    `${table} {
+      chain discard { ip saddr ${address} counter; ip daddr ${address} counter; counter drop; }
+      chain select {
+        type filter hook ${hook} priority 0
+        ${matches.map((match) => `${match} goto discard`).join('\n')}
+      }
+    }`,
+  )
+  await sleep(durationMs)
+  const counters = (await place.run('nft', `list ${table}`)).matchAll(/packets (\d+)/g)
+  const [fromObserver = 0, toObserver = 0, total = 0] = counters.map(([, count]) => Number(count))
+  const detail = `dropped ${total} packets: ${matches.join('; ')}`
+  return { tookEffect: total > 0, detail, fromObserver, toObserver }
+}

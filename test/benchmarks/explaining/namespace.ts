@@ -1,0 +1,69 @@
+/**
+ * Network namespaces joined by a Linux bridge, with no route out. The benchmark uses the kernel's network instead of
+ * swimbench's virtual switch so that ARP failures, firewall errors and captures are those of a real host.
+ */
+import { once } from 'node:events'
+import { type RunningCommand, runCommand, startCommand } from '../../../harness/machine/command.ts'
+
+/** Exists until it is disposed and its last process has ended. */
+export class Namespace implements AsyncDisposable {
+  readonly #holder: RunningCommand
+
+  private constructor(holder: RunningCommand) {
+    this.#holder = holder
+  }
+
+  static async #create(): Promise<Namespace> {
+    const holder = await startCommand('unshare', ['--net', 'cat'], { stdin: 'pipe' })
+    // The echo proves that the process has left this machine's network.
+    holder.stdin?.write('\n')
+    await Promise.race([once(holder.stdout, 'data'), holder.exited])
+    if (holder.exit !== undefined) throw new Error(await holder.lastWords())
+    return new Namespace(holder)
+  }
+
+  static async withBridge(): Promise<Namespace> {
+    const bridge = await Namespace.#create()
+    await bridge.ip('link add br0 up type bridge')
+    return bridge
+  }
+
+  /** Connects a new host to this namespace's bridge. */
+  async addHost(address: string): Promise<Namespace> {
+    const host = await Namespace.#create()
+    const { pid } = host.#holder
+    await this.ip(`link add v${pid} up master br0 type veth peer name eth0 netns ${pid}`)
+    await host.ip(`address add ${address}/24 dev eth0`)
+    // Without segmentation offload, size filters see the packets that a cable would carry.
+    await host.ip('link set eth0 up gso_max_segs 1')
+    await host.ip('link set lo up')
+    return host
+  }
+
+  async ip(command: string): Promise<string> {
+    return this.run('ip', ...command.split(' '))
+  }
+
+  /** Returns stdout; throws if the command fails. */
+  async run(...command: string[]): Promise<string> {
+    const { stdout, stderr, exit } = await runCommand('nsenter', this.#enter(command))
+    if (exit.code !== 0) throw new Error(`${command.join(' ')}: ${stderr}`)
+    return stdout
+  }
+
+  /** Starts a program that appends its stdout and stderr to `log`. */
+  async start(command: readonly string[], log: string, cwd: string): Promise<RunningCommand> {
+    const redirected = ['sh', '-c', 'exec "$@" >>"$0" 2>&1', log, ...command]
+    const environment = { CHECKPOINT_DISABLE: '1', GOMAXPROCS: '1' }
+    // The scheduler shares CPU between sessions first, so each program gets its own.
+    return startCommand('nsenter', this.#enter(redirected), { cwd, environment, bound: true })
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#holder.stop()
+  }
+
+  #enter(command: readonly string[]): string[] {
+    return [`--net=/proc/${this.#holder.pid}/ns/net`, '--', ...command]
+  }
+}

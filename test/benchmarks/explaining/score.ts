@@ -1,0 +1,73 @@
+/** Runs `swimbench explain --json` on collected runs and prints the mistakes, the confusion table and the totals. */
+import { readFile } from 'node:fs/promises'
+import { availableParallelism } from 'node:os'
+import { extname, join } from 'node:path'
+import { inParallel } from '../../../harness/cluster/in-parallel.ts'
+import { runCommand } from '../../../harness/machine/command.ts'
+import { printTable } from '../rtt/targets.ts'
+import { FILES, logPaths, type Truth } from './collect.ts'
+import { FAULTS } from './faults.ts'
+import { type Answer, type Judgement, judge, OUTCOMES } from './judge.ts'
+import { nameOf } from './plan.ts'
+
+const CLI = join(import.meta.dirname, `../../../harness/cli/main${extname(import.meta.filename)}`)
+const VIEWS = ['all logs', 'one log', 'one capture'] as const
+type View = (typeof VIEWS)[number]
+
+export async function score(folders: readonly string[]): Promise<void> {
+  const results: (Judgement & { view: View })[] = []
+  await inParallel(folders, availableParallelism(), async (folder) => {
+    const truth = JSON.parse(await readFile(join(folder, FILES.truth), 'utf8')) as Truth
+    for (const view of VIEWS) {
+      const answer = await explain(inputsOf(view, truth, folder))
+      const judgement = judge(truth.faults, answer, view !== 'all logs')
+      results.push({ ...judgement, view })
+      if (judgement.outcome === 'right cause') continue
+      console.error(`${judgement.outcome}, ${view}: ${describe(truth, answer)}`)
+    }
+  })
+  const byView = VIEWS.map((view) => results.filter((result) => result.view === view))
+  const print = (
+    title: string,
+    rows: readonly string[],
+    cell: (row: string, judged: Judgement[]) => string,
+  ): void =>
+    printTable(
+      [title, ...VIEWS].map((header) => ({ header, align: 'left' })),
+      rows.map((row) => [row, ...byView.map((judged) => cell(row, judged))]),
+    )
+  print('planted fault', [...Object.keys(FAULTS), 'none'], diagnosesOf)
+  print(`outcome of ${folders.length} runs`, OUTCOMES, (row, judged) =>
+    String(judged.filter(({ outcome }) => outcome === row).length),
+  )
+}
+
+function inputsOf(view: View, truth: Truth, folder: string): string[] {
+  if (view === 'all logs') return logPaths(folder, truth.size)
+  if (view === 'one log') return [join(folder, `${nameOf(truth.observer)}.log`)]
+  const key = truth.isEncrypted ? ['--key-file', join(folder, FILES.key)] : []
+  return [join(folder, FILES.capture), ...key]
+}
+
+async function explain(inputs: readonly string[]): Promise<Answer> {
+  const { stdout, exit } = await runCommand(process.execPath, [CLI, 'explain', ...inputs, '--json'])
+  return exit.code === 0 ? (JSON.parse(stdout) as Answer) : { status: 'error', findings: [] }
+}
+
+/** For example `down 3, unreachable 1`. */
+function diagnosesOf(fault: string, judged: readonly Judgement[]): string {
+  const entries = judged.flatMap((one) => one.entries).filter(({ planted }) => planted === fault)
+  return [...Map.groupBy(entries, ({ diagnosed }) => diagnosed)]
+    .sort(([a, ofA], [b, ofB]) => ofB.length - ofA.length || a.localeCompare(b))
+    .map(([diagnosed, { length }]) => `${diagnosed} ${length}`)
+    .join(', ')
+}
+
+function describe({ id, product, size, observer, faults }: Truth, answer: Answer): string {
+  const planted = faults.map(({ name, victim }) => `${name} ${nameOf(victim)}`).join(' + ')
+  const found = answer.findings
+    .map(({ cause, member, isCertain }) => `${cause}${isCertain ? '' : '?'} ${member ?? 'cluster'}`)
+    .join(', ')
+  const run = `${id} (${size} × ${product}, observer ${nameOf(observer)})`
+  return `${run} ${planted || 'no fault'} → ${found || answer.status}`
+}
