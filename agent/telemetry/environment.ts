@@ -1,24 +1,75 @@
-/**
- * Reads those of the standard `OTEL_*` variables that decide whether telemetry starts at all and how spans
- * are batched. The OpenTelemetry SDK reads the others itself.
- */
+/** Reads the standard `OTEL_*` variables that select exporters and control batching, without loading the SDK. */
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/**
- * Whether the user has configured an exporter. Otherwise telemetry does not start: the SDK would send
- * everything to localhost:4318, whether somebody listens there or not.
- */
-export function isTelemetryWanted(environment: Environment): boolean {
-  if (environment['OTEL_SDK_DISABLED']?.trim().toLowerCase() === 'true') return false
-  return Object.entries(environment).some(
-    ([name, value]) =>
-      value !== undefined &&
-      value !== '' &&
-      (name.startsWith('OTEL_EXPORTER_') ||
-        ((name === 'OTEL_TRACES_EXPORTER' || name === 'OTEL_METRICS_EXPORTER') &&
-          value !== 'none')),
+export const SIGNALS = ['traces', 'metrics'] as const
+export type Signal = (typeof SIGNALS)[number]
+
+/** The trimmed value of a variable. The specification treats an empty value as unset. */
+export function setting(environment: Environment, name: string): string | undefined {
+  return environment[name]?.trim() || undefined
+}
+
+/** A positive number, or undefined if the variable is unset or holds anything else. */
+export function positiveSetting(environment: Environment, name: string): number | undefined {
+  const value = Number(setting(environment, name))
+  return Number.isFinite(value) && value > 0 ? value : undefined
+}
+
+/** The name of an OTLP exporter variable: for one signal, or for all of them. */
+export function otlpVariable(option: string, signal?: Signal): string {
+  return `OTEL_EXPORTER_OTLP_${signal === undefined ? '' : `${signal.toUpperCase()}_`}${option}`
+}
+
+/** An OTLP exporter option. The per-signal variable overrides the general one. */
+export function otlpSetting(
+  environment: Environment,
+  option: string,
+  signal: Signal,
+): string | undefined {
+  return (
+    setting(environment, otlpVariable(option, signal)) ?? setting(environment, otlpVariable(option))
   )
+}
+
+export function hasEndpoint(environment: Environment, signal: Signal): boolean {
+  return otlpSetting(environment, 'ENDPOINT', signal) !== undefined
+}
+
+/** Whether the user has turned a signal off, with `OTEL_SDK_DISABLED` or the exporter `none`. */
+export function isDisabled(environment: Environment, signal: Signal): boolean {
+  return (
+    setting(environment, 'OTEL_SDK_DISABLED')?.toLowerCase() === 'true' ||
+    namedExporters(environment, signal).includes('none')
+  )
+}
+
+/**
+ * The exporters of a signal. Unlike in the SDK, OTLP to localhost is not the default when nothing is configured, or
+ * when only the other signal has an endpoint: that would send data and credentials to a port the user never named.
+ */
+export function exportersOf(environment: Environment, signal: Signal): string[] {
+  if (isDisabled(environment, signal)) return []
+  const named = namedExporters(environment, signal)
+  if (named.length > 0) return named
+  if (hasEndpoint(environment, signal)) return ['otlp']
+  if (SIGNALS.some((other) => hasEndpoint(environment, other))) return []
+  const mentionsOtlp =
+    SIGNALS.some((other) => namedExporters(environment, other).includes('otlp')) ||
+    Object.keys(environment).some(
+      (name) => name.startsWith('OTEL_EXPORTER_OTLP_') && setting(environment, name) !== undefined,
+    )
+  return mentionsOtlp ? ['otlp'] : []
+}
+
+/** Whether any signal has an exporter. If none has, the SDK is never loaded. */
+export function isTelemetryWanted(environment: Environment): boolean {
+  return SIGNALS.some((signal) => exportersOf(environment, signal).length > 0)
+}
+
+function namedExporters(environment: Environment, signal: Signal): string[] {
+  const list = setting(environment, `OTEL_${signal.toUpperCase()}_EXPORTER`) ?? ''
+  return [...new Set(list.toLowerCase().match(/[^\s,]+/g))]
 }
 
 export type BatchSettings = {
@@ -28,55 +79,23 @@ export type BatchSettings = {
   readonly timeoutMs: number
 }
 
-/** The defaults of the standard, but a longer queue: an agent can make thousands of spans a second. */
+/** The specification's defaults, except for a longer queue: an agent can create thousands of spans per second. */
 export function batchSettings(environment: Environment): BatchSettings {
-  const queueSizeMax = positive(environment['OTEL_BSP_MAX_QUEUE_SIZE']) ?? 8192
-  const batchSizeMax = positive(environment['OTEL_BSP_MAX_EXPORT_BATCH_SIZE']) ?? 512
+  const read = (name: string, fallback: number): number =>
+    Math.ceil(positiveSetting(environment, `OTEL_BSP_${name}`) ?? fallback)
+  const queueSizeMax = read('MAX_QUEUE_SIZE', 8192)
   return {
     queueSizeMax,
-    batchSizeMax: Math.min(batchSizeMax, queueSizeMax),
-    delayMs: positive(environment['OTEL_BSP_SCHEDULE_DELAY']) ?? 5000,
-    timeoutMs: positive(environment['OTEL_BSP_EXPORT_TIMEOUT']) ?? 30_000,
+    batchSizeMax: Math.min(read('MAX_EXPORT_BATCH_SIZE', 512), queueSizeMax),
+    delayMs: read('SCHEDULE_DELAY', 5000),
+    timeoutMs: read('EXPORT_TIMEOUT', 30_000),
   }
 }
 
-export type TraceExporterChoice =
-  | { readonly kind: 'otlp'; readonly protocol: 'http/json' | 'http/protobuf' | 'grpc' }
-  | { readonly kind: 'none' }
-  | { readonly kind: 'unsupported'; readonly problem: string }
-
-/** `OTEL_TRACES_EXPORTER` and the OTLP protocol. */
-export function traceExporterChoice(environment: Environment): TraceExporterChoice {
-  const name = environment['OTEL_TRACES_EXPORTER']?.trim() || 'otlp'
-  if (name === 'none') return { kind: 'none' }
-  if (name !== 'otlp') {
-    // `console` would write to stdout, among the lines of the agent contract.
-    const problem = `OTEL_TRACES_EXPORTER=${name} is not supported: use otlp or none`
-    return { kind: 'unsupported', problem }
-  }
-  const protocol =
-    (
-      environment['OTEL_EXPORTER_OTLP_TRACES_PROTOCOL'] ||
-      environment['OTEL_EXPORTER_OTLP_PROTOCOL']
-    )?.trim() || 'http/protobuf'
-  if (protocol === 'http/json' || protocol === 'http/protobuf' || protocol === 'grpc') {
-    return { kind: 'otlp', protocol }
-  }
-  const problem = `OTLP protocol ${protocol} is unknown: use http/json, http/protobuf or grpc`
-  return { kind: 'unsupported', problem }
-}
-
-/** Where spans go, without the passwords and keys that may stand in an address. */
-export function tracesEndpoint(environment: Environment): string {
-  const given =
-    environment['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'] || environment['OTEL_EXPORTER_OTLP_ENDPOINT']
-  const url = URL.parse(given?.trim() || 'http://localhost:4318')
-  return url === null
-    ? 'an address that is none'
-    : `${url.protocol}//${url.host}${url.pathname}`.replace(/\/$/, '')
-}
-
-function positive(text: string | undefined): number | undefined {
-  const value = Number(text?.trim() || Number.NaN)
-  return value > 0 ? value : undefined
+/** The share of traces that `OTEL_TRACES_SAMPLER` keeps, for spans that are not created through the SDK. */
+export function samplingRatio(environment: Environment): number {
+  const sampler = setting(environment, 'OTEL_TRACES_SAMPLER')?.toLowerCase() ?? ''
+  if (sampler.endsWith('always_off')) return 0
+  const ratio = Number(setting(environment, 'OTEL_TRACES_SAMPLER_ARG'))
+  return sampler.endsWith('traceidratio') && ratio >= 0 && ratio <= 1 ? ratio : 1
 }

@@ -1,26 +1,24 @@
 /**
- * Sets up the OpenTelemetry SDK for an agent. Importing this file takes hundreds of milliseconds, so it is
- * only imported when somebody wants telemetry, and after the agents have started.
+ * Sets up the OpenTelemetry SDK for an agent. The SDK is slow to load, so this file is imported only when an
+ * exporter is configured, and after the agents have started.
  */
-import { context, DiagLogLevel, diag, metrics, propagation, trace } from '@opentelemetry/api'
+import { context, metrics, propagation, trace } from '@opentelemetry/api'
+import { JsonTraceSerializer, ProtobufTraceSerializer } from '@opentelemetry/otlp-transformer'
 import { defaultResource, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
 import { NodeSDK } from '@opentelemetry/sdk-node'
-import { BatchSpanProcessor, type SpanExporter, type SpanProcessor } from '@opentelemetry/sdk-trace'
+import { BatchSpanProcessor, type ReadableSpan, type SpanProcessor } from '@opentelemetry/sdk-trace'
 import type { TelemetryTotals } from '../contract.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Address } from '../protocol/message.ts'
 import type { Clock } from '../runtime/clock.ts'
 import { ATTRIBUTES, SERVICE_NAME } from './attributes.ts'
-import {
-  batchSettings,
-  type Environment,
-  type TraceExporterChoice,
-  traceExporterChoice,
-  tracesEndpoint,
-} from './environment.ts'
-import { FailedExports } from './failed-exports.ts'
+import { batchSettings, type Environment, setting } from './environment.ts'
+import { metricReaders } from './metric-readers.ts'
 import { METRIC_VIEWS, Metrics } from './metrics.ts'
+import { destinationOf } from './otlp/destination.ts'
+import { OtlpSender } from './otlp/sender.ts'
 import { PrimedIds } from './primed-ids.ts'
+import { logToStderr } from './sdk-log.ts'
 import { AccountedProcessor, accountedExporter, SpanLedger } from './span-ledger.ts'
 import { SpanRecorder } from './span-recorder.ts'
 import { WallTime } from './wall-time.ts'
@@ -51,11 +49,11 @@ export interface RunningSdk {
   record(agent: Address, event: ProtocolEvent): void
   /** Exports everything. Takes as long as the collector takes. */
   shutdown(): Promise<void>
-  /** Nobody waits any longer: what is not exported by now is dropped. */
+  /** Stops waiting: spans not yet exported count as dropped. */
   close(): void
 }
 
-export async function startSdk(options: SdkOptions): Promise<RunningSdk> {
+export function startSdk(options: SdkOptions): RunningSdk {
   const { environment } = options
   const batch = batchSettings(environment)
   let waiter: (() => void) | undefined
@@ -68,12 +66,12 @@ export async function startSdk(options: SdkOptions): Promise<RunningSdk> {
       waiter = resolve
     })
   const ids = new PrimedIds()
-  const failures = new FailedExports(tracesEndpoint(environment), options.problem)
-  const exporter = await traceExporter(traceExporterChoice(environment), options.problem)
+  const spanProblem = firstOnly(options.problem)
+  const sender = spanSender(environment, options.problem)
   const spanProcessors: SpanProcessor[] = []
-  if (exporter !== undefined) {
+  if (sender !== undefined) {
     const inner = new BatchSpanProcessor({
-      exporter: accountedExporter(exporter, ledger, (reason) => failures.tell(reason)),
+      exporter: accountedExporter(sender, ledger, spanProblem),
       maxQueueSize: batch.queueSizeMax,
       maxExportBatchSize: batch.batchSizeMax,
       scheduledDelayMillis: batch.delayMs,
@@ -93,16 +91,17 @@ export async function startSdk(options: SdkOptions): Promise<RunningSdk> {
       }),
     ),
     // The default detectors put the whole command line into every export. Users can ask for them by name.
-    ...(environment['OTEL_NODE_RESOURCE_DETECTORS'] === undefined
+    ...(setting(environment, 'OTEL_NODE_RESOURCE_DETECTORS') === undefined
       ? { resourceDetectors: [envDetector] }
       : {}),
     idGenerator: ids,
     spanProcessors,
+    metricReaders: metricReaders(environment, firstOnly(options.problem)),
     logRecordProcessors: [],
     instrumentations: [],
     views: METRIC_VIEWS,
   })
-  logToStderr(environment['OTEL_LOG_LEVEL'])
+  logToStderr(environment)
   sdk.start()
   const tracer = trace.getTracer(SERVICE_NAME, options.version)
   const meter = metrics.getMeter(SERVICE_NAME, options.version)
@@ -126,48 +125,27 @@ export async function startSdk(options: SdkOptions): Promise<RunningSdk> {
       while (ledger.queued > 0) await nextSettled()
     },
     close() {
-      if (ledger.queued > 0) failures.tell('no answer in time')
-      failures.close()
+      if (sender !== undefined && ledger.queued > 0) spanProblem(sender.pendingProblem)
       ledger.close()
     },
   }
 }
 
-async function traceExporter(
-  choice: TraceExporterChoice,
-  problem: (message: string) => void,
-): Promise<SpanExporter | undefined> {
-  if (choice.kind === 'unsupported') problem(choice.problem)
-  if (choice.kind !== 'otlp') return undefined
-  switch (choice.protocol) {
-    case 'http/json':
-      return new (await import('@opentelemetry/exporter-trace-otlp-http')).OTLPTraceExporter()
-    case 'http/protobuf':
-      return new (await import('@opentelemetry/exporter-trace-otlp-proto')).OTLPTraceExporter()
-    case 'grpc':
-      return new (await import('@opentelemetry/exporter-trace-otlp-grpc')).OTLPTraceExporter()
+function spanSender(
+  environment: Environment,
+  problem: SdkOptions['problem'],
+): OtlpSender<ReadableSpan[]> | undefined {
+  const destination = destinationOf(environment, 'traces', problem)
+  if (destination === undefined) return undefined
+  const isJson = destination.protocol === 'http/json'
+  return new OtlpSender(destination, isJson ? JsonTraceSerializer : ProtobufTraceSerializer)
+}
+
+/** A collector that fails usually fails for every batch. */
+function firstOnly(problem: SdkOptions['problem']): SdkOptions['problem'] {
+  let isReported = false
+  return (message) => {
+    if (!isReported) problem(message)
+    isReported = true
   }
-}
-
-/** The SDK's own logger would write to stdout, among the lines of the agent contract. */
-function logToStderr(level: string | undefined): void {
-  if (level === undefined) return
-  const log = (...words: unknown[]): void => console.error(...words)
-  diag.setLogger(
-    { error: log, warn: log, info: log, debug: log, verbose: log },
-    {
-      logLevel: LOG_LEVELS[level.trim().toLowerCase()] ?? DiagLogLevel.INFO,
-      suppressOverrideMessage: true,
-    },
-  )
-}
-
-const LOG_LEVELS: Readonly<Record<string, DiagLogLevel>> = {
-  none: DiagLogLevel.NONE,
-  error: DiagLogLevel.ERROR,
-  warn: DiagLogLevel.WARN,
-  info: DiagLogLevel.INFO,
-  debug: DiagLogLevel.DEBUG,
-  verbose: DiagLogLevel.VERBOSE,
-  all: DiagLogLevel.ALL,
 }

@@ -4,10 +4,10 @@
  * So the length of that queue is tracked here, and nothing is given to a full one.
  */
 import { TraceFlags } from '@opentelemetry/api'
+import { ExportResultCode } from '@opentelemetry/core'
 import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace'
+import type { OtlpSender } from './otlp/sender.ts'
 
-type ExportCallback = Parameters<SpanExporter['export']>[1]
-type ExportResult = Parameters<ExportCallback>[0]
 type StartedSpan = Parameters<SpanProcessor['onStart']>[0]
 type StartedContext = Parameters<SpanProcessor['onStart']>[1]
 
@@ -36,10 +36,10 @@ export class SpanLedger {
     this.dropped = this.started - this.exported
   }
 
-  settle(spans: number, isExported: boolean): void {
+  settle(spans: number, lost: number): void {
     if (this.#closed) return
-    if (isExported) this.exported += spans
-    else this.dropped += spans
+    this.exported += spans - lost
+    this.dropped += lost
     this.#settled()
   }
 
@@ -55,25 +55,26 @@ export class SpanLedger {
   }
 }
 
-/** Wraps an exporter, to count what it has exported. `failed` is told why it could not. */
+/** A span exporter that enters the outcome of each batch in the ledger. `problem` receives the reason for a loss. */
 export function accountedExporter(
-  inner: SpanExporter,
+  sender: OtlpSender<ReadableSpan[]>,
   ledger: SpanLedger,
-  failed: (reason: string) => void,
+  problem: (message: string) => void,
 ): SpanExporter {
   return {
-    export(spans: ReadableSpan[], done: ExportCallback): void {
+    async export(spans, done) {
       ledger.waiting -= spans.length
-      inner.export(spans, (result: ExportResult) => {
-        // 0 is ExportResultCode.SUCCESS.
-        const isExported = result.code === 0
-        if (!isExported) failed(result.error?.message ?? 'no reason given')
-        ledger.settle(spans.length, isExported)
-        done(result)
-      })
+      const delivery = await sender.send(spans)
+      let lost = 0
+      if (delivery.outcome !== 'accepted') {
+        problem(delivery.problem)
+        lost =
+          delivery.outcome === 'partial' ? Math.min(delivery.rejected, spans.length) : spans.length
+      }
+      ledger.settle(spans.length, lost)
+      done({ code: lost < spans.length ? ExportResultCode.SUCCESS : ExportResultCode.FAILED })
     },
-    shutdown: () => inner.shutdown(),
-    forceFlush: () => inner.forceFlush?.() ?? Promise.resolve(),
+    shutdown: () => sender.close(),
   }
 }
 

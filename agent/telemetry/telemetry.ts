@@ -128,7 +128,7 @@ class QueuedTelemetry implements Telemetry {
   async #load(options: TelemetryOptions): Promise<void> {
     try {
       const { startSdk } = await import('./sdk.ts')
-      this.#sdk = await startSdk({
+      this.#sdk = startSdk({
         ...options,
         totals: () => this.totals(),
         settled: () => this.#pump(),

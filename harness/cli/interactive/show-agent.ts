@@ -1,5 +1,6 @@
 /** One agent in a process of its own, shown in this terminal until it ends or is told to. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { isTelemetryWanted } from '../../../agent/telemetry/environment.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import { printable } from '../../../analysis/figures/printable.ts'
 import { LaunchedProcess, type ProcessObserver } from '../../cluster/launched-process.ts'
@@ -32,8 +33,6 @@ const TICK_MS = 1000
 /** As wide as the time of day before each line. */
 const MARGIN = ' '.repeat('00:00:00  '.length)
 const ADDRESS = /^(.+):(\d+)$/
-/** Set, they say where spans go; unset, nobody would read them. */
-const COLLECTOR_VARIABLES = ['OTEL_EXPORTER_OTLP_ENDPOINT', 'OTEL_EXPORTER_OTLP_TRACES_ENDPOINT']
 
 export async function showAgent(options: ShownAgent): Promise<void> {
   const stream = process.stdout
@@ -63,7 +62,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
       isWithoutKey: options.isWithoutKey,
       seed: options.seed,
       protocol: options.protocol,
-      spans: COLLECTOR_VARIABLES.some((name) => process.env[name] !== undefined),
+      spans: isTelemetryWanted(process.env),
       transport: options.transport,
       reportMs: TICK_MS,
       environment: {},

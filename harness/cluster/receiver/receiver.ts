@@ -13,6 +13,7 @@ import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
 import { messageOf } from '../../machine/errors.ts'
 import { spansOf } from './otlp.ts'
+import { receiverEnvironment } from './routing.ts'
 
 export type ReceiverSinks = {
   /** Appends one line; resolves when it has been accepted. */
@@ -72,17 +73,9 @@ export class Receiver implements AsyncDisposable {
     return (this.#server.address() as AddressInfo).port
   }
 
-  /**
-   * What has a process report here that reaches us at `address`, whatever build of ours or program with OpenTelemetry
-   * it is. Headers that the user has set are for a collector of his own, which may still get a part of it.
-   */
+  /** The variables that make any OpenTelemetry SDK export here. `address` is where its process can reach us. */
   environment(address = `127.0.0.1:${this.port}`): Readonly<Record<string, string>> {
-    const headers = [process.env['OTEL_EXPORTER_OTLP_HEADERS'], `${TOKEN_HEADER}=${this.#token}`]
-    return {
-      OTEL_EXPORTER_OTLP_ENDPOINT: `http://${address}`,
-      OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json',
-      OTEL_EXPORTER_OTLP_HEADERS: headers.filter(Boolean).join(','),
-    }
+    return receiverEnvironment(process.env, `http://${address}`, `${TOKEN_HEADER}=${this.#token}`)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,61 +1,79 @@
-/**
- * Sends spans to a collector by OTLP/HTTP, as JSON, some hundred at a time. Where the environment names no other, they
- * go to the receiver of the run.
- */
-import { messageOf } from '../../machine/errors.ts'
+/** Samples and batches spans derived from packets, and exports them with the same settings and sender as an agent. */
+import { ATTRIBUTES } from '../../../agent/telemetry/attributes.ts'
+import {
+  type BatchSettings,
+  batchSettings,
+  type Environment,
+  samplingRatio,
+} from '../../../agent/telemetry/environment.ts'
+import { destinationOf } from '../../../agent/telemetry/otlp/destination.ts'
+import type { OtlpSender } from '../../../agent/telemetry/otlp/sender.ts'
 import type { MemberSpan } from './cycle-spans.ts'
 
-const SPANS_PER_REQUEST = 512
-/** What waits for a slow collector; later spans are dropped. */
-const WAITING_MAX = 16 * SPANS_PER_REQUEST
-const TIMEOUT_MS = 10_000
-
 export class SpanExporter {
-  #problem: string | undefined
   readonly #service: string
-  readonly #url: string
-  readonly #headers: Readonly<Record<string, string>>
-  readonly #waiting: MemberSpan[] = []
+  readonly #batch: BatchSettings
+  readonly #samplingRatio: number
+  /** Undefined if traces are turned off or misconfigured. */
+  readonly #sender: Promise<OtlpSender<object>> | undefined
+  readonly #queue: MemberSpan[] = []
+  #timer: NodeJS.Timeout | undefined
   #sending: Promise<void> | undefined
+  #isEnding = false
+  #problem: string | undefined
 
-  /** `service`: what the members are instances of. `environment` has the variables of OpenTelemetry. */
-  constructor(service: string, environment: NodeJS.ProcessEnv) {
+  /** `service` is the default service name; `environment` holds the `OTEL_*` variables. */
+  constructor(service: string, environment: Environment) {
     this.#service = service
-    const endpoint = environment['OTEL_EXPORTER_OTLP_ENDPOINT'] ?? 'http://localhost:4318'
-    this.#url =
-      environment['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'] ??
-      `${endpoint.replace(/\/$/, '')}/v1/traces`
-    this.#headers = headersIn(environment['OTEL_EXPORTER_OTLP_HEADERS'] ?? '')
+    this.#batch = batchSettings(environment)
+    this.#samplingRatio = samplingRatio(environment)
+    const destination = destinationOf(environment, 'traces', (problem) => {
+      this.#problem = problem
+    })
+    // Imported on demand: runs of our own agent do not need OpenTelemetry in the harness.
+    this.#sender =
+      destination &&
+      import('../../../agent/telemetry/otlp/request-sender.ts').then(({ requestSender }) =>
+        requestSender(destination),
+      )
   }
 
-  add(spans: readonly MemberSpan[]): void {
-    if (this.#waiting.length + spans.length > WAITING_MAX) {
-      this.#problem ??= `${this.#url} takes spans too slowly`
+  /** Queues the spans of one trace. A trace is sampled or dropped as a whole. */
+  add(trace: readonly MemberSpan[]): void {
+    if (this.#sender === undefined || this.#isEnding || Math.random() >= this.#samplingRatio) return
+    if (this.#queue.length + trace.length > this.#batch.queueSizeMax) {
+      this.#problem ??=
+        'the export queue overflowed; check the collector or raise OTEL_BSP_MAX_QUEUE_SIZE'
       return
     }
-    this.#waiting.push(...spans)
-    if (this.#waiting.length >= SPANS_PER_REQUEST) this.#sending ??= this.#send()
+    this.#queue.push(...trace)
+    if (this.#queue.length >= this.#batch.batchSizeMax) this.#flush()
+    else this.#timer ??= setTimeout(() => this.#flush(), this.#batch.delayMs).unref()
   }
 
-  /** Sends what is left. Returns why spans were lost, if any were. */
+  /** Sends the remaining spans. Returns the first reason that spans were lost, if any were. */
   async end(): Promise<string | undefined> {
+    this.#isEnding = true
+    this.#flush()
     await this.#sending
-    await this.#send()
+    await (await this.#sender)?.close()
     return this.#problem
   }
 
-  async #send(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      const body = JSON.stringify(this.#request(this.#waiting.splice(0, SPANS_PER_REQUEST)))
-      try {
-        const headers = { ...this.#headers, 'Content-Type': 'application/json' }
-        const signal = AbortSignal.timeout(TIMEOUT_MS)
-        const response = await fetch(this.#url, { method: 'POST', headers, body, signal })
-        if (!response.ok) this.#problem ??= `${this.#url} answered with status ${response.status}`
-        await response.arrayBuffer()
-      } catch (error) {
-        this.#problem ??= `${this.#url} cannot be reached: ${messageOf(error)}`
-      }
+  #flush(): void {
+    clearTimeout(this.#timer)
+    this.#timer = undefined
+    this.#sending ??= this.#drain()
+  }
+
+  async #drain(): Promise<void> {
+    const sender = await this.#sender
+    while (sender !== undefined && this.#queue.length > 0) {
+      const spans = this.#queue.splice(0, this.#batch.batchSizeMax)
+      const delivery = await sender.send(this.#request(spans))
+      if (delivery.outcome !== 'accepted') this.#problem ??= delivery.problem
+      // A dead collector delays the record by one timeout, not by one per batch.
+      if (delivery.outcome === 'failed' && this.#isEnding) break
     }
     this.#sending = undefined
   }
@@ -67,21 +85,12 @@ export class SpanExporter {
       resourceSpans: Array.from(byMember, ([member, own]) => ({
         resource: {
           attributes: [
-            { key: 'service.name', value: { stringValue: this.#service } },
-            { key: 'service.instance.id', value: { stringValue: member } },
+            { key: ATTRIBUTES.serviceName, value: { stringValue: this.#service } },
+            { key: ATTRIBUTES.serviceInstanceId, value: { stringValue: member } },
           ],
         },
         scopeSpans: [{ scope: { name: 'swimbench' }, spans: own.map(({ span }) => span) }],
       })),
     }
   }
-}
-
-/** `name=value,other=value`, with values as in URLs. */
-function headersIn(list: string): Record<string, string> {
-  const pairs = list.split(',').flatMap((pair): [string, string][] => {
-    const [name = '', ...value] = pair.split('=')
-    return name.trim() === '' ? [] : [[name.trim(), decodeURIComponent(value.join('=').trim())]]
-  })
-  return Object.fromEntries(pairs)
 }

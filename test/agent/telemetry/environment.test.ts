@@ -4,7 +4,7 @@ import { describe, test } from 'node:test'
 import {
   batchSettings,
   isTelemetryWanted,
-  traceExporterChoice,
+  samplingRatio,
 } from '../../../agent/telemetry/environment.ts'
 
 const ENDPOINT = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318' }
@@ -26,24 +26,13 @@ describe('telemetry is started', () => {
   })
 })
 
-test('the exporter is OTLP over the protocol that is asked for', () => {
-  assert.deepEqual(traceExporterChoice({}), { kind: 'otlp', protocol: 'http/protobuf' })
-  const both = {
-    OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc',
-    OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'http/json',
-  }
-  assert.deepEqual(traceExporterChoice(both), { kind: 'otlp', protocol: 'http/json' })
-  assert.deepEqual(traceExporterChoice({ OTEL_TRACES_EXPORTER: 'none' }), { kind: 'none' })
-})
-
-test('what is not supported is said, not ignored', () => {
-  const choice = traceExporterChoice({ OTEL_TRACES_EXPORTER: 'console' })
-  assert.match(
-    choice.kind === 'unsupported' ? choice.problem : choice.kind,
-    /console.*otlp or none/,
-  )
-  const protocol = traceExporterChoice({ OTEL_EXPORTER_OTLP_PROTOCOL: 'http/xml' })
-  assert.equal(protocol.kind, 'unsupported')
+test('the sampling ratio follows OTEL_TRACES_SAMPLER', () => {
+  const ratio = (sampler: string, argument: string): number =>
+    samplingRatio({ OTEL_TRACES_SAMPLER: sampler, OTEL_TRACES_SAMPLER_ARG: argument })
+  assert.equal(ratio('parentbased_traceidratio', '0.25'), 0.25)
+  assert.equal(ratio('traceidratio', ''), 1)
+  assert.equal(ratio('always_on', '0.25'), 1)
+  assert.equal(ratio('always_off', ''), 0)
 })
 
 test('batches follow OTEL_BSP_*, and a batch is never larger than the queue', () => {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Telemetry } from '../../../agent/telemetry/telemetry.ts'
+import { scriptedCollector } from '../../support/scripted-collector.ts'
 import { AGENT, ackedCycle, telemetryBench } from '../../support/telemetry-bench.ts'
 
 /** Short, so that requests without an answer do not outlive the test for long. */
@@ -30,7 +31,7 @@ test('a burst many times the size of the queue is exported whole', async (t) => 
   assert.equal(new Set(receiver.spans.map(({ spanId }) => spanId)).size, 40_000)
 })
 
-test('a collector that answers 500 leaves every span counted as dropped, and is named once', async (t) => {
+test('a collector that answers 500 leaves every span counted as dropped, and is named once per signal', async (t) => {
   const { telemetry, receiver, problems } = await telemetryBench(t)
   receiver.status = 500
   record(telemetry, 700)
@@ -38,9 +39,22 @@ test('a collector that answers 500 leaves every span counted as dropped, and is 
   assertBalanced(telemetry)
   assert.equal(telemetry.totals().spansStarted, 1400)
   assert.equal(telemetry.totals().spansDropped, 1400)
-  assert.deepEqual(problems, [
-    `the collector at ${receiver.endpoint} does not take spans: Internal Server Error`,
-  ])
+  assert.equal(problems.length, 2)
+  for (const problem of problems) assert.ok(problem.includes(`${receiver.endpoint}: HTTP 500`))
+})
+
+test('spans rejected in a partial success count as dropped; a missing metrics endpoint is no problem', async (t) => {
+  const { url } = await scriptedCollector(t, 'http/json', ({ path }) =>
+    path === '/v1/traces' ? { body: '{"partialSuccess":{"rejectedSpans":3}}' } : { status: 404 },
+  )
+  const { telemetry, receiver, problems } = await telemetryBench(t, {
+    OTEL_EXPORTER_OTLP_ENDPOINT: url,
+  })
+  receiver.status = undefined
+  record(telemetry, 10)
+  await telemetry.shutdown(10_000)
+  assert.partialDeepStrictEqual(telemetry.totals(), { spansExported: 17, spansDropped: 3 })
+  assert.equal(problems.length, 1)
 })
 
 test('a collector that does not answer holds nothing up', async (t) => {
@@ -55,7 +69,7 @@ test('a collector that does not answer holds nothing up', async (t) => {
   assert.equal(spansDropped, spansStarted)
   assert.equal(eventsDropped, 10_000 - spansStarted / 2)
   assert.equal(problems.length, 1)
-  assert.match(problems[0] ?? '', /does not take spans: (?:no answer in time|.*timed out)$/)
+  assert.match(problems[0] ?? '', /traces.*(?:no response in time|.*timed out)$/)
 })
 
 test('a collector that is not there is told of before the exporter gives up', async (t) => {
@@ -65,10 +79,7 @@ test('a collector that is not there is told of before the exporter gives up', as
   record(telemetry, 10)
   await telemetry.shutdown(1500)
   assertBalanced(telemetry)
-  assert.match(
-    problems.join(),
-    /^the collector at http:\S+:\d+ does not take spans: connect ECONNREFUSED \S+$/,
-  )
+  assert.match(problems.join(), /traces to http:\S+:\d+: connect ECONNREFUSED \S+$/)
 })
 
 test('more events than the queue before the SDK holds are counted', async (t) => {

@@ -1,36 +1,82 @@
-/** A collector hears what a run has kept. */
+/** `report --otlp` sends a run's stored telemetry. */
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
-import { readFile } from 'node:fs/promises'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { test } from 'node:test'
+import { UserError } from '../../../harness/machine/errors.ts'
 import { sendTelemetry } from '../../../harness/records/send-telemetry.ts'
+import { OtlpReceiver } from '../../support/otlp-receiver.ts'
+import { scriptedCollector } from '../../support/scripted-collector.ts'
 
 const FOLDER = 'traces/reference-crash'
+const SPANS = (await readFile(`${FOLDER}/spans.jsonl`, 'utf8')).trim().split('\n')
+const METRICS = (await readFile(`${FOLDER}/metrics.jsonl`, 'utf8')).trim().split('\n')
 
-test('every line that was kept is a request, and a collector that refuses one is named', async () => {
-  const heard: { readonly path: string; readonly body: string }[] = []
-  let status = 200
-  const collector = createServer(async (request, response) => {
-    const body = (await request.toArray()).join('')
-    heard.push({ path: request.url ?? '', body })
-    response.writeHead(status).end('{}')
+test('each stored line is sent unchanged, with the configured headers', async (t) => {
+  const { url, requests } = await scriptedCollector(t, 'http/json')
+  const sent = await sendTelemetry(FOLDER, `${url}/v1/traces?key=k`, {
+    OTEL_EXPORTER_OTLP_HEADERS: 'a=1',
+    OTEL_EXPORTER_OTLP_METRICS_HEADERS: 'a=2',
   })
-  collector.listen(0, '127.0.0.1')
-  await once(collector, 'listening')
-  const url = `http://127.0.0.1:${(collector.address() as AddressInfo).port}`
-  try {
-    const sent = await sendTelemetry(FOLDER, url)
-    assert.equal(heard.length, sent)
-    const spans = heard.filter(({ path }) => path === '/v1/traces').map(({ body }) => body)
-    assert.equal(`${spans.join('\n')}\n`, await readFile(`${FOLDER}/spans.jsonl`, 'utf8'))
-    assert.ok(heard.some(({ path }) => path === '/v1/metrics'))
-    status = 503
-    await assert.rejects(sendTelemetry(FOLDER, url), /v1\/traces answered 503/)
-    await assert.rejects(sendTelemetry('results', url), /neither spans nor metrics/)
-  } finally {
-    collector.close()
+  assert.deepEqual(sent, { requests: SPANS.length + METRICS.length, collector: url, warnings: [] })
+  assert.deepEqual(
+    requests.map(({ path, headers, body }) => [path, headers['a'], String(body)]),
+    [
+      ...SPANS.map((line) => ['/v1/traces?key=k', '1', line]),
+      ...METRICS.map((line) => ['/v1/metrics?key=k', '2', line]),
+    ],
+  )
+})
+
+test('a traces-only collector gets every span and is offered metrics once', async (t) => {
+  const { url, requests } = await scriptedCollector(t, 'grpc', ({ path }) => ({
+    status: path.includes('MetricsService') ? 12 : 0,
+  }))
+  const sent = await sendTelemetry(FOLDER, url, { OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' })
+  assert.deepEqual(
+    [sent.requests, sent.warnings.length, requests.length],
+    [SPANS.length, 1, SPANS.length + 1],
+  )
+  assert.ok(requests.at(-1)?.body.includes('swim.probe.duration'))
+})
+
+test('the environment overrides the stored resource', async (t) => {
+  await using receiver = await OtlpReceiver.start()
+  const variables = { OTEL_SERVICE_NAME: 'mine', OTEL_RESOURCE_ATTRIBUTES: 'team=a%20b' }
+  Object.assign(process.env, variables)
+  t.after(() => {
+    for (const name of Object.keys(variables)) delete process.env[name]
+  })
+  await sendTelemetry(FOLDER, receiver.endpoint, {})
+  assert.partialDeepStrictEqual(receiver.resources[0], {
+    'service.name': 'mine',
+    team: 'a b',
+    'telemetry.sdk.language': 'nodejs',
+  })
+})
+
+test('damaged lines and rejected spans are counted, and the rest is sent', async (t) => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'otlp-'))
+  await writeFile(join(folder.path, 'spans.jsonl'), `\ufeff${SPANS[0]}\r\nnull\n${SPANS[1]}\n{"res`)
+  const { url } = await scriptedCollector(t, 'http/json', () => ({
+    body: '{"partialSuccess":{"rejectedSpans":7}}',
+  }))
+  const { requests, warnings } = await sendTelemetry(folder.path, url, {})
+  assert.equal(requests, 2)
+  assert.match(warnings.join(), / 2 .*\(14 /)
+})
+
+test('nothing is sent when the SDK is disabled or the run has no telemetry', async (t) => {
+  const { url, requests } = await scriptedCollector(t, 'http/json')
+  assert.equal((await sendTelemetry(FOLDER, url, { OTEL_SDK_DISABLED: 'true' })).warnings.length, 1)
+  await assert.rejects(sendTelemetry('results', url, {}), UserError)
+  assert.equal(requests.length, 0)
+})
+
+test('a collector that refuses spans is an error with its status', async (t) => {
+  for (const status of [404, 503]) {
+    const { url } = await scriptedCollector(t, 'http/json', () => ({ status }))
+    await assert.rejects(sendTelemetry(FOLDER, url, {}), new RegExp(`${url}: HTTP ${status}`))
   }
-  await assert.rejects(sendTelemetry(FOLDER, url), /cannot be reached/)
 })

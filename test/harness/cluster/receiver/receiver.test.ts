@@ -173,18 +173,6 @@ describe('the receiver', () => {
     assert.deepEqual(collected.traceLines, [])
   })
 
-  test('leaves the headers for a collector of the user as they are, beside its own', async () => {
-    await using collected = await collect()
-    const own = collected.receiver.environment()['OTEL_EXPORTER_OTLP_HEADERS']
-    process.env['OTEL_EXPORTER_OTLP_HEADERS'] = 'api-key=1'
-    try {
-      const { OTEL_EXPORTER_OTLP_HEADERS: both } = collected.receiver.environment()
-      assert.equal(both, `api-key=1,${own}`)
-    } finally {
-      delete process.env['OTEL_EXPORTER_OTLP_HEADERS']
-    }
-  })
-
   test('refuses a small body that would unpack to a huge one', async () => {
     await using collected = await collect()
     const body = await promisify(gzip)(' '.repeat(200 * 1024 * 1024))

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { Receiver } from '../../../../harness/cluster/receiver/receiver.ts'
 import type { MemberSpan } from '../../../../harness/cluster/spans/cycle-spans.ts'
 import { SpanExporter } from '../../../../harness/cluster/spans/span-exporter.ts'
+import { scriptedCollector } from '../../../support/scripted-collector.ts'
 
 const SPANS: MemberSpan[] = Array.from({ length: 3 }, (_, index) => ({
   member: `10.0.0.${1 + (index % 2)}:7946`,
@@ -36,11 +37,31 @@ test('spans reach the collector that the environment names, each member as an in
   )
 })
 
-test('a collector that is not there costs spans and nothing else, and is named', async () => {
-  const exporter = new SpanExporter('serf', { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:9/' })
-  exporter.add(SPANS)
-  assert.match(
-    (await exporter.end()) ?? '',
-    /^http:\/\/127\.0\.0\.1:9\/v1\/traces cannot be reached/,
+test('a collector that refuses spans is named without its credentials', async (t) => {
+  const { url, requests } = await scriptedCollector(t, 'http/protobuf', () => ({ status: 401 }))
+  const exporter = new SpanExporter('serf', {
+    OTEL_EXPORTER_OTLP_ENDPOINT: `${url.replace('//', '//ann:s3cret@')}?key=s3cret`,
+  })
+  for (let round = 0; round < 400; round++) exporter.add(SPANS)
+  const problem = (await exporter.end()) ?? ''
+  assert.ok(problem.includes(`${url}: HTTP 401`))
+  assert.doesNotMatch(problem, /s3cret/)
+  assert.deepEqual(
+    requests.map(({ headers }) => headers['content-type']),
+    ['application/x-protobuf'],
   )
+})
+
+test('nothing is sent when traces are turned off', async (t) => {
+  const { url, requests } = await scriptedCollector(t, 'http/protobuf')
+  for (const off of [
+    { OTEL_SDK_DISABLED: 'true' },
+    { OTEL_TRACES_EXPORTER: 'none' },
+    { OTEL_TRACES_SAMPLER: 'always_off' },
+  ]) {
+    const exporter = new SpanExporter('serf', { OTEL_EXPORTER_OTLP_ENDPOINT: url, ...off })
+    exporter.add(SPANS)
+    assert.equal(await exporter.end(), undefined)
+  }
+  assert.equal(requests.length, 0)
 })

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import { JsonMetricsSerializer } from '@opentelemetry/otlp-transformer'
+import { resourceMetrics } from '../../../../agent/telemetry/otlp/json-metrics.ts'
+
+test('the stored metrics of a real run survive conversion to SDK types and back', () => {
+  for (const line of readFileSync('traces/reference-crash/metrics.jsonl', 'utf8')
+    .trim()
+    .split('\n')) {
+    const stored = JSON.parse(line)
+    const bytes = JsonMetricsSerializer.serializeRequest(resourceMetrics(stored.resourceMetrics[0]))
+    assert.deepEqual(JSON.parse(new TextDecoder().decode(bytes)), stored)
+  }
+})
