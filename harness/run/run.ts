@@ -8,6 +8,7 @@ import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { ownAgent } from '../cluster/implementations/own-agent.ts'
 import { makeKeyFile } from '../cluster/key-file.ts'
 import { loopback, virtualHosts } from '../cluster/place.ts'
+import { usesReceiver } from '../cluster/receiver/routing.ts'
 import { SpanExporter } from '../cluster/spans/span-exporter.ts'
 import { bystandersStandBack } from '../machine/bystanders.ts'
 import { staySmall } from '../machine/collect-garbage.ts'
@@ -32,9 +33,6 @@ import { type PlannedScenario, plannedScenario } from './scenarios/planned-scena
 
 /** Shorter ones end before memory matters, and are to have as few collections as possible. */
 const LONG_MS = 10 * 60_000
-
-/** Every export costs an idle agent some milliseconds of cold code; nobody waits for spans before the run is over. */
-const EXPORT_DELAY_MS = '60000'
 
 /** Runs `options.scenario` and leaves the record and its report on disk, even if it throws because no cluster formed. */
 export async function recordRun(options: RunOptions, observer: RunObserver): Promise<RunRecord> {
@@ -131,7 +129,7 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
   const { options, folders, scenario, observer } = plan
   const { phases, sampler, commit, hosts } = instruments
   const hasSpans = options.spans || options.spansOfPackets === true
-  const receives = hasSpans && !reportsElsewhere(process.env)
+  const receives = hasSpans && usesReceiver(process.env)
   const room = CaptureRoom.of(options, !scenario.endsRun)
   await using captures = await RunCaptures.open(folders, receives, room)
   const { receiver, spansPath } = captures
@@ -139,7 +137,7 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
   const { language, isOurs, name: service } = program
   const isVirtual = scenario.world === 'virtual-network'
   const exporter = options.spansOfPackets
-    ? new SpanExporter(service, receiver?.environment() ?? process.env)
+    ? new SpanExporter(service, { ...process.env, ...receiver?.environment() })
     : undefined
   const eyewitness =
     isVirtual && language
@@ -159,11 +157,7 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
     (network === undefined ? loopback(options.basePort) : virtualHosts(network, memberPort))
   const environment = {
     ...(hosts && settingsOfTelemetry(process.env)),
-    ...(receiver &&
-      options.spans && {
-        ...receiver.environment(await place.reach(receiver.port)),
-        OTEL_BSP_SCHEDULE_DELAY: process.env['OTEL_BSP_SCHEDULE_DELAY'] ?? EXPORT_DELAY_MS,
-      }),
+    ...(receiver && options.spans && receiver.environment(await place.reach(receiver.port))),
     ...(commit && { SWIMBENCH_COMMIT: commit.sha }),
     ...(options.warmupMs === 0 && { SWIMBENCH_COLD: '1' }),
   }
@@ -222,12 +216,4 @@ async function performOver<T>(
 function settingsOfTelemetry(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
   const set = Object.entries(environment).filter(([name]) => name.startsWith('OTEL_'))
   return Object.fromEntries(set) as Readonly<Record<string, string>>
-}
-
-/** Whether the user has told the agents where to report to; then that is where they report. */
-function reportsElsewhere(environment: NodeJS.ProcessEnv): boolean {
-  return (
-    environment['OTEL_EXPORTER_OTLP_ENDPOINT'] !== undefined ||
-    environment['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT'] !== undefined
-  )
 }

@@ -85,8 +85,9 @@ export default class Report extends ReportCommand {
         'Write runs, or all of a survey, as tables for other tools, or as metrics: into tables/ beside each.',
       options: TABLE_FORMATS,
     })(),
-    otlp: Flags.url({
-      summary: 'Send the spans and metrics of runs to the OTLP collector there.',
+    // Not Flags.url, whose error would print an invalid URL with its password.
+    otlp: Flags.string({
+      summary: 'Send stored spans and metrics to this OTLP collector. OTEL_* variables apply.',
       helpValue: '<url>',
     }),
     // What `visualize` made of a single run.
@@ -164,7 +165,7 @@ export default class Report extends ReportCommand {
       to,
     }: Pick<Asked, 'to'> & {
       readonly format: TableFormat | undefined
-      readonly otlp: URL | undefined
+      readonly otlp: string | undefined
     },
   ): Promise<HandedOver[]> {
     const { runsToHandOver } = await import('../../records/runs-to-hand-over.ts')
@@ -186,9 +187,11 @@ export default class Report extends ReportCommand {
       for (const problem of written?.problems ?? []) problems.add(problem)
       const tables = written?.written ?? []
       for (const { path, rows } of tables) this.log(`${path}  ${plural(rows, 'row')}`)
-      const sent = otlp === undefined ? 0 : await sendTelemetry(join(tracesDir, id), otlp.href)
-      if (sent > 0) this.log(`${id}: ${plural(sent, 'request')} sent to ${otlp?.href}`)
-      done.push({ id, tables, sent })
+      const sent = otlp === undefined ? undefined : await sendTelemetry(join(tracesDir, id), otlp)
+      for (const warning of sent?.warnings ?? []) problems.add(warning)
+      if (sent?.collector)
+        this.log(`${id}: ${plural(sent.requests, 'request')} sent to ${sent.collector}`)
+      done.push({ id, tables, sent: sent?.requests ?? 0 })
     }
     for (const name of names) {
       for await (const run of runsToHandOver(name, resultsDir)) await hand(run)
