@@ -5,6 +5,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { LiveEyewitness } from '../cluster/eyewitness/live-eyewitness.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
+import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
 import { ownAgent } from '../cluster/implementations/own-agent.ts'
 import { makeKeyFile } from '../cluster/key-file.ts'
 import { loopback, virtualHosts } from '../cluster/place.ts'
@@ -79,6 +80,11 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   const { hosts: choice, basePort, signal } = options
   if (choice !== undefined) plan.observer.note('Connecting to the hosts.')
   await using hosts = choice && (await Hosts.open(choice, basePort, signal))
+  const singleCpu = singleCpuWarning(hosts?.all ?? [])
+  if (singleCpu !== undefined) {
+    run.warnings.push(singleCpu)
+    plan.observer.note(`Warning: ${singleCpu.message}. ${singleCpu.advice}`)
+  }
   const ofRoom = roomNote(options)
   if (ofRoom !== undefined) plan.observer.note(ofRoom)
   const sampler =

@@ -1,24 +1,33 @@
-/** What the shells of hosts are told, where this program may never have been. Any POSIX shell reads it. */
-
-// biome-ignore lint/suspicious/noTemplateCurlyInString: the shell over there fills them in.
-const PLACE = 'place=${XDG_CACHE_HOME:-${HOME:-/nowhere}/.cache}/swimbench/host-$1'
-export const MISSING = 'swimbench is missing on'
-/** Starts the program with the digest `$1`, from its file `$2`, or says that it is not there. */
-export const RUN = `${PLACE}
-if [ -x "$place/bin/node" ]; then
-  touch "$place"
-  NODE_COMPILE_CACHE=$place/compiled exec "$place/bin/node" "$place/$2"
-fi
-echo "${MISSING} $(uname -sm)"`
 /**
- * Puts what comes through stdin where `RUN` looks for it. What arrives half, or twice at a time, never stands there.
- * Builds that nobody has used for a week go.
+ * The POSIX shell scripts that install and start swimbench on a host. Each is a single line, because ssh passes it
+ * through the user's login shell, and csh and tcsh reject a line break inside quotes.
  */
-export const UNPACK = `${PLACE}
-mkdir -p "\${place%/*}" || exit 1
-find "\${place%/*}" -maxdepth 1 -name 'host-*' -mtime +7 -exec rm -rf {} +
-new=$(mktemp -d "$place.XXXXXX") || exit 1
-tar -xzf - -C "$new" &&
-  "$new/bin/node" -e 'if (!fs.existsSync(process.argv[2])) fs.renameSync(process.argv[1], process.argv[2])' "$new" "$place"
-rm -rf "$new"
-[ -x "$place/bin/node" ]`
+
+// biome-ignore lint/suspicious/noTemplateCurlyInString: the remote shell expands them.
+const CACHE = 'cache=${XDG_CACHE_HOME:-${HOME:-/nowhere}/.cache}/swimbench'
+const PLACE = `${CACHE}; place=$cache/host-$1`
+
+export const MISSING = 'swimbench is missing on'
+
+/** Starts file `$2` of the build with digest `$1`, or prints `MISSING`, the system, the architecture and the libc. */
+export const RUN = [
+  PLACE,
+  // With a shared home directory, Node may be present and still not run on this host.
+  'if "$place/bin/node" --version >/dev/null 2>&1',
+  'then touch "$place"',
+  'NODE_COMPILE_CACHE=$place/compiled exec "$place/bin/node" "$place/$2"',
+  'fi',
+  'case $(ldd --version 2>&1) in *musl*) libc=musl;; *GNU*|*GLIBC*) libc=glibc;; *) libc=;; esac',
+  `echo "${MISSING} $(uname -sm) $libc"`,
+].join('; ')
+
+/** Unpacks the archive on stdin, atomically, to where `RUN` looks. Removes builds that were unused for a week. */
+export const UNPACK = [
+  PLACE,
+  'mkdir -p "$cache" || exit 1',
+  `find "$cache" -maxdepth 1 -name 'host-*' -mtime +7 -exec rm -rf {} +`,
+  'new=$(mktemp -d "$place.XXXXXX") || exit 1',
+  `tar -xzf - -C "$new" && "$new/bin/node" -e 'if (!fs.existsSync(process.argv[2])) fs.renameSync(process.argv[1], process.argv[2])' "$new" "$place"`,
+  'rm -rf "$new"',
+  '"$place/bin/node" --version',
+].join('; ')

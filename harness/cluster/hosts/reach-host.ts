@@ -7,6 +7,7 @@ import { type RunningCommand, startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { Host } from './host.ts'
+import { requireSamePlatform } from './host-platform.ts'
 import { MISSING, RUN, UNPACK } from './host-scripts.ts'
 import type { Launcher } from './launchers/launcher.ts'
 import { GREETING } from './messages.ts'
@@ -42,7 +43,7 @@ export class HostReacher implements AsyncDisposable {
   async reach(name: string): Promise<Host> {
     let greeted = await this.#run(name)
     if (greeted.said.startsWith(MISSING)) {
-      refuseOtherMachines(name, greeted.said.slice(MISSING.length + 1))
+      requireSamePlatform(name, greeted.said.slice(MISSING.length + 1))
       greeted = await this.#bringOwn(name)
     }
     const { command, lines, said } = greeted
@@ -145,14 +146,4 @@ export class HostReacher implements AsyncDisposable {
     const { file, args } = this.#launcher.start(host, program)
     return startCommand(file, args, { stdin: 'pipe', bound: true })
   }
-}
-
-/** As `uname -sm` calls them. */
-function refuseOtherMachines(host: string, machine: string): void {
-  const [system = '', architecture = ''] = machine.toLowerCase().split(' ')
-  const here = { x64: 'x86_64', arm64: 'aarch64' }[process.arch as string] ?? process.arch
-  if (system === process.platform && architecture === here) return
-  throw new UserError(`host ${host} is ${machine}, and this machine ${process.platform} ${here}`, {
-    suggestion: 'swimbench brings itself along, so it has to start on a machine of the same kind.',
-  })
 }

@@ -23,7 +23,8 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
     })
   }
   await using stack = new AsyncDisposableStack()
-  const args = [`--nodes=${count}`, '--job-name=swimbench', 'sh', '-c', HOLD]
+  // Without --exclusive, Slurm grants one CPU per node, and other jobs disturb the measurement.
+  const args = [`--nodes=${count}`, '--exclusive', '--job-name=swimbench', 'sh', '-c', HOLD]
   // It is not killed with us, but ends by itself, and gives the hosts back then.
   const options = { stdin: 'pipe', bound: true, outlives: true, install: NONE } as const
   const holder = await startCommand('salloc', args, options)
@@ -59,7 +60,7 @@ async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<L
   const hosts = stdout.trim().split('\n')
   if (count !== undefined && count > hosts.length) {
     throw new UserError(`allocation ${job} has ${hosts.length} hosts, not ${count}`, {
-      suggestion: `Leave out the number, or make a larger allocation: salloc -N ${count}`,
+      suggestion: `Leave out the number, or make a larger allocation: salloc --exclusive -N ${count}`,
       exitCode: 2,
     })
   }
@@ -68,7 +69,15 @@ async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<L
     // Beside whatever else runs in the allocation, and one step a host: the output of several would mix.
     start: (host, program) => ({
       file: 'srun',
-      args: [`--jobid=${job}`, '--overlap', '-N1', '-n1', `--nodelist=${host}`, ...program],
+      args: [
+        `--jobid=${job}`,
+        '--overlap',
+        '--cpu-bind=none',
+        '-N1',
+        '-n1',
+        `--nodelist=${host}`,
+        ...program,
+      ],
     }),
     [Symbol.asyncDispose]: async () => {},
   }

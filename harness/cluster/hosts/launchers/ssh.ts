@@ -16,7 +16,7 @@ export function ssh(hosts: readonly string[]): Launcher {
   }
 }
 
-/** A word that any POSIX shell reads as it is. */
+/** Quotes a word for POSIX shells and, unless it has a line break, for csh, which expands `!` even inside quotes. */
 export function quoted(word: string): string {
-  return `'${word.replaceAll("'", "'\\''")}'`
+  return `'${word.replace(/['!\\]/g, "'\\$&'")}'`
 }
