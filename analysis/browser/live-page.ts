@@ -1,6 +1,7 @@
 /** The page of a cluster that lives: shows whatever it is sent. */
 import type { LiveUpdate } from '../reports/live/live-update.ts'
 import { LiveAside } from './live/aside.ts'
+import { countDownFrom, showFinishing } from './live/countdown.ts'
 import { showHands } from './live/hands.ts'
 import { LivePlots } from './live/plots.ts'
 import { isPressed, whenReleased } from './live/press.ts'
@@ -26,8 +27,10 @@ function show(): void {
 const events = new EventSource('events')
 events.addEventListener('message', ({ data }) => {
   newest = JSON.parse(data) as LiveUpdate
+  countDownFrom(newest.remainingS)
   show()
 })
+events.addEventListener('finishing', showFinishing)
 events.addEventListener('end', () => {
   events.close()
   location.replace('report')

@@ -1,25 +1,19 @@
 /** Addresses without what they all have in common, for places where there is little room. */
 
-/** `:9003` when all members share a host, `.3` when they share a network and a port, else the whole address. */
+/** `:9003` when all members share a host, `10.0.0.3` when they share a port, else the whole address. */
 export function shortNames(addresses: Iterable<string>): (address: string) => string {
   const all = [...addresses]
-  return ofOneNetwork(all) ?? ofOneHost(all)
+  return ofOnePort(all) ?? ofOneHost(all)
 }
 
-const IPV4 = /^(\d+)\.(\d+)\.(\d+)\.(\d+)(:\d{1,5})$/
-
-function ofOneNetwork(addresses: readonly string[]): ((address: string) => string) | undefined {
-  const parts = addresses.map((address) => IPV4.exec(address)?.slice(1) ?? [])
-  const [first = []] = parts
-  const isShared = (index: number) => parts.every((one) => one[index] === first[index])
-  const shared = [0, 1, 2, 3].findIndex((index) => !isShared(index))
-  if (first.length === 0 || shared < 1 || !isShared(4)) return undefined
-  const network = `${first.slice(0, shared).join('.')}.`
-  const port = first[4] ?? ''
-  return (address) =>
-    address.startsWith(network) && address.endsWith(port)
-      ? address.slice(network.length - 1, -port.length)
-      : address
+function ofOnePort(addresses: readonly string[]): ((address: string) => string) | undefined {
+  const [port] = /:\d{1,5}$/.exec(addresses[0] ?? '') ?? []
+  const isShared =
+    port !== undefined &&
+    new Set(addresses).size > 1 &&
+    addresses.every((one) => one.endsWith(port))
+  if (!isShared) return undefined
+  return (address) => (address.endsWith(port) ? address.slice(0, -port.length) : address)
 }
 
 function ofOneHost(addresses: readonly string[]): (address: string) => string {

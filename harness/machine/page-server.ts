@@ -71,12 +71,12 @@ export class PageServer implements AsyncDisposable {
     return this.#listeners.size
   }
 
-  send(event: 'message' | 'end', data: unknown): void {
+  send(event: 'message' | 'finishing' | 'end', data: unknown): void {
     const text = `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`
     this.#newest = text
     for (const listener of this.#listeners) {
       // A browser that is still busy with the last one is sent less.
-      if (event === 'end' || !listener.writableNeedDrain) listener.write(text)
+      if (event !== 'message' || !listener.writableNeedDrain) listener.write(text)
     }
   }
 

@@ -249,17 +249,20 @@ export class MeasuredRun {
     const over = new AbortController()
     const visited = visit({ ...parts, signal: AbortSignal.any([stop, over.signal]) })
     const seen = { cluster, measurement, sampler, testimony, faults: () => this.faults() }
-    spectator?.enter(this.#live.source(seen), over.signal, visited.stage)
+    spectator?.enter(this.#live.source(seen, durationMs), over.signal, visited.stage)
+    const end = AbortSignal.any([stop, spectator?.finished ?? stop])
+    // Once an interactive run is measuring, Ctrl-C is a normal way to end it, like the Finish button.
+    const failure = spectator?.finished === undefined || stop.aborted ? stop : this.#broken.signal
     let isWhole = false
     try {
       await perform(
         scenario.scenario,
         scenario.options,
         (act, signal) => stageOn({ ...parts, signal }, act),
-        stop,
+        end,
       )
-      if (!scenario.endsRun) await cluster.wait((parts.endsAtNs - cluster.nowNs()) / 1e6, stop)
-      isWhole = !stop.aborted
+      if (!scenario.endsRun) await cluster.wait((parts.endsAtNs - cluster.nowNs()) / 1e6, end)
+      isWhole = !failure.aborted
     } catch (error) {
       const advice =
         error instanceof UserError ? error.suggestion : 'Check the code of the scenario.'
@@ -281,7 +284,12 @@ export class MeasuredRun {
     await this.#ask(cluster, patient, 'ended')
     this.#witnessed = testimony && witnessedBy(testimony, cluster.addresses)
     measurement.freeze()
-    if (isWhole) this.unaccounted = await awaitOpenCycles(cluster, measurement, options)
+    if (isWhole) {
+      this.unaccounted = await awaitOpenCycles(cluster, measurement, {
+        ...options,
+        signal: failure,
+      })
+    }
     return isWhole
   }
 

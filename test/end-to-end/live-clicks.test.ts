@@ -14,7 +14,6 @@ function source(): LiveSource {
   let looks = 0
   return {
     nowS: () => looks,
-    remember() {},
     look: () => ({
       ...{ title: '30 members', durationS: ++looks, sizes: [], rttP50S: null, isPartial: false },
       members: MEMBERS.map((address) => ({ address, isRunning: true })),

@@ -1,6 +1,8 @@
 /** What the page of a cluster that lives is sent, again and again. */
 export type LiveUpdate = {
   readonly html: string
+  /** Seconds until the planned end of the measurement, if it has one. */
+  readonly remainingS?: number | undefined
   readonly charts: Readonly<Record<string, unknown>>
   readonly members: readonly { readonly address: string; readonly isRunning: boolean }[]
   /** What was done and can be undone. */

@@ -1,6 +1,7 @@
 /** A page on which a cluster lives, and on which somebody may take part. It is served for as long as there is something to see. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { z } from 'zod'
 import { liveDocument } from '../../../analysis/reports/live/live-document.ts'
 import { evidenceDocument, memberDocument } from '../../../analysis/reports/live/live-member.ts'
 import {
@@ -23,6 +24,7 @@ const SHARE_MAX = 0.02
 const REPORT_MS = 5000
 const WITHOUT_FILES = '<style>#files, a[href="#files"] { display: none }</style>'
 const NOTES_MAX = 100
+const FINISH = z.object({ kind: z.literal('finish') })
 
 export type LivePageOptions = {
   /** Which one has opened it. */
@@ -41,6 +43,7 @@ export class LivePage implements Spectator, AsyncDisposable {
   #server: PageServer | undefined
   #source: LiveSource | undefined
   #hands: ByHand | undefined
+  readonly #finish = new AbortController()
   #isOver = false
   #hasFailed = false
   /** For what browsers have asked since the last update. */
@@ -64,7 +67,10 @@ export class LivePage implements Spectator, AsyncDisposable {
       },
       heard: async (deed) => {
         if (page.#hands === undefined) return 'the cluster is still being started'
-        return page.#isOver ? 'the measured part is over' : page.#hands.do(deed)
+        if (page.#isOver) return 'the measurement has ended'
+        if (!FINISH.safeParse(deed).success) return page.#hands.do(deed)
+        page.#finish.abort()
+        return undefined
       },
     }
     page.#server = await PageServer.open(content, options.at)
@@ -75,6 +81,10 @@ export class LivePage implements Spectator, AsyncDisposable {
     this.#options = options
     this.#warn = warn
     this.#page = readLivePage(`swimbench ${options.command}`, options.hasHands)
+  }
+
+  get finished(): AbortSignal | undefined {
+    return this.#options.hasHands ? this.#finish.signal : undefined
   }
 
   get address(): string {
@@ -110,6 +120,7 @@ export class LivePage implements Spectator, AsyncDisposable {
     signal.addEventListener('abort', () => {
       clearTimeout(timer)
       this.#isOver = true
+      this.#server?.send('finishing', {})
     })
   }
 
@@ -133,12 +144,12 @@ export class LivePage implements Spectator, AsyncDisposable {
   }
 
   #update(source: LiveSource, hands: ByHand | undefined): void {
-    source.remember()
     if (this.#server === undefined || this.#server.listening === 0) return
     const state = source.look()
     const document = liveDocument(this.#options.command, state, this.#notes)
     const underWay = hands?.underWay ?? []
-    this.#server.send('message', liveUpdate(document, { members: state.members, underWay }))
+    const update = liveUpdate(document, { members: state.members, underWay })
+    this.#server.send('message', { ...update, remainingS: source.remainingS?.() })
   }
 
   #file(path: string): { readonly type: string; readonly text: string } | undefined {

@@ -1,8 +1,8 @@
 /** How things are in a cluster that is measured, for whoever watches it. Nothing that it works out is part of the record. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
-import { isUp, outagesOf } from '../../../analysis/figures/detection/outages.ts'
 import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
 import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
+import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import type { Testimony } from '../../cluster/eyewitness/testimony.ts'
@@ -14,7 +14,6 @@ import type { Measurement } from '../recording/measurement.ts'
 import { type Truth, ViewLog } from '../recording/view-log.ts'
 import { witnessedBy } from '../recording/witnessed.ts'
 import type { RunOptions } from '../run-options.ts'
-import { SizeHistory } from './size-history.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from './spectator.ts'
 
 /** Of a suspicion; more make no difference under any preset. */
@@ -41,11 +40,15 @@ export class LiveView {
   }
 
   /** The measured part has begun. */
-  source(parts: LiveParts): LiveSource {
+  source(parts: LiveParts, plannedMs: number | undefined): LiveSource {
     const { cluster, measurement, sampler, testimony, faults } = parts
     const { name: run, nodes, scenario, program, protocol, thresholds = [] } = this.#options
     const { beganAtNs = 0, cycles } = measurement
     this.#log.begin(beganAtNs)
+    // Simulated members know each other from the start without reporting it.
+    if (this.#options.isSimulated) {
+      this.#log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
+    }
     const name = program?.name ?? 'swimbench'
     const settings = settingsInForce(this.#options, measurement.lives[0]?.ready?.settings)
     const implementation = { name, version: null, transport: null, ...settings }
@@ -54,7 +57,6 @@ export class LiveView {
           return suspicionTimeoutMs(protocol, nodes, confirmations) / 1000
         })
       : []
-    const sizes = new SizeHistory()
     const probes = new ProbeSample(LIVE_PROBES_MAX)
     cycles.watcher = (cycle) => probes.append(cycle)
     const nowS = () => measurement.secondsAt(cluster.nowNs())
@@ -76,12 +78,8 @@ export class LiveView {
     }
     return {
       nowS,
-      remember() {
-        const atS = nowS()
-        const outages = outagesOf([...faults()])
-        const awake = cluster.running.filter((member) => isUp(outages, member, atS))
-        sizes.take(atS, awake, cluster.views)
-      },
+      remainingS: () =>
+        plannedMs === undefined ? undefined : Math.max(0, plannedMs / 1000 - nowS()),
       look: () => {
         const { addresses, running, views } = cluster
         const isRunning = new Set(running)
@@ -97,7 +95,10 @@ export class LiveView {
             ...{ label: run ?? '', changes: this.#log.table.rows, beganAtS: 0, doubts: [] },
             probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
           },
-          sizes: sizes.rows,
+          sizes: clusterSizesOf(this.#log.table.rows, addresses, {
+            durationS: nowS(),
+            faults: [...faults()],
+          }),
           faults: [...faults()],
           detection: judged.detection,
           thresholds: standing(judged),

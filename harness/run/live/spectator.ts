@@ -9,13 +9,15 @@ export const LIVE_PROBES_MAX = 2 ** 14
 export type LiveSource = {
   /** Since it is looked at, by the cluster's own clock. */
   nowS(): number
-  /** Keeps what only the moment tells. */
-  remember(): void
+  /** Until the planned end of the measurement; undefined if it has none. */
+  remainingS?(): number | undefined
   look(): LiveState
   details(member: string): LiveDetails
 }
 
 export interface Spectator {
+  /** Present in interactive runs, which the user may end at any time: aborted when they press Finish. */
+  readonly finished?: AbortSignal | undefined
   /** There is something to see until `signal`. `stage`: where something can be done to it. */
   enter(source: LiveSource, signal: AbortSignal, stage?: Stage): void
 }

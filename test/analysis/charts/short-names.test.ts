@@ -10,15 +10,14 @@ describe('short names', () => {
     assert.equal(shortNames(['[::1]:9000', '[::1]:9001'])('[::1]:9000'), ':9000')
   })
 
-  test('are the end of the host where all members share a network and a port', () => {
+  test('are hosts where all members share a port', () => {
     const short = shortNames(['10.0.0.1:9000', '10.0.1.12:9000'])
-    assert.equal(short('10.0.1.12:9000'), '.1.12')
-    assert.equal(short('10.1.0.1:9000'), '10.1.0.1:9000')
+    assert.equal(short('10.0.1.12:9000'), '10.0.1.12')
+    assert.equal(short('10.1.0.1:9001'), '10.1.0.1:9001')
   })
 
   test('are whole where hosts and ports differ or names are no addresses', () => {
     assert.equal(shortNames(['10.0.0.1:1', '10.0.0.2:2'])('10.0.0.1:1'), '10.0.0.1:1')
-    assert.equal(shortNames(['10.0.0.1:1', '11.0.0.2:1'])('10.0.0.1:1'), '10.0.0.1:1')
     assert.equal(shortNames(['node-a', 'node-b'])('node-a'), 'node-a')
   })
 })

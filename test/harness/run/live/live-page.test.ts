@@ -6,6 +6,8 @@ import { configFrom } from '../../../../agent/index.ts'
 import type { LiveUpdate } from '../../../../analysis/index.ts'
 import { readEnvironment } from '../../../../harness/machine/environment.ts'
 import { LivePage } from '../../../../harness/run/live/live-page.ts'
+import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
+import { Parts } from '../../../../harness/run/recording/parts.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
 
 /** Updates as they come. */
@@ -42,15 +44,19 @@ test('a member is killed by hand, the others find out, and the page says why', a
   const observer = { progress() {}, note: (text: string) => page.note(text), spectator: page }
   const run = performSimulated(options, surroundings, observer)
   let victim: string | undefined
-  for await (const { html, members, underWay } of updatesOf(address)) {
+  let liveDropS = Number.NaN
+  for await (const { html, members, underWay, charts, remainingS = 0 } of updatesOf(address)) {
     if (victim === undefined) {
       victim = members[2]?.address ?? ''
       const deed = JSON.stringify({ kind: 'crash', member: victim })
       assert.equal((await fetch(`${address}deed`, { method: 'POST', body: deed })).status, 204)
     }
-    if (!html.includes('declares .3 dead')) continue
+    if (!html.includes('declares 10.0.0.3 dead')) continue
     assert.equal(underWay[0]?.text, `${victim} killed`)
-    assert.match(html, /killed \.3/)
+    assert.match(html, /killed 10\.0\.0\.3/)
+    assert.ok(remainingS > 0 && remainingS < 60)
+    const { series } = charts['cluster-size'] as { series: { data: [number, number][] }[] }
+    liveDropS = series[2]?.data.find(([, size]) => size < 5)?.[0] ?? Number.NaN
     break
   }
   const ask = async (path: string) => (await fetch(address + encodeURIComponent(path))).text()
@@ -58,9 +64,13 @@ test('a member is killed by hand, the others find out, and the page says why', a
   assert.match(await ask(`about-${victim}`), /Its peers, as it sees them/)
   assert.equal((await fetch(`${address}about-nobody`)).status, 404)
   assert.match(await ask('scenario.ts'), /stage\.crash\(members\[2\]/)
-  over.abort()
+  await fetch(`${address}deed`, { method: 'POST', body: JSON.stringify({ kind: 'finish' }) })
+  const { outcome, durationS, faults, sizes } = buildRecord(await run, new Parts())
+  assert.deepEqual([outcome, durationS < 60], ['complete', true])
+  const recordedDropS = sizes?.find(({ least }) => least < 5)?.atS ?? Number.NaN
+  assert.ok(Math.abs(liveDropS - recordedDropS) < durationS / 100, `${liveDropS}, ${recordedDropS}`)
   assert.deepEqual(
-    (await run).faults.map(({ kind }) => kind),
+    faults.map(({ kind }) => kind),
     ['crash'],
   )
 })
@@ -73,7 +83,8 @@ test('a page that cannot be made is told of once, and nothing else fails', async
   const broken = () => {
     throw new Error('a mistake of ours')
   }
-  const source = { nowS: () => 0, remember: broken, look: broken, details: broken }
+  const source = { nowS: () => 0, look: broken, details: broken }
+  await fetch(`${page.address}events`)
   page.enter(source, over.signal)
   await sleep(1500)
   over.abort()

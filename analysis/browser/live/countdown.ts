@@ -1,0 +1,23 @@
+/** The remaining time of an interactive run. It ticks by itself, because updates of a large cluster are rare. */
+const label = document.getElementById('remaining')
+let timer: ReturnType<typeof setInterval> | undefined
+
+export function countDownFrom(remainingS: number | undefined): void {
+  clearInterval(timer)
+  if (label === null || remainingS === undefined) return
+  const endsAtMs = performance.now() + remainingS * 1000
+  const tick = () => {
+    const seconds = Math.max(0, Math.ceil((endsAtMs - performance.now()) / 1000))
+    label.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} remaining`
+  }
+  tick()
+  timer = setInterval(tick, 250)
+}
+
+export function showFinishing(): void {
+  clearInterval(timer)
+  if (label !== null) label.textContent = 'Writing the report…'
+  for (const control of document.querySelectorAll('#hands :is(button, select, input)')) {
+    control.setAttribute('disabled', '')
+  }
+}
