@@ -1,7 +1,7 @@
 /** The change of each block: whether blocks agree, and whether the change itself drifts. */
 
 import { plural } from '../figures/format.ts'
-import { changeIntervalText, changeText } from '../figures/metric-text.ts'
+import { changeIntervalText, changeText, isTooWide } from '../figures/metric-text.ts'
 import type { MetricComparison } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
@@ -14,7 +14,9 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
   const higher = blocks.filter((block) => block.change > 0).length
   const { min: _, ...fromAnywhere } = linearAxis('percent-short')
   const band: Json[] =
-    interval === null ? [] : [[{ yAxis: round(interval[0]) }, { yAxis: round(interval[1]) }]]
+    interval === null || isTooWide(interval)
+      ? []
+      : [[{ yAxis: round(interval[0]) }, { yAxis: round(interval[1]) }]]
   const ends = [1 / (1 + margin) - 1, margin].map((end): Json => {
     return { yAxis: round(end), lineStyle: { color: color('muted'), type: 'dashed' } }
   })

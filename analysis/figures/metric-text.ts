@@ -67,11 +67,23 @@ export function changeText(
   return `${signOf(change)}${size}`
 }
 
+export const TOO_FEW_RUNS = 'too few runs'
+
+/**
+ * Whether the interval of a relative change is too wide to mean anything: its ends are a factor of 10 apart and
+ * leave the direction open, or a factor of 100 apart. Two or three noisy runs give such intervals.
+ */
+export function isTooWide([low, high]: readonly [number, number]): boolean {
+  const factorMax = low <= 0 && high >= 0 ? 10 : 100
+  return 1 + high > factorMax * (1 + low)
+}
+
 export function changeIntervalText(
   metric: Pick<MetricComparison, 'scale' | 'unit'>,
   interval: readonly [number, number] | null,
 ): string {
   if (interval === null) return ABSENT
+  if (metric.scale === 'ratio' && isTooWide(interval)) return TOO_FEW_RUNS
   const [low, high] = interval.map((end) => changeText(metric, end))
   // One percent sign is enough, since these stand in wide tables.
   return metric.scale === 'ratio' ? `${low?.replace(/ %$/, '')} … ${high}` : `${low} … ${high}`

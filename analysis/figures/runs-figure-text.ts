@@ -1,5 +1,6 @@
 /** Figures of several runs, in words. */
-import { ABSENT, formatBytes, formatDuration, formatNumber } from './format.ts'
+import { formatBytes, formatDuration, formatNumber } from './format.ts'
+import { TOO_FEW_RUNS } from './metric-text.ts'
 import type { RunsFigure } from './repeated-runs.ts'
 
 const FORMATS: Readonly<Record<RunsFigure['unit'], (value: number) => string>> = {
@@ -20,7 +21,7 @@ export function figureText({ unit, mean, interval, isUnseen, expected }: RunsFig
     mean: isUnseen ? '0' : write(mean),
     interval:
       interval === undefined
-        ? ABSENT
+        ? TOO_FEW_RUNS
         : isUnseen
           ? `at most ${write(interval[1])}`
           : range(interval),

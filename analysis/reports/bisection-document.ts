@@ -1,5 +1,7 @@
 /** What a bisection found: the culprit in words, and every commit with its verdict. */
+
 import { plural } from '../figures/format.ts'
+import { isTooWide, TOO_FEW_RUNS } from '../figures/metric-text.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import {
   asideOf,
@@ -146,7 +148,8 @@ function changeOf({ change }: BisectionStep): string {
 }
 
 function rangeOf({ interval }: BisectionStep): string {
-  return interval === null ? '' : `${signed(interval[0])} … ${signed(interval[1])}`
+  if (interval === null) return ''
+  return isTooWide(interval) ? TOO_FEW_RUNS : `${signed(interval[0])} … ${signed(interval[1])}`
 }
 
 function signed(share: number): string {

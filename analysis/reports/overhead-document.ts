@@ -1,5 +1,7 @@
 /** What instruments cost: a table for each figure, every arm beside its baselines. */
+
 import { formatDuration, formatDurationShort, formatPercent, plural } from '../figures/format.ts'
+import { isTooWide, TOO_FEW_RUNS } from '../figures/metric-text.ts'
 import {
   type ArmComparison,
   type ArmCost,
@@ -129,7 +131,9 @@ function ratioCells(comparison: ArmComparison | undefined, metric: OverheadMetri
   const { ratio, interval }: Ratio = comparison[metric]
   if (ratio === null) return ['–', '']
   const text = ratioText(ratio)
-  if (interval === null) return [text, { text: 'too few rounds', look: 'quiet' }]
+  if (interval === null || isTooWide([interval[0] - 1, interval[1] - 1])) {
+    return [text, { text: TOO_FEW_RUNS, look: 'quiet' }]
+  }
   const [low, high] = interval
   const range = `${ratioText(low)} … ${ratioText(high)}`
   if (low > 1) return [{ text, tone: 'attention' }, range]

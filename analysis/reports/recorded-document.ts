@@ -31,7 +31,10 @@ export type Recorded = {
     readonly planned: number
   }[]
   /** They do not say when they were made. */
-  readonly comparisons: readonly (Filed<Comparison> & { readonly startedAt: string })[]
+  readonly comparisons: readonly (Filed<Comparison> & {
+    readonly startedAt: string
+    readonly id?: string
+  })[]
 }
 
 /** `where` is the folder that was looked in. */
@@ -112,8 +115,9 @@ function runRow({ record, page }: Filed<RunRecord>): Cell[] {
 }
 
 /** Until the last survivor knew of the crash that took longest. */
-function detectionCell({ detection }: RunRecord): Cell {
+function detectionCell({ detection, falsePositives }: RunRecord): Cell {
   if (detection.length === 0) return ''
+  if (falsePositives.deaths === null) return 'unknown'
   const known = detection.flatMap(({ allDeadS }) => allDeadS ?? [])
   if (known.length < detection.length) return { text: 'missed', tone: 'bad' }
   const longestS = Math.max(...known)
@@ -140,15 +144,18 @@ function surveyRow(survey: Recorded['surveys'][number]): Cell[] {
 
 const COMPARISON_COLUMNS: readonly Column[] = [
   { name: 'comparison', ...text, rank: 0 },
-  { name: 'when', ...text, rank: 2 },
+  { name: 'sides', ...text, rank: 1 },
+  { name: 'when', ...text, rank: 3 },
   { name: 'verdict', ...text, rank: 0 },
-  { name: 'found', ...text, rank: 1, mayBeCut: true },
+  { name: 'result', ...text, rank: 2, mayBeCut: true },
 ]
 
-function comparisonRow({ record, page, startedAt }: Recorded['comparisons'][number]): Cell[] {
+function comparisonRow({ id, record, page, startedAt }: Recorded['comparisons'][number]): Cell[] {
   const { base, candidate, verdict } = record
+  const sides = `${base} → ${candidate}`
   return [
-    { text: `${base} → ${candidate}`, leadsTo: page },
+    { text: id ?? sides, leadsTo: page },
+    sides,
     whenText(startedAt),
     { text: VERDICT_WORDS[verdict], tone: VERDICT_TONES[verdict] },
     verdictSentences(record).join(' '),

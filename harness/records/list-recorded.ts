@@ -74,7 +74,7 @@ async function listComparisons(resultsDir: string, from: string) {
       const read = parseComparison(await readText(path))
       const startedAt = (await stat(path)).mtime.toISOString()
       const page = pageAmong([join(folder, 'report.html')], from)
-      if (read.ok) comparisons.push({ record: read.comparison, startedAt, page })
+      if (read.ok) comparisons.push({ id, record: read.comparison, startedAt, page })
       else broken.push({ id, folder, problem: read.problem })
     } catch (error) {
       broken.push({ id, folder, problem: unreadable(error) })

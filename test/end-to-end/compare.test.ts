@@ -1,7 +1,7 @@
 /** `swimbench compare` and thresholds of `run`, as a user and a pipeline run them, and the report in a browser. */
 import assert from 'node:assert/strict'
-import { mkdir, readFile, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Comparison } from '../../analysis/index.ts'
@@ -47,7 +47,11 @@ describe('swimbench compare over what is on disk', () => {
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
     assert.match(await readFile(page, 'utf8'), /<strong>Regression\.<\/strong>/)
     const listed = await cli(['runs', '--out', folder.path])
-    assert.match(listed.stdout, /^ {2}main~1 \(\w{8}\) → main \(\w{8}\) +.*Regression/m)
+    const id = basename(dirname(page))
+    assert.ok(listed.stdout.includes(id))
+    const stored = JSON.parse(await readFile(join(dirname(page), 'comparison.json'), 'utf8'))
+    const reported = await cli(['report', id, '--json', '--out', folder.path])
+    assert.deepEqual(JSON.parse(reported.stdout), stored)
     assert.equal(listed.stderr, '')
   })
 
@@ -117,6 +121,48 @@ describe('swimbench compare over what is on disk', () => {
 })
 
 describe('swimbench compare --measure', () => {
+  test('is reported and resumed by its id alone, even after the branch has moved', async () => {
+    await using folder = await temporaryFolder()
+    const repository = await TinyRepository.create(folder.path)
+    repository.commit({ delayUs: 0 }, { delayUs: 3000 })
+    const results = join(folder.path, 'out', 'results')
+    const call = async (...args: string[]) => {
+      const { code, stdout, stderr } = await cli([...args, '--json', '--out', dirname(results)], {
+        cwd: repository.path,
+        environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
+      })
+      assert.equal(code, 0, stderr)
+      const { candidate, options, metrics } = JSON.parse(stdout) as Comparison
+      return {
+        candidate,
+        margin: options.margin,
+        primary: options.primary,
+        runs: metrics.find(({ role }) => role === 'primary')?.base.runs,
+      }
+    }
+    const first = await call(
+      'compare',
+      'main~1',
+      'main',
+      ...TINY,
+      ...TINY_PROBES,
+      '--blocks=1',
+      '--margin=20%',
+      '--primary=rtt.mean',
+    )
+    // The state after a kill in the second of two blocks.
+    const [id = ''] = await readdir(results)
+    const plan = join(results, id, 'blocks.json')
+    await writeFile(
+      plan,
+      JSON.stringify({ ...JSON.parse(await readFile(plan, 'utf8')), planned: 2 }),
+    )
+    await rm(join(results, id, 'comparison.json'))
+    repository.commit({ delayUs: 1 })
+    assert.deepEqual(await call('report', id), { ...first, runs: 1 })
+    assert.deepEqual(await call('compare', '--resume', 'latest'), { ...first, runs: 2 })
+  })
+
   test('measures two commits in turns, tells them apart, and knows the answer later', async () => {
     await using folder = await temporaryFolder()
     const repository = await TinyRepository.create(folder.path)

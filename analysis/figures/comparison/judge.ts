@@ -19,6 +19,9 @@ import { leastSignFlipP } from '../statistics/sign-flip.ts'
  * With fewer, even blocks that all point the same way may be chance: the sign-flip test cannot get below 5 %.
  */
 export const BLOCKS_MIN = 6
+
+/** The smallest relative change that matters, unless `--margin` sets another. */
+export const DEFAULT_MARGIN = 0.05
 const BLOCKS_MAX = 1000
 
 export type Bar = {

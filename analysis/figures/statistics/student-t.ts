@@ -1,6 +1,9 @@
 /** Student's t distribution for whole degrees of freedom, and the interval of a mean that rests on it. */
 import { mean, sampleStandardDeviation } from 'simple-statistics'
 
+/** An interval that reaches further than this factor from its mean is withheld. */
+const DURATION_FACTOR_MAX = 10
+
 /** P(|T| ≤ t): the finite trigonometric series of Abramowitz & Stegun 26.7.3 and 26.7.4. */
 export function studentTWithin(t: number, degrees: number): number {
   const angle = Math.atan(t / Math.sqrt(degrees))
@@ -58,5 +61,6 @@ export function estimateMeanDuration(values: readonly number[]): MeanEstimate | 
   if (estimate.count === 2) return { ...estimate, interval: undefined }
   const { mean: middle, interval } = estimate
   const factor = Math.exp((interval[1] - middle) / middle)
+  if (factor > DURATION_FACTOR_MAX) return { ...estimate, interval: undefined }
   return { ...estimate, interval: [middle / factor, middle * factor] }
 }

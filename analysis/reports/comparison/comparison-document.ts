@@ -4,6 +4,7 @@ import { changesChart } from '../../charts/comparison-changes.ts'
 import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
+import type { Comparison } from '../../records/comparison.ts'
 import {
   asideOf,
   chartsOf,
@@ -19,20 +20,18 @@ import { VERDICT_TONES, VERDICT_WORDS, verdictSentences } from './comparison-ver
 import { metricTable } from './metric-table.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 
-/** `noise` is what the comparison found out about the machine, where it compared a build with itself. */
-export function comparisonDocument(findings: ComparisonFindings, noise = ''): Document {
-  const { comparison, about, facts, segments, syscalls, captures } = findings
-  const { base, candidate } = about
+/** The part of the report that comparison.json alone provides. */
+export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
   const others = metricTable(comparison, 'exploratory')
   return {
     command: 'compare',
-    title: `${base.label} → ${candidate.label}`,
+    title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
       tone: VERDICT_TONES[comparison.verdict],
       word: VERDICT_WORDS[comparison.verdict],
       text: verdictSentences(comparison).join(' '),
     },
-    about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
+    about: [],
     blocks: presentOf([
       metricTable(comparison, 'primary'),
       warningsOf(comparison.warnings),
@@ -46,6 +45,22 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
             : 'Base and candidate are means over runs, with the change between them. p is adjusted for looking at all primary metrics, q at all others.',
         ),
       ]),
+    ]),
+    note: 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics are exploratory.',
+  }
+}
+
+/** `noise` describes the noise floor that an A/A comparison found. */
+export function comparisonDocument(findings: ComparisonFindings, noise = ''): Document {
+  const { comparison, about, facts, segments, syscalls, captures } = findings
+  const { base, candidate } = about
+  const summary = storedComparisonDocument(comparison, noise)
+  return {
+    ...summary,
+    title: `${base.label} → ${candidate.label}`,
+    about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
+    blocks: presentOf([
+      ...summary.blocks,
       runByRun(findings),
       distributions(findings),
       part('detail', 'segments', 'Where the round trip goes', segmentChangeBlocks(segments)),
@@ -60,7 +75,6 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
         captures.length === 0 ? undefined : { kind: 'links', links: captures },
       ]),
     ]),
-    note: 'The run is the unit: samples of different runs are never pooled for a test. The interval decides against the margin, over the primary metrics alone; the others are there to explore.',
   }
 }
 

@@ -32,7 +32,7 @@ function sentence(metric: MetricComparison): string {
   const interval =
     metric.interval === null
       ? ''
-      : `95 %: ${changeIntervalText(metric, metric.interval)}; margin ${marginText(metric)}`
+      : `95 % interval: ${changeIntervalText(metric, metric.interval)}; margin ${marginText(metric)}`
   switch (metric.verdict) {
     case 'regression':
     case 'improvement':

@@ -4,7 +4,7 @@ import { Args, Flags } from '@oclif/core'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Visualization } from '../../../analysis/reports/visualization.ts'
-import type { SurveySummary } from '../../compare/survey/write-survey.ts'
+import type { StoredResult } from '../../compare/stored-result.ts'
 import type { StoredRun } from '../../records/store/store.ts'
 import { TABLE_FORMATS, type TableFormat } from '../../records/table-formats.ts'
 import type { WrittenTable } from '../../records/write-tables.ts'
@@ -95,7 +95,9 @@ export default class Report extends ReportCommand {
     out: outFlag,
   }
 
-  override async run(): Promise<Recorded | Recorded[] | Drawn | SurveySummary | HandedOver[]> {
+  override async run(): Promise<
+    Recorded | Recorded[] | Drawn | StoredResult['summary'] | HandedOver[]
+  > {
     const { args, flags } = await this.parse(Report)
     const names = args.run ?? []
     const [name] = names
@@ -103,18 +105,18 @@ export default class Report extends ReportCommand {
     const isHandedOver = flags.format !== undefined || flags.otlp !== undefined
     if (name === undefined && !isHandedOver) return this.#list(folders, flags)
     if (name === undefined || isHandedOver) return this.#handOver(names, folders, flags)
-    const { isLog } = await import('../../records/read-measurements.ts')
     const isDrawn = flags.charts || flags.to !== undefined || names.length > 1
-    if (isDrawn || (await isLog(name))) return this.#draw(names, folders, flags)
-    const { findSurvey, holdsSurvey } = await import('../../records/store/survey-store.ts')
-    if (name !== 'latest' && (await holdsSurvey(name, folders.resultsDir))) {
-      const { writeSurvey } = await import('../../compare/survey/write-survey.ts')
-      const written = await writeSurvey(await findSurvey(name, folders.resultsDir), [], flags)
-      await this.show(written.document, written.files)
-      if (flags.open) await this.openPage(written.page)
-      return written.summary
+    if (isDrawn) return this.#draw(names, folders, flags)
+    const { findResult, reportResult } = await import('../../compare/stored-result.ts')
+    const folder = await findResult(name, folders.resultsDir)
+    if (folder !== undefined) {
+      const result = await reportResult(folder, folders, flags.html)
+      await this.show(result.document, result.files)
+      if (flags.open) await this.openPage(result.page)
+      return result.summary
     }
-    return this.#one(name, folders, flags)
+    const { isLog } = await import('../../records/read-measurements.ts')
+    return (await isLog(name)) ? this.#draw(names, folders, flags) : this.#one(name, folders, flags)
   }
 
   async #list(folders: Folders, { html, open }: Asked): Promise<Recorded[]> {

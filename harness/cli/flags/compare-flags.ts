@@ -1,5 +1,6 @@
 /** The flags of `compare`, and what they mean together. */
 import { Flags, type Interfaces } from '@oclif/core'
+import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import { UserError } from '../../machine/errors.ts'
 import { withFormerNames } from './former-options.ts'
@@ -9,8 +10,6 @@ import { uiAtFlag } from './server-flags.ts'
 import { marginFlag } from './share-flag.ts'
 import { sweepFlag } from './sweep-flag.ts'
 import { uiFlag } from './ui-flag.ts'
-
-const MARGIN = 0.05
 
 const to = (summary: string) => Flags.string({ summary, helpValue: '<file>' })
 
@@ -33,7 +32,7 @@ export const compareFlags = {
   }),
   margin: marginFlag({
     summary: 'The smallest change that matters.',
-    default: MARGIN,
+    default: DEFAULT_MARGIN,
     defaultHelp: async () => '5%',
   }),
   primary: Flags.string({
@@ -68,7 +67,7 @@ export function questionFrom(
   args: { readonly base?: string | undefined; readonly candidate?: string | undefined },
   flags: CompareFlags,
 ): {
-  readonly base: string
+  readonly base: string | undefined
   readonly candidate: string | undefined
   readonly measure: 'always' | 'needed' | 'never'
 } {
@@ -80,7 +79,8 @@ export function questionFrom(
     if (args.candidate === undefined) return { ...itself(args.base), measure: 'always' }
     throw refused('--aa compares BASE with itself: there is no CANDIDATE')
   }
-  if (args.base === undefined) throw refused('compare needs a BASE: a commit, runs, or label=file')
+  if (args.base === undefined && resume === undefined)
+    throw refused('compare needs a BASE: a commit, runs, or label=file')
   const how = measure === true || resume !== undefined ? 'always' : undefined
   const when = how ?? (measure === false ? 'never' : 'needed')
   return { base: args.base, candidate: args.candidate, measure: when }

@@ -58,7 +58,7 @@ export async function writeBisection(folder: string, bisection: Bisection): Prom
   await writeWhole(folder, BISECTION_FILE, `${JSON.stringify(bisection, null, 2)}\n`)
 }
 
-async function readBisection(folder: string): Promise<Bisection> {
+export async function readBisection(folder: string): Promise<Bisection> {
   const path = join(folder, BISECTION_FILE)
   const parsed = parseBisection(await readText(path))
   if (parsed.ok) {

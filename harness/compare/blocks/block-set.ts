@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
+import type { Implementation } from '../../cluster/implementations/implementation.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
@@ -42,11 +43,26 @@ const blockSet = z.object({
   candidate: revision,
   /** Options of every run, named as in the harness. */
   options: z.record(z.string(), z.unknown()).transform(renamedOptions),
+  /** How the result is to be judged. Older files and bisections do not have it. */
+  criteria: z
+    .object({
+      margin: z.number().positive(),
+      primary: z.array(z.string()).readonly().optional(),
+      normalizeBy: z.enum(['none', 'bare-rtt']),
+    })
+    .optional(),
+  /** The settings of implementations other than our agent, by `settingsKey`. */
+  settings: z.record(z.string(), z.record(z.string(), z.unknown())).optional(),
   blocks: z.array(blockEntry),
 })
 
 export type BlockSet = z.infer<typeof blockSet>
 export type BlockEntry = z.infer<typeof blockEntry>
+
+/** Two commands can share a name, such as `python3`, and differ in the settings that they take. */
+export function settingsKey({ name, knobs }: Implementation): string {
+  return [name, ...knobs].join(' ')
+}
 
 export async function writeBlockSet(folder: string, set: BlockSet): Promise<void> {
   await writeWhole(folder, BLOCKS_FILE, `${JSON.stringify(set, null, 2)}\n`)

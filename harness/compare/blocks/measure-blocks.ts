@@ -8,11 +8,11 @@ import { newId } from '../../records/store/run-id.ts'
 import type { Build } from '../building/build-revision.ts'
 import { checkContract } from '../building/check-contract.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
-import { buildSide, resolveSide, type SettingsFor } from '../building/side.ts'
+import { buildSide, defaultSettings, resolveSide, type SettingsFor } from '../building/side.ts'
 import type { SideName } from './block-order.ts'
 import { type BlockRunOptions, differencesBetween, storedOptions } from './block-run-options.ts'
 import { BlockSession } from './block-session.ts'
-import { type BlockSet, readBlockSet } from './block-set.ts'
+import { type BlockSet, readBlockSet, settingsKey } from './block-set.ts'
 import type { BlocksObserver, MeasuredBlocks } from './measured-blocks.ts'
 
 export type MeasureRequest = {
@@ -30,16 +30,26 @@ export type MeasureRequest = {
   readonly settingsFor?: SettingsFor | undefined
   /** The measurement to go on with: its id or a beginning that no other id has, `latest`, or its folder. */
   readonly resumeFrom?: string
+  /** Commits to measure instead of looking the names up again, which may have moved. */
+  readonly pinned?: Partial<Record<SideName, Revision>>
+  /** Stored with the plan. */
+  readonly criteria?: BlockSet['criteria']
   readonly signal: AbortSignal
   readonly observer: BlocksObserver
 }
 
 /** Ctrl-C keeps finished blocks: the outcome then is `interrupted`. */
 export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBlocks> {
-  const { repositoryFolder = process.cwd(), runOptions, settingsFor, signal, observer } = request
-  const base = await resolveSide(repositoryFolder, request.base)
-  const candidate = await resolveSide(repositoryFolder, request.candidate)
+  const { repositoryFolder = process.cwd(), runOptions, pinned, signal, observer } = request
+  const base = pinned?.base ?? (await resolveSide(repositoryFolder, request.base))
+  const candidate = pinned?.candidate ?? (await resolveSide(repositoryFolder, request.candidate))
   const { set, folder } = await planned(request, base, candidate)
+  const settings = { ...set.settings }
+  const settingsFor: SettingsFor = (implementation) => {
+    const chosen = (request.settingsFor ?? defaultSettings)(implementation)
+    settings[settingsKey(implementation)] = chosen
+    return chosen
+  }
   const note = (text: string) => observer.note(text)
   const building = { signal, observer, project: runOptions.project }
   const builds: Record<SideName, Build> = {
@@ -53,7 +63,7 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
   // Members of others need hosts of their own, and then ours are to have no shorter way.
   const needsHosts = Object.values(builds).some(({ program }) => !program.isOurs)
   const parts = {
-    ...{ set, folder, tracesFolder, builds, signal, observer },
+    ...{ set: { ...set, settings }, folder, tracesFolder, builds, signal, observer },
     runOptions: needsHosts ? { ...runOptions, network: 'virtual' as const } : runOptions,
   }
   const session = await BlockSession.open(parts)
@@ -64,7 +74,7 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
   const measured = await session.measureUpTo(set.planned)
   if (measured.outcome === 'interrupted') {
     note(
-      `Interrupted after ${plural(measured.blocks.length, 'block')}; to go on: --resume ${set.id}`,
+      `Interrupted after ${plural(measured.blocks.length, 'block')}; to continue: swimbench compare --resume ${set.id}`,
     )
   }
   return measured
@@ -74,7 +84,7 @@ type Plan = { readonly set: BlockSet; readonly folder: string }
 
 /** The plan of a new measurement, or that of the one to go on with. */
 async function planned(
-  { resumeFrom, runOptions, blocks, seed }: MeasureRequest,
+  { resumeFrom, runOptions, blocks, seed, criteria }: MeasureRequest,
   base: Revision,
   candidate: Revision,
 ): Promise<Plan> {
@@ -95,12 +105,13 @@ async function planned(
     base,
     candidate,
     options,
+    criteria,
     blocks: [],
   }
   return { set, folder: join(runOptions.resultsDir, id) }
 }
 
-async function storedPlan(argument: string, resultsDir: string): Promise<Plan> {
+export async function storedPlan(argument: string, resultsDir: string): Promise<Plan> {
   const folder = await findMeasurement(argument, resultsDir, BLOCKS_FILE)
   const set = await readBlockSet(folder)
   if (set === undefined) throw new UserError(`${join(folder, BLOCKS_FILE)} has just vanished`)

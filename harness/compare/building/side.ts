@@ -47,7 +47,7 @@ export async function buildSide(
   folder: string,
   revision: Revision,
   building: SideOptions,
-  settingsFor: SettingsFor = asItComes,
+  settingsFor: SettingsFor = defaultSettings,
 ): Promise<Build> {
   const opened = (implementation: Implementation) =>
     open(implementation, revision, building, settingsFor)
@@ -94,6 +94,9 @@ async function open(
   return { revision, program: { ...program, commit }, settings }
 }
 
-function asItComes({ presets: [preset = 'lan'], configure = configFrom }: Implementation) {
+export function defaultSettings({
+  presets: [preset = 'lan'],
+  configure = configFrom,
+}: Implementation) {
   return { preset, protocol: configure(preset, {}), turned: [] }
 }

@@ -3,9 +3,10 @@
  * found or measured, judged, and written as a report.
  */
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { type FindRequest, findSides } from './find-sides.ts'
+import { findSides } from './find-sides.ts'
 import { type JudgeOptions, judgeSides } from './judge-sides.ts'
 import { keepNoiseFloor } from './noise-floor.ts'
+import { type CompareRequest, withStoredPlan } from './resume.ts'
 import { type Destinations, type WrittenComparison, writeComparison } from './write-comparison.ts'
 
 export type ComparisonResult = WrittenComparison & {
@@ -15,11 +16,14 @@ export type ComparisonResult = WrittenComparison & {
 }
 
 export async function compare(
-  request: FindRequest,
-  judging: JudgeOptions,
+  asked: CompareRequest,
+  askedJudging: JudgeOptions,
   destinations: Destinations,
 ): Promise<ComparisonResult> {
-  const { sides, folder, isInterrupted } = await findSides(request)
+  const { request, judging } = await withStoredPlan(asked, askedJudging)
+  const { margin, primary, normalizeBy } = judging
+  const criteria = { margin, primary, normalizeBy }
+  const { sides, folder, isInterrupted } = await findSides({ ...request, criteria })
   const findings = await judgeSides(sides, folder, judging)
   const noise =
     sides.isSelf && !isInterrupted

@@ -9,7 +9,7 @@ import { interrupted, UserError } from '../../machine/errors.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { type BlockRunOptions, storedOptions } from '../blocks/block-run-options.ts'
 import { holdsBlocks } from '../blocks/block-set.ts'
-import { measureBlocks } from '../blocks/measure-blocks.ts'
+import { type MeasureRequest, measureBlocks } from '../blocks/measure-blocks.ts'
 import {
   type BlocksObserver,
   findMeasuredBlocks,
@@ -25,6 +25,8 @@ import { refuseSame, refuseSameCommit } from './refuse-same.ts'
 
 export type FindRequest = {
   readonly base: string
+  readonly pinned?: NonNullable<MeasureRequest['pinned']>
+  readonly criteria?: MeasureRequest['criteria']
   /** Undefined is the working tree. */
   readonly candidate: string | undefined
   /** `needed`: where a commit has no runs. */

@@ -1,0 +1,132 @@
+/** Finds a stored comparison, bisection or sweep by its id, and makes its report without measuring anything. */
+import { existsSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { DEFAULT_MARGIN } from '../../analysis/figures/comparison/judge.ts'
+import type { Bisection } from '../../analysis/records/bisection.ts'
+import { type Comparison, parseComparison } from '../../analysis/records/comparison.ts'
+import { bisectionDocument } from '../../analysis/reports/bisection-document.ts'
+import { storedComparisonDocument } from '../../analysis/reports/comparison/comparison-document.ts'
+import type { Document, Link } from '../../analysis/reports/document.ts'
+import { UserError } from '../machine/errors.ts'
+import { readText } from '../machine/files/read.ts'
+import {
+  BISECTION_FILE,
+  BLOCKS_FILE,
+  COMPARISONS,
+  recordedFolders,
+  SURVEY_FILE,
+} from '../records/store/recorded-folders.ts'
+import { readSurvey } from '../records/store/survey-store.ts'
+import { writeElsewhere } from '../records/write-elsewhere.ts'
+import { writePage } from '../records/write-page.ts'
+import { readBisection } from './bisect/plan-bisection.ts'
+import { storedPlan } from './blocks/measure-blocks.ts'
+import { measuredBlocks, readBlocks } from './blocks/measured-blocks.ts'
+import { judgeSides } from './comparison/judge-sides.ts'
+import { measuredSides } from './comparison/measured-sides.ts'
+import { writeComparison } from './comparison/write-comparison.ts'
+import { type SurveySummary, writeSurvey } from './survey/write-survey.ts'
+
+const COMPARISON_FILE = 'comparison.json'
+const RESULT_FILES = [COMPARISON_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE]
+
+type Folders = { readonly resultsDir: string; readonly tracesDir: string }
+
+export type StoredResult = {
+  /** What the command that measured it prints with `--json`. */
+  readonly summary: Comparison | Bisection | SurveySummary
+  readonly document: Document
+  readonly files: readonly Link[]
+  readonly page: string
+}
+
+/**
+ * The folder that `name` refers to: a path, an id or a unique prefix. Undefined if it refers to something else.
+ * `latest` means the latest run or capture, and so matches here only where there is none.
+ */
+export async function findResult(name: string, resultsDir: string): Promise<string | undefined> {
+  if (existsSync(name)) {
+    return [RESULT_FILES.includes(basename(name)) ? dirname(name) : name].find(holdsResult)
+  }
+  const folders: string[] = []
+  for (const parent of [join(resultsDir, COMPARISONS), resultsDir]) {
+    const isListed = (folder: string) => parent === resultsDir || holdsResult(folder)
+    for (const id of await recordedFolders(parent, isListed)) folders.push(join(parent, id))
+  }
+  if (name === 'latest') return folders.every(holdsResult) ? folders.at(-1) : undefined
+  const matching = folders.filter((folder) => basename(folder).startsWith(name))
+  const exact = matching.findLast((folder) => basename(folder) === name)
+  if (exact !== undefined) return [exact].find(holdsResult)
+  if (!matching.every(holdsResult)) return undefined
+  if (matching.length <= 1) return matching[0]
+  throw new UserError(`${name} matches ${matching.length} results`, {
+    suggestion: `Use a longer prefix: ${matching
+      .slice(0, 5)
+      .map((folder) => basename(folder))
+      .join(', ')}`,
+    exitCode: 2,
+  })
+}
+
+/** `html`: where to write a copy of the page. */
+export async function reportResult(
+  folder: string,
+  folders: Folders,
+  html: string | undefined,
+): Promise<StoredResult> {
+  const has = (file: string) => existsSync(join(folder, file))
+  if (has(SURVEY_FILE)) return writeSurvey(await readSurvey(folder), [], { html })
+  if (!has(BISECTION_FILE) && !has(COMPARISON_FILE)) return judgeBlocks(folder, folders, html)
+  const summary = await (has(BISECTION_FILE) ? readBisection(folder) : readComparison(folder))
+  const document =
+    'steps' in summary ? bisectionDocument(summary) : storedComparisonDocument(summary)
+  const page = join(folder, 'report.html')
+  // The page that `compare` wrote has more charts than comparison.json alone can provide.
+  if ('steps' in summary || !existsSync(page)) await writePage(page, document)
+  const copy = await writeElsewhere([
+    { label: 'report', path: html, content: await readText(page) },
+  ])
+  return { summary, document, page, files: [{ label: 'report', path: page }, ...copy.files] }
+}
+
+function holdsResult(folder: string): boolean {
+  return RESULT_FILES.some((file) => existsSync(join(folder, file)))
+}
+
+async function readComparison(folder: string): Promise<Comparison> {
+  const path = join(folder, COMPARISON_FILE)
+  const parsed = parseComparison(await readText(path))
+  if (parsed.ok) return parsed.comparison
+  throw new UserError(`${path} is not a valid comparison: ${parsed.problem}`, {
+    suggestion: 'Run swimbench compare again; it reuses the recorded runs.',
+  })
+}
+
+/** For a comparison that was killed before it wrote its result. */
+async function judgeBlocks(
+  folder: string,
+  folders: Folders,
+  html: string | undefined,
+): Promise<StoredResult> {
+  const { set } = await storedPlan(folder, folders.resultsDir)
+  if (set.blocks.length === 0) {
+    throw new UserError(`${set.id} has no finished block`, {
+      suggestion: `Continue it: swimbench compare --resume ${set.id}`,
+    })
+  }
+  const sides = measuredSides(measuredBlocks(folder, set, await readBlocks(folder, set)))
+  const { margin = DEFAULT_MARGIN, primary, normalizeBy = 'none' } = set.criteria ?? {}
+  const findings = await judgeSides(sides, folder, {
+    ...folders,
+    margin,
+    primary,
+    normalizeBy,
+    seed: set.seed,
+  })
+  const written = await writeComparison(findings, undefined, folder, {
+    html,
+    markdown: undefined,
+    csv: undefined,
+  })
+  return { ...written, summary: findings.comparison }
+}
