@@ -3,6 +3,7 @@
  * port without an owner may still be taken.
  */
 import { readdir, readFile, readlink } from 'node:fs/promises'
+import { maskCommand } from './credentials.ts'
 import { type BoundSocket, socketsIn } from './socket-table.ts'
 
 export type PortOwner = {
@@ -71,10 +72,10 @@ export async function heldBy(
   return sockets.filter(({ inode }) => open.has(inode))
 }
 
-/** The command line of a process, on one line and shortened. A process can write anything there. */
+/** The command line of a process, on one line, shortened and without credentials. A process can write anything there. */
 export async function commandOf(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
-  const command = text.replace(/[\0\s]+/g, ' ').trim()
+  const command = maskCommand(text.replace(/[\0\s]+/g, ' ').trim())
   return command.length > COMMAND_CHARS_MAX
     ? `${command.slice(0, COMMAND_CHARS_MAX - 1)}…`
     : command

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict'
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { maskCommand, maskStraceLine } from '../../../harness/machine/credentials.ts'
+import { rewriteLines } from '../../../harness/machine/files/rewrite-lines.ts'
+
+test('credentials in a command line are masked, and the rest is kept', () => {
+  for (const [command, masked] of [
+    ['./a --otlp https://u:p@s/s@c/v1?key=k -v', './a --otlp https://***@c/v1?*** -v'],
+    ['env OTEL_EXPORTER_OTLP_HEADERS="a=b c" ./a', 'env OTEL_EXPORTER_OTLP_HEADERS=*** ./a'],
+    ['./a --header Authorization: Bearer k -v', './a --header *** -v'],
+    ['./a --headers=authorization=Basic k -v', './a --headers=*** -v'],
+    ['consul agent -encrypt k= -token=k', 'consul agent -encrypt *** -token=***'],
+  ] as const) {
+    assert.equal(maskCommand(command), masked)
+  }
+  const harmless = './a --key-file k --no-encrypt --url http://c:1/x --bind {address}'
+  assert.equal(maskCommand(harmless), harmless)
+})
+
+test('a strace capture loses its TCP payloads and keeps its datagrams', async () => {
+  const capture = (payload: string): string =>
+    [
+      `7 1.5 writev(9<TCP:[a:1->b:2]>, [{iov_base=${payload}, iov_len=40}], 1) = 40`,
+      `7 1.6 write(9<socket:[5]>, ${payload}, 40 <unfinished ...>`,
+      '8 1.7 sendto(3<UDP:[a:1]>, "\\x53\\x57", 2, 0, NULL, 0) = 2\n',
+    ]
+      .join('\n')
+      .repeat(1000)
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'strace-'))
+  const path = join(folder.path, 'strace.txt')
+  await writeFile(path, capture('"POST /?key=k HTTP/1.1\\r\\nx: \\"k\\""'))
+  await rewriteLines(path, maskStraceLine)
+  assert.equal(await readFile(path, 'utf8'), capture('""...'))
+})
