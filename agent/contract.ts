@@ -1,20 +1,14 @@
 /**
- * The agent contract: the JSON Lines an agent writes to stdout and reads from stdin. Any
- * implementation that speaks it can be benchmarked; ours is one of them. Times are nanoseconds of
- * CLOCK_MONOTONIC, whole numbers below 2⁵³. End of stdin means: shut down.
- *
- * The figures of a run come from these lines and not from spans: every implementation can write them, and
- * spans may be sampled or switched off.
- *
- * Every event names its `agent`, because one process may host several.
- *
- * Programs of others may say much less: harness/cluster/implementations/README.md tells what they need.
+ * The agent contract: the JSON Lines an agent writes to stdout and reads from stdin. Any implementation that follows
+ * it can be benchmarked, and needs only a subset of these events. Times are integer nanoseconds of CLOCK_MONOTONIC,
+ * below 2⁵³. End of stdin means shut down. Every event names its `agent`, because one process may host several. A
+ * run's results come from these lines, not from spans, which may be sampled or turned off.
  */
 import type { Counters } from './protocol/counters.ts'
 import type { MemberReason, MemberState, ProbeOutcome } from './protocol/event.ts'
 import type { Address } from './protocol/message.ts'
 
-/** Raised when a reader of the old form would misread the new one. */
+/** Incremented when a reader of the old format would misread the new one. */
 export const CONTRACT_VERSION = 1
 
 /** The two clock readings that bound this agent's RTT. Change it whenever the timed interval changes. */
@@ -33,7 +27,7 @@ export type AgentEvent =
   | SummaryEvent
   | ErrorEvent
 
-/** The agent listens, with whatever port the kernel gave it. Comes first. */
+/** The first event: the agent is listening, on the port shown in its address. */
 export type ReadyEvent = {
   readonly event: 'ready'
   readonly agent: Address
@@ -41,15 +35,15 @@ export type ReadyEvent = {
   readonly contract?: number
   readonly pid?: number
   readonly implementation?: { readonly name: string; readonly version?: string }
-  /** What carries datagrams: `ffi` or `dgram`. */
+  /** The datagram transport: `ffi` or `dgram`. */
   readonly transport?: string
   /** How it times a round trip. `compare` and `history` warn when runs differ in this. */
   readonly rttMethod?: string
-  /** What it goes by, as far as it has such settings, under the names of `ProtocolConfig`. */
+  /** The settings in effect, named as in `ProtocolConfig`. */
   readonly settings?: Readonly<Record<string, number | boolean>>
 }
 
-/** The agent is part of the cluster; one that had no seeds founds its own. */
+/** The agent has joined the cluster. An agent without seeds starts a new one. */
 export type JoinedEvent = {
   readonly event: 'joined'
   readonly agent: Address
@@ -57,7 +51,7 @@ export type JoinedEvent = {
   readonly seed?: Address
 }
 
-/** The agent changed its mind about a peer. */
+/** A peer's state changed in this agent's member list. */
 export type MemberLine = {
   readonly event: 'member'
   readonly agent: Address
@@ -70,9 +64,8 @@ export type MemberLine = {
 }
 
 /**
- * Several changes at once, in the order in which they happened. It means the same as a `member` line for each;
- * but when a thousand agents joined, a million such lines were half of all the work.
- * To compare them with lines of other kinds, go by `timeNs` and not by which line came first.
+ * Several state changes, in order. Equivalent to one `member` line each, but much cheaper in large clusters. Use
+ * `timeNs`, not line order, to order them against other events.
  */
 export type MembersEvent = {
   readonly event: 'members'
@@ -92,7 +85,7 @@ export type MemberRow = readonly [
   by?: number,
 ]
 
-/** A suspicion this agent held is over. */
+/** A suspicion held by this agent has ended. */
 export type SuspicionLine = {
   readonly event: 'suspicion'
   readonly agent: Address
@@ -116,23 +109,20 @@ export type ProbesEvent = {
   readonly timeNs: number
   readonly targets: readonly Address[]
   readonly rows: readonly ProbeRow[]
-  /**
-   * How the ack of each row came in, as many as there are rows; null where that is not known. Left out
-   * by agents whose transport cannot tell.
-   */
+  /** Arrival times for the ack of each row; null where unknown. Omitted if the transport cannot measure them. */
   readonly arrivals?: readonly (ArrivalRow | null)[]
 }
 
 /**
- * The last steps of a direct ack: when it lay in this host's kernel, and when the thread that reads
- * the socket was awake. kernelNs ≤ awakeNs ≤ the row's ackNs. `sequence` finds the peer's answer.
+ * When a direct ack reached this host's kernel, and when the reading thread woke up: kernelNs ≤ awakeNs ≤ the row's
+ * ackNs. `sequence` identifies the matching row in the peer's `answers`.
  */
 export type ArrivalRow = readonly [sequence: number, kernelNs: number, awakeNs: number]
 
 /**
- * Pings this agent answered since the last such line, for readers that see both ends. Rows are
- * `[peer, sequence, kernelNs, awakeNs, sentNs]`: who asked (an index into `peers`), when the ping lay in this
- * host's kernel, when the thread was awake, and right before the ack's send call.
+ * Pings answered since the last such line. Rows are `[peer, sequence, kernelNs, awakeNs, sentNs]`: the sender (an
+ * index into `peers`), the ping's arrival in the kernel, the thread's wake-up, and the time just before the ack's
+ * send call.
  */
 export type AnswersEvent = {
   readonly event: 'answers'
@@ -168,7 +158,7 @@ export type StatsEvent = {
 
 export type LeftEvent = { readonly event: 'left'; readonly agent: Address; readonly timeNs: number }
 
-/** The last word of an agent that ended in order. */
+/** The final totals of an agent that shut down cleanly. */
 export type SummaryEvent = {
   readonly event: 'summary'
   readonly agent: Address
@@ -197,28 +187,25 @@ export type AgentTotals = {
   /** Probe cycles that are open at this moment. */
   readonly probesInFlight: number
   readonly counters: Counters
-  /**
-   * What the agent's bounds have kept out, by their names. Growing numbers mean that somebody sends what no honest
-   * member would. Left out by agents that do not count this.
-   */
+  /** Items refused by each resource limit. Growth suggests a misbehaving member. Omitted if not counted. */
   readonly refused?: Readonly<Record<string, number>>
   /** Datagrams and bytes by message kind. */
   readonly messages: {
     readonly sent: Readonly<Record<string, Traffic>>
     readonly received: Readonly<Record<string, Traffic>>
-    /** Datagrams that were no message of ours, by reason. */
+    /** Rejected datagrams, by reason. */
     readonly malformed: Readonly<Record<string, number>>
     /** Sends the kernel refused, by error code. */
     readonly sendErrors: Readonly<Record<string, number>>
   }
   readonly telemetry: TelemetryTotals
-  /** Left out by agents that do not run on a runtime with these. */
+  /** Omitted by implementations that do not measure their runtime. */
   readonly runtime?: RuntimeTotals
 }
 
 export type Traffic = { readonly count: number; readonly bytes: number }
 
-/** Of the whole process: agents that share a process share these. started = exported + dropped + queued. */
+/** Totals for the whole process, shared by its agents. started = exported + dropped + queued. */
 export type TelemetryTotals = {
   readonly spansStarted: number
   readonly spansExported: number
@@ -227,12 +214,9 @@ export type TelemetryTotals = {
   readonly eventsDropped: number
 }
 
-/**
- * What the runtime did to the agents of a process. Totals
- * since it started; agents that share a process share these.
- */
+/** Delays caused by the JavaScript runtime since the process started, shared by its agents. */
 export type RuntimeTotals = {
-  /** How long what the protocol thread handed over waited for the telemetry thread's event loop. */
+  /** How long event batches from the protocol thread waited for the telemetry thread. */
   readonly telemetryDelay: DurationTotals
   /** Garbage-collection pauses by thread. */
   readonly gc: { readonly protocol: DurationTotals; readonly telemetry: DurationTotals }
