@@ -1,0 +1,78 @@
+/** Completes the timestamps of a log from their context, and puts its events oldest first. */
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import { COMPLETENESS, inNearestYear, type Timestamp } from '../../readers/logs/timestamps.ts'
+import { isBanner, type LogEvent } from './log-event.ts'
+
+const DAY_S = 86_400
+/** Zones differ by multiples of this. */
+const ZONE_STEP_S = 900
+
+export class LogClock {
+  /** A time close to those of the log, which supplies a missing year. */
+  #nearS: number
+  /** By completeness: what to add to such a timestamp, learned from lines that also have a better one. */
+  readonly #offsetsS = new Map<number, number>()
+  #lastUndatedS: number | undefined
+
+  /** A log without years is taken to be from the twelve months before `nowS`. */
+  constructor(nowS: number) {
+    this.#nearS = nowS - 180 * DAY_S
+  }
+
+  /** Forgets what applied only to the previous file. */
+  startFile(): void {
+    this.#offsetsS.clear()
+    this.#lastUndatedS = undefined
+  }
+
+  learn({ time, outerTime }: LogRecord): void {
+    if (time === undefined || time.completeness < COMPLETENESS.noZone) return
+    this.#nearS = time.atS
+    if (outerTime === undefined || outerTime.completeness >= time.completeness) return
+    const offsetS = time.atS - this.#withDate(outerTime)
+    const stepS = outerTime.completeness === COMPLETENESS.noDate ? 1 : ZONE_STEP_S
+    this.#offsetsS.set(outerTime.completeness, Math.round(offsetS / stepS) * stepS)
+  }
+
+  /** NaN without a timestamp. */
+  secondsOf(time: Timestamp | undefined): number {
+    return time ? this.#withDate(time) + (this.#offsetsS.get(time.completeness) ?? 0) : Number.NaN
+  }
+
+  #withDate({ atS, completeness }: Timestamp): number {
+    if (completeness > COMPLETENESS.noYear) return atS
+    if (completeness === COMPLETENESS.noYear) {
+      this.#nearS = inNearestYear(atS, this.#nearS)
+      return this.#nearS
+    }
+    // A time of day wraps at midnight; an uptime of more than a day does not.
+    const days = atS < DAY_S ? Math.round(((this.#lastUndatedS ?? atS) - atS) / DAY_S) : 0
+    this.#lastUndatedS = atS + days * DAY_S
+    return this.#lastUndatedS
+  }
+}
+
+export function isNewestFirst(events: readonly LogEvent[]): boolean {
+  let trend = 0
+  let lastS = Number.NaN
+  for (const { atS } of events) {
+    if (Number.isNaN(atS)) continue
+    trend += Math.sign(atS - lastS) || 0
+    lastS = atS
+  }
+  return trend < 0
+}
+
+/** Gives a banner the time of the line after it, and any other untimed line that of the line before it. */
+export function fillTimes(events: readonly LogEvent[], previousS: number): void {
+  let beforeS = previousS
+  for (const event of events) {
+    if (!Number.isNaN(event.atS)) beforeS = event.atS
+    else if (!isBanner(event)) event.atS = beforeS
+  }
+  let afterS = beforeS
+  for (const event of events.toReversed()) {
+    if (Number.isNaN(event.atS)) event.atS = afterS
+    else afterS = event.atS
+  }
+}

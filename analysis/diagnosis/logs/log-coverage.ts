@@ -1,0 +1,137 @@
+/** Accounts for every entry of a log file, and notes what the file cannot show. */
+import { plural } from '../../figures/format.ts'
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import { quotable } from '../../readers/logs/redact.ts'
+import { COMPLETENESS } from '../../readers/logs/timestamps.ts'
+import type { CoverageWarning, Product, SourceCoverage } from '../model/coverage.ts'
+import type { Reference } from '../model/observation-base.ts'
+import type { MessageMatch } from './match-message.ts'
+
+type SkipReason = 'unrelated' | 'unrecognized' | 'too-long' | 'malformed'
+
+/** Further kinds of unknown message are counted in one last group. */
+const GROUPS_MAX = 50
+const GROUP_WORDS = 8
+
+export class LogCoverage {
+  readonly #source: string
+  readonly #skipped: Partial<Record<SkipReason, number>> = {}
+  readonly #products = new Set<Product>()
+  readonly #levels = new Set<LogRecord['level']>()
+  readonly #groups = new Map<string, { count: number; example: Reference }>()
+  #understood = 0
+  #untimed = 0
+  #bestTime = -1
+  #fromS: number | undefined
+  #toS: number | undefined
+
+  constructor(source: string) {
+    this.#source = source
+  }
+
+  skip(reason: SkipReason): void {
+    this.#skipped[reason] = (this.#skipped[reason] ?? 0) + 1
+  }
+
+  addMessage({ facts, product, text }: MessageMatch, line: number): void {
+    if (product !== undefined) this.#products.add(product)
+    if (facts !== undefined) {
+      this.#understood += 1
+      return
+    }
+    this.skip('unrecognized')
+    const shape = shapeOf(text)
+    const key = this.#groups.has(shape) || this.#groups.size < GROUPS_MAX ? shape : ''
+    const group = this.#groups.get(key) ?? {
+      count: 0,
+      example: { source: this.#source, line, text: quotable(text) },
+    }
+    group.count += 1
+    this.#groups.set(key, group)
+  }
+
+  /** Notes the level and time of any record, related or not. */
+  addRecord({ level, time }: LogRecord, atS: number): void {
+    this.#levels.add(level)
+    if (time === undefined) return
+    this.#bestTime = Math.max(this.#bestTime, time.completeness)
+    if (time.completeness === COMPLETENESS.noDate) return
+    this.#fromS = Math.min(this.#fromS ?? atS, atS)
+    this.#toS = Math.max(this.#toS ?? atS, atS)
+  }
+
+  addUntimed(): void {
+    this.#untimed += 1
+  }
+
+  result(): SourceCoverage {
+    return {
+      source: this.#source,
+      unit: 'lines',
+      read: Object.values(this.#skipped).reduce((sum, count) => sum + count, this.#understood),
+      understood: this.#understood,
+      skipped: this.#skipped,
+      products: [...this.#products].sort(),
+      unrecognized: [...this.#groups.values()].sort((a, b) => b.count - a.count),
+      warnings: [...this.#warnings()],
+      fromS: this.#fromS,
+      toS: this.#toS,
+    }
+  }
+
+  *#warnings(): Generator<CoverageWarning> {
+    const warning = (problem: string, advice: string, isBlindSpot = true): CoverageWarning => ({
+      message: `${this.#source}: ${problem}`,
+      advice,
+      isBlindSpot,
+    })
+    const { 'too-long': tooLong, malformed } = this.#skipped
+    if (tooLong)
+      yield warning(
+        `skipped ${plural(tooLong, 'record')} over the size limit (64 KiB per line, 32 MiB per JSON object)`,
+        'Export the log with one record per line.',
+      )
+    if (malformed)
+      yield warning(
+        `found ${plural(malformed, 'incomplete or malformed record')}`,
+        'Export the log again.',
+      )
+    if (this.#understood === 0) return
+    const has = (level: LogRecord['level']): boolean => this.#levels.has(level)
+    if (this.#products.has('alertmanager') && !has('debug')) {
+      yield warning(
+        'Alertmanager logs suspicions and failed probes only at debug level',
+        'Run it with --log.level=debug, or capture its gossip port.',
+      )
+    } else if ((has('warn') || has('error')) && !has('info') && !has('debug')) {
+      yield warning(
+        'only warnings and errors are present; suspicions and deaths are logged at info level',
+        'Collect the unfiltered log at info level.',
+      )
+    }
+    const advice =
+      'Collect the log with full timestamps (kubectl logs --timestamps, journalctl -o short-iso).'
+    if (this.#untimed > 0)
+      yield warning(
+        `no timestamp on ${plural(this.#untimed, 'line')}, so durations are unknown`,
+        advice,
+      )
+    else if (this.#bestTime === COMPLETENESS.noDate)
+      yield warning('timestamps have no unambiguous date', advice, false)
+    else if (this.#bestTime === COMPLETENESS.noYear)
+      yield warning(
+        'timestamps have no year or zone; the year is a guess and the zone is taken as UTC',
+        advice,
+        false,
+      )
+  }
+}
+
+/** The first words of a message, without those that vary: quoted text and anything with a digit. */
+function shapeOf(text: string): string {
+  return text
+    .replace(/'[^']*'|"[^"]*"/g, '0')
+    .split(/\s+/, GROUP_WORDS)
+    .map((word) => (/[\d=]/.test(word) ? '*' : word))
+    .join(' ')
+}

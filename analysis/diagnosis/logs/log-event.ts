@@ -1,0 +1,25 @@
+/** A message of the gossip layer on its way to becoming observations. */
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import type { Fact } from './products/message-table.ts'
+
+export type LogEvent = {
+  readonly record: LogRecord
+  readonly line: number
+  readonly text: string
+  readonly isWan: boolean
+  facts: readonly Fact[]
+  /** NaN until the clock has been applied, and afterwards if there is no timestamp. */
+  atS: number
+}
+
+export function factOf<Kind extends Fact['kind']>(
+  event: LogEvent,
+  kind: Kind,
+): (Fact & { kind: Kind }) | undefined {
+  return event.facts.find((fact): fact is Fact & { kind: Kind } => fact.kind === kind)
+}
+
+/** Whether the event could be part of a start banner, which has no timestamps. */
+export function isBanner({ facts }: LogEvent): boolean {
+  return facts.length > 0 && facts.every(({ kind }) => kind === 'self' || kind === 'started')
+}

@@ -1,0 +1,148 @@
+/**
+ * Turns log files into observations. Events are held in batches, because the order of a file, the time of a banner
+ * and the writer of a line only show from the lines around them. Memory does not grow with the length of a file.
+ */
+import { EntryReader } from '../../readers/logs/entry-reader.ts'
+import { ENTRY_CHARS_MAX } from '../../readers/logs/framing/framer.ts'
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import { quotable } from '../../readers/logs/redact.ts'
+import { unwrap } from '../../readers/logs/unwrap.ts'
+import type { SourceCoverage } from '../model/coverage.ts'
+import type { ObservationSink } from '../model/observation.ts'
+import { dropJoinSummaries } from './join-summaries.ts'
+import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
+import { LogCoverage } from './log-coverage.ts'
+import { isBanner, type LogEvent } from './log-event.ts'
+import { matchMessage, mayBeGossip } from './match-message.ts'
+import { Origins } from './origins.ts'
+import { Writers } from './writers.ts'
+
+const BATCH_CHARS = 2 ** 20
+/** Unrelated lines only supply the time span and log level: the first ones, a sample and the last one are parsed. */
+const SAMPLE_EVERY = 500
+
+/** What the files of one input share. */
+type Context = {
+  readonly observe: ObservationSink
+  readonly clock: LogClock
+  readonly writers: Map<string, Writers>
+}
+
+export class LogReader {
+  readonly #context: Context
+
+  /** `nowS` supplies the year for logs that have none. */
+  constructor(observe: ObservationSink, nowS: number) {
+    this.#context = { observe, clock: new LogClock(nowS), writers: new Map() }
+  }
+
+  /** Files are read one at a time. `label` names the writer of lines that do not state their origin. */
+  open(source: string, label: string): LogFile {
+    this.#context.clock.startFile()
+    return new LogFile(source, label, this.#context)
+  }
+}
+
+export class LogFile {
+  readonly #source: string
+  readonly #context: Context
+  readonly #origins: Origins
+  readonly #coverage: LogCoverage
+  readonly #entries = new EntryReader({
+    entry: (text, line) => this.#take(text, line),
+    skip: (reason) => this.#coverage.skip(reason),
+  })
+  #events: LogEvent[] = []
+  #unrelated: LogRecord[] = []
+  #batchChars = 0
+  #entryCount = 0
+  #lastUnparsed = ''
+  #lastS = Number.NaN
+
+  constructor(source: string, label: string, context: Context) {
+    this.#source = source
+    this.#context = context
+    this.#origins = new Origins(label)
+    this.#coverage = new LogCoverage(source)
+  }
+
+  push(chunk: Uint8Array): void {
+    this.#entries.push(chunk)
+  }
+
+  end(): SourceCoverage {
+    this.#entries.end()
+    this.#unrelated.push(unwrap(this.#lastUnparsed))
+    this.#flush()
+    return this.#coverage.result()
+  }
+
+  #take(entry: string, line: number): void {
+    this.#entryCount += 1
+    const isCandidate = mayBeGossip(entry)
+    if (entry.length > ENTRY_CHARS_MAX) this.#coverage.skip(isCandidate ? 'too-long' : 'unrelated')
+    else if (
+      isCandidate ||
+      this.#entryCount < SAMPLE_EVERY ||
+      this.#entryCount % SAMPLE_EVERY === 0
+    ) {
+      this.#parse(entry, line, isCandidate)
+    } else {
+      this.#coverage.skip('unrelated')
+      this.#lastUnparsed = entry
+    }
+  }
+
+  #parse(entry: string, line: number, isCandidate: boolean): void {
+    // The concatenation copies the entry. In V8 a substring keeps the whole chunk that it came from alive.
+    const record = unwrap(` ${entry}`)
+    const match = isCandidate ? matchMessage(record) : undefined
+    this.#context.clock.learn(record)
+    this.#batchChars += entry.length
+    if (match === undefined) {
+      this.#coverage.skip('unrelated')
+      this.#unrelated.push(record)
+    } else {
+      const { facts = [], text, isWan } = match
+      this.#coverage.addMessage(match, line)
+      this.#events.push({ record, line, text, isWan, facts, atS: Number.NaN })
+    }
+    if (this.#batchChars < BATCH_CHARS) return
+    // A banner stays with the lines that follow it.
+    if (this.#batchChars > 2 * BATCH_CHARS || !this.#events.slice(-3).some(isBanner)) this.#flush()
+  }
+
+  #flush(): void {
+    const { clock } = this.#context
+    const events = this.#events
+    for (const event of events) {
+      event.atS = clock.secondsOf(event.record.time)
+      this.#coverage.addRecord(event.record, event.atS)
+    }
+    for (const record of this.#unrelated)
+      this.#coverage.addRecord(record, clock.secondsOf(record.time))
+    if (isNewestFirst(events)) events.reverse()
+    this.#origins.learn(events.filter(({ facts }) => facts.length > 0).map(({ record }) => record))
+    for (const [label, own] of Map.groupBy(events, ({ record }) => this.#origins.labelOf(record))) {
+      fillTimes(own, this.#lastS)
+      dropJoinSummaries(own)
+      const writers = this.#context.writers.get(label) ?? new Writers(label)
+      this.#context.writers.set(label, writers)
+      for (const [observer, run] of writers.attribute(own)) {
+        for (const event of run) this.#emit(observer, event)
+      }
+    }
+    this.#lastS = events.at(-1)?.atS ?? this.#lastS
+    this.#events = []
+    this.#unrelated = []
+    this.#batchChars = 0
+  }
+
+  #emit(observer: string, event: LogEvent): void {
+    const { facts, atS, isWan, line, text } = event
+    if (facts.length === 0) return
+    if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
+    const ref = { source: this.#source, line, text: quotable(text) }
+    for (const fact of facts) this.#context.observe({ atS, observer, isWan, ref, ...fact })
+  }
+}

@@ -1,0 +1,70 @@
+/** Looks up a log record in the message tables. */
+import { parseLogfmt } from '../../readers/logs/fields.ts'
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import type { Product } from '../model/coverage.ts'
+import type { Fact, Message, Row } from './products/message-table.ts'
+import { MESSAGE_TABLES } from './products/registry.ts'
+
+/** A message of the gossip layer. */
+export type MessageMatch = {
+  /** Undefined for a warning or error that no table knows. */
+  readonly facts: readonly Fact[] | undefined
+  readonly product: Product | undefined
+  readonly isWan: boolean
+  /** The message with the fields that were used. It can contain secrets. */
+  readonly text: string
+}
+
+const MESSAGE_CHARS_MAX = 8192
+const HINT = anyOf(MESSAGE_TABLES.map(({ hint }) => hint))
+const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipLogger ?? []))
+const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
+const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB)\b/i
+const TROUBLE = /\b(?:fail|err\b|error|warn|unable|cannot|invalid|unexpected|drop|reject|timeout)/i
+const ROWS: readonly { row: Row; product?: Product }[] = MESSAGE_TABLES.flatMap(
+  ({ product, rows, sharedRows = [] }) => [
+    ...rows.map((row) => ({ row, product })),
+    ...sharedRows.map((row) => ({ row })),
+  ],
+)
+
+/** False for most lines of most logs, which then need no parsing. */
+export function mayBeGossip(entry: string): boolean {
+  return HINT.test(entry)
+}
+
+/** Undefined if the record is not from the gossip layer. */
+export function matchMessage(record: LogRecord): MessageMatch | undefined {
+  const { fields, logger, level } = record
+  const error = fields?.get('err') || fields?.get('error') || fields?.get('last_error')
+  const text = (error ? `${record.message}: ${error}` : record.message).slice(0, MESSAGE_CHARS_MAX)
+  let quoted = text
+  const message: Message = {
+    text,
+    field(name) {
+      const value = parseLogfmt(record.message).get(name) ?? fields?.get(name) ?? ''
+      if (!quoted.includes(value)) quoted += ` ${name}=${value}`
+      return value
+    },
+  }
+  const result = (facts: readonly Fact[] | undefined, product?: Product): MessageMatch => ({
+    facts,
+    product: MESSAGE_TABLES.find((table) => table.logger?.test(logger))?.product ?? product,
+    isWan: /\.wan\b|\bnomad\b/.test(logger) || text.startsWith('(WAN)'),
+    text: quoted,
+  })
+  for (const { row, product } of ROWS) {
+    const match = row[0].exec(text)
+    const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
+    if (facts) return result('kind' in facts ? [facts] : facts, product)
+  }
+  const isWarning = level === 'warn' || level === 'error'
+  if (GOSSIP_LOGGER.test(logger) || GOSSIP_MESSAGE.test(text)) {
+    return result(isWarning || (level === undefined && TROUBLE.test(text)) ? undefined : [])
+  }
+  return isWarning && GOSSIP_TOPIC.test(record.message) ? result(undefined) : undefined
+}
+
+function anyOf(patterns: readonly RegExp[]): RegExp {
+  return new RegExp(patterns.map(({ source }) => source).join('|'))
+}

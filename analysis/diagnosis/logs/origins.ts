@@ -1,0 +1,70 @@
+/** Decides from the envelopes of a file which pod, host or container wrote each line. */
+import { isGenericName, labelFiles } from '../../readers/logs/file-labels.ts'
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+
+export class Origins {
+  readonly #fileLabel: string
+  /** The containers and files seen on each host; the key is empty for lines without a host. */
+  readonly #partsByHost = new Map<string, Set<string>>()
+  readonly #hostCountByPart = new Map<string, number>()
+  readonly #fileLabels = new Map<string, string>()
+  /** A decision stands for the rest of the file. */
+  readonly #decided = new Map<string, string>()
+
+  /** `fileLabel` names the writer of lines that do not state their origin. */
+  constructor(fileLabel: string) {
+    this.#fileLabel = fileLabel
+  }
+
+  /** Must see records before `labelOf` does: whether a name identifies a writer depends on the other names. */
+  learn(records: readonly LogRecord[]): void {
+    const files = new Set(records.map(({ file }) => file).filter((file) => file !== undefined))
+    if ([...files].some((file) => !this.#fileLabels.has(file))) {
+      for (const [file, label] of labelFiles([...files, ...this.#fileLabels.keys()])) {
+        if (!this.#fileLabels.has(file)) this.#fileLabels.set(file, label)
+      }
+    }
+    for (const record of records) {
+      const part = this.#partOf(record)
+      if (part === '') continue
+      const parts = this.#partsByHost.get(hostOf(record)) ?? new Set()
+      if (parts.has(part)) continue
+      this.#partsByHost.set(hostOf(record), parts.add(part))
+      this.#hostCountByPart.set(part, (this.#hostCountByPart.get(part) ?? 0) + 1)
+    }
+  }
+
+  labelOf(record: LogRecord): string {
+    if (record.pod !== undefined) return record.pod
+    const host = hostOf(record)
+    const part = this.#partOf(record)
+    if (part === '') return host || this.#fileLabel
+    const key = `${host}/${part}`
+    const label = this.#decided.get(key) ?? this.#decide(host, part)
+    this.#decided.set(key, label)
+    return label
+  }
+
+  #decide(host: string, part: string): string {
+    if (this.#partsByHost.get(host)?.size !== 1) {
+      return host === '' || this.#hostCountByPart.get(part) === 1 ? part : `${host}/${part}`
+    }
+    // Compose calls the container "consul-1" on every host.
+    return host || (isGenericName(part) && /(?:\D|\D1)$/.test(part) ? this.#fileLabel : part)
+  }
+
+  #partOf(record: LogRecord): string {
+    const { tag, file } = record
+    const fileLabel = file === undefined || hostOf(record) ? undefined : this.#fileLabels.get(file)
+    if (
+      tag === undefined ||
+      (isGenericName(tag) && (fileLabel || !/\d|server|client|agent/.test(tag)))
+    )
+      return fileLabel ?? ''
+    return tag
+  }
+}
+
+function hostOf({ host = '' }: LogRecord): string {
+  return host.startsWith('localhost') ? '' : host
+}

@@ -1,0 +1,54 @@
+/** Messages of Alertmanager's cluster package, with go-kit (up to 0.27) and slog (from 0.28). */
+import { hostOf, joinFailures, rejectionReason, remoteOf } from './go-errors.ts'
+import { harmless, joined, type MessageTable, membership, own } from './message-table.ts'
+
+export const alertmanager: MessageTable = {
+  product: 'alertmanager',
+  hint: /Starting Alertmanager|component\W{1,9}cluster|Notify[JL]|gossip|SIGTERM/,
+  gossipLogger: / cluster (?:cluster|delegate|channel|tls_\w+)\.go| cluster$/,
+  rows: [
+    [/Starting Alertmanager(?:$|")/, own('started')],
+    [
+      /^Notify(Join|Leave)/,
+      ([event], { field }) =>
+        membership(event === 'Join' ? 'alive' : 'gone', field('node'), field('addr')),
+    ],
+    [
+      /^setting advertise address explicitly/,
+      (_, { field }) => ({ kind: 'self', subject: '', address: field('addr') || undefined }),
+    ],
+    [
+      /deduce an advertise address|advertises itself on an unroutable|will be unreachable in the cluster|provide --cluster\.advertise/,
+      own('unroutable'),
+    ],
+    [
+      /^(?:refresh|reconnect)\b|^(?:failure|success) (?:refresh|reconnect)/,
+      (groups, message) => {
+        const subject = message.field('addr')
+        if (subject === '') return undefined
+        return message.field('err')
+          ? joinFailures(groups, message)
+          : { kind: 'stream', purpose: 'join', outcome: 'ok', subject }
+      },
+    ],
+    [/^unable to join gossip mesh/, joinFailures],
+    [
+      /Found conflicting peer IDs/,
+      (_, { field }) => ({ kind: 'name-conflict', subject: field('peer'), addresses: [] }),
+    ],
+    [/because too many are queued|oversized gossip channel full/, own('overload')],
+    [
+      /^error reading from connection/,
+      (_, { text }) =>
+        rejectionReason(text) === 'tls'
+          ? { kind: 'rejection', reason: 'tls', subject: hostOf(remoteOf(text)) }
+          : undefined,
+    ],
+    [/gossip to settle|^gossip (?:not |looks )?settled/, harmless],
+  ],
+  sharedRows: [
+    [/^failed to join cluster/, joinFailures],
+    [/^joined cluster$/, joined],
+    [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, own('stopping')],
+  ],
+}

@@ -1,0 +1,52 @@
+/** Messages of dockerd's NetworkDB. A member gets a new id with every start. */
+import { joinFailures, streamFailure } from './go-errors.ts'
+import { type MessageTable, membership } from './message-table.ts'
+
+export const docker: MessageTable = {
+  product: 'docker',
+  hint: /NetworkDB|gossip|nodes list|change state|: Node |ulk sync|new incarnation/,
+  logger: /\bdockerd\b/,
+  rows: [
+    [
+      /memberlist node - Node:(\S+) will use memberlist nodeID:(\w+)(?:.{0,400} AdvertiseAddr:(\S+))?/,
+      ([subject, id, address]) => [
+        { kind: 'started', subject: '' },
+        { kind: 'self', subject, id, address: address || undefined },
+      ],
+    ],
+    [
+      /NetworkDB stats ([^\s(]+)\((\w+)\) - healthscore/,
+      ([subject, id]) => [
+        { kind: 'self', subject, id },
+        { kind: 'degraded', subject: '' },
+      ],
+    ],
+    [/NetworkDB stats - healthscore/, () => ({ kind: 'degraded', subject: '' })],
+    [/NetworkDB stats ([^\s(]+)\((\w+)\)/, ([subject, id]) => ({ kind: 'self', subject, id })],
+    [
+      /^([\w.-]+)\((\w+)\): (?:Node (?:join|leave) event|Initiating)/,
+      ([subject, id]) => ({ kind: 'self', subject, id }),
+    ],
+    [
+      /Node ([^\s/]+)\/([\w.:]+), joined gossip cluster/,
+      ([id, address]) => membership('alive', id, address),
+    ],
+    [
+      /Node ([^\s/]+)\/([\w.:]+), (?:left gossip|added to|is the new incarnation)/,
+      ([subject, address]) => ({ kind: 'identity', subject, address }),
+    ],
+    [
+      /Node (\S+) change state NodeActive --> Node(Failed|Left)/,
+      ([id, state]) => membership(state === 'Failed' ? 'dead' : 'left', id),
+    ],
+    [
+      /Bulk sync to node (\S+) timed out/,
+      ([subject]) => ({ kind: 'stream', purpose: 'sync', outcome: 'failed', subject }),
+    ],
+    [
+      /bulk sync (?:to|from) node (\S+?)(?: failed)?: (.*)/,
+      ([subject, error]) => streamFailure('sync', subject, error),
+    ],
+    [/Failed to join memberlist \[|Error in joining gossip cluster/, joinFailures],
+  ],
+}

@@ -1,0 +1,92 @@
+/** Classifies the inner error of a message: those of Go's net and tls packages, memberlist and merge delegates. */
+import type { Fact, Message } from './message-table.ts'
+
+type Stream = Extract<Fact, { kind: 'stream' }>
+type Reason = Extract<Fact, { kind: 'rejection' }>['reason']
+
+const REJECTIONS: readonly (readonly [RegExp, Reason])[] = [
+  [
+    /no installed keys|encryption is not configured|is not encrypted|encryption version|too small to decrypt|cannot decrypt|message authentication failed/i,
+    'key',
+  ],
+  [/\btls: |x509: |HTTP response to HTTPS/, 'tls'],
+  [/unacceptable label|unexpected double/, 'label'],
+  [/wrong (?:datacenter|segment|partition)|is not a server/, 'datacenter'],
+  [/is incompatible|version\(s\) are wrong|Vsn is not present/, 'version'],
+  [/\d is not allowed/, 'cidr'],
+  [
+    /invalid msgType|unexpected msgType|decode label|label header cannot|msgpack|codec\.decoder|decompress/i,
+    'garbage',
+  ],
+]
+
+const OUTCOMES: readonly (readonly [RegExp, Stream['outcome']])[] = [
+  [/no such host|\blookup |failed to resolve/i, 'unresolved'],
+  [/connection refused|actively refused/, 'refused'],
+  [
+    /no route to host|network is unreachable|host is (?:down|unreachable)|unreachable (?:host|network)/,
+    'no-route',
+  ],
+  [/dial tcp.{0,200}(?:timeout|timed out|did not properly respond)/, 'connect-timeout'],
+  [/(?:read|write) tcp.{0,200}(?:timeout|timed out)/, 'stalled'],
+  [/\bEOF\b|connection reset|broken pipe|forcibly closed/, 'closed'],
+]
+
+const SEED_FAILURE = /failed to (join|resolve) (\S{0,300}): ((?:(?!\* failed to ).)*)/gi
+
+/** The host of an address whose port is ephemeral. */
+export function hostOf(address: string): string {
+  return /^\[(.+)\]/.exec(address)?.[1] ?? address.replace(/^([^:]*):\d+$/, '$1')
+}
+
+/** The remote address in a socket error. */
+export function remoteOf(error: string): string {
+  return /(?:->|dial (?:tcp|udp)[46]? )([\w.:%[\]-]{1,300}:\d+)/.exec(error)?.[1] ?? ''
+}
+
+/** The address in memberlist's `from=` suffix. */
+export function senderOf(text: string): string {
+  return /\bfrom=([\w.:%[\]-]+)/.exec(text)?.[1] ?? ''
+}
+
+export function rejectionReason(error: string): Reason | undefined {
+  return REJECTIONS.find(([pattern]) => pattern.test(error))?.[1]
+}
+
+/** What a failed TCP exchange with `subject` shows. Undefined if the error is not about the connection. */
+export function streamFailure(
+  purpose: Stream['purpose'],
+  subject: string,
+  error: string,
+): Fact | undefined {
+  const reason = rejectionReason(error)
+  if (reason) return { kind: 'rejection', reason, subject, isOutbound: purpose !== 'inbound' }
+  const twin = /Member '([^']+)' has conflicting node ID/.exec(error)?.[1]
+  if (twin) return { kind: 'name-conflict', subject: twin, addresses: [] }
+  if (/larger than limit|exceeds limit|too many open files/.test(error))
+    return { kind: 'overload', subject: '' }
+  if (
+    /connect: (?:operation not permitted|permission denied|invalid argument|cannot assign|no buffer)/.test(
+      error,
+    )
+  ) {
+    return { kind: 'send-failure', subject }
+  }
+  const outcome = OUTCOMES.find(([pattern]) => pattern.test(error))?.[1]
+  if (outcome === undefined && purpose === 'inbound') return undefined
+  return { kind: 'stream', purpose, subject, outcome: outcome ?? 'failed' }
+}
+
+/** One fact for each seed that a failed join lists, or one for the join as a whole. */
+export function joinFailures(_groups: unknown, { text }: Message): Fact[] {
+  const seeds = [...text.matchAll(SEED_FAILURE)].filter(
+    ([, , seed]) => !/^(?:cluster|members|memberlist|peers)$/.test(seed ?? ''),
+  )
+  const failures = seeds.map(([whole, , seed = '', error = '']) =>
+    // The socket in a DNS error is that of the name server.
+    streamFailure('join', (!/lookup /.test(error) && remoteOf(error)) || seed, whole),
+  )
+  if (seeds.length === 0)
+    failures.push(streamFailure('join', /lookup /.test(text) ? '' : remoteOf(text), text))
+  return failures.filter((fact) => fact !== undefined)
+}

@@ -1,0 +1,136 @@
+/** Messages of hashicorp/memberlist, in any program that embeds it. */
+import {
+  hostOf,
+  joinFailures,
+  rejectionReason,
+  remoteOf,
+  senderOf,
+  streamFailure,
+} from './go-errors.ts'
+import { type Fact, harmless, type MessageTable, own, type Reading } from './message-table.ts'
+
+/** Message types that are really the first byte of something else. */
+const FOREIGN_TYPES: Readonly<Record<string, 'tls' | 'label'>> = { 22: 'tls', 244: 'label' }
+
+const inbound: Reading = (_, { text }) =>
+  streamFailure('inbound', hostOf(senderOf(text) || remoteOf(text)), text)
+
+const sendFailure: Reading = ([target], { text }) => {
+  const subject = remoteOf(text) || target || senderOf(text)
+  if (/use of closed network connection|transport is shut/.test(text)) return []
+  // Some transports carry packets over TCP, where an error is about the peer.
+  if (/\btcp\b|tls: |x509: |\bEOF\b/.test(text)) return streamFailure('packet', subject, text)
+  // An ICMP error for an earlier packet.
+  if (/connection refused/.test(text)) return { kind: 'probe', outcome: 'no-direct-ack', subject }
+  return { kind: 'send-failure', subject }
+}
+
+function identity(subject: string, address: string): Fact[] {
+  return subject && address ? [{ kind: 'identity', subject, address }] : []
+}
+
+export const memberlist: MessageTable = {
+  product: 'memberlist',
+  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|from=/,
+  gossipLogger: /[mM]ember[lL]ist/,
+  rows: [
+    [/Suspect (\S.{0,255}?) has failed/, ([subject]) => ({ kind: 'suspicion', subject })],
+    [
+      /Marking (\S.{0,255}?) as failed, suspect/,
+      ([subject]) => ({ kind: 'membership', state: 'dead', isTimeout: true, subject }),
+    ],
+    [
+      /Refuting a (suspect|dead) message(?: \(from: ([^)]{0,256})\))?/,
+      ([of, subject]) => ({ kind: 'refutation', of: of === 'dead' ? of : 'suspect', subject }),
+    ],
+    [
+      /Refuting an alive message(?: for '([^']+)')?/,
+      ([name]) => [
+        { kind: 'refutation', of: 'alive', subject: '' },
+        ...(name ? [{ kind: 'self', subject: name } as const] : []),
+      ],
+    ],
+    [
+      /Was able to (?:connect to|reach) (\S.{0,255}?) (?:over TCP|via TCP|but)/,
+      ([subject]) => ({ kind: 'probe', outcome: 'tcp-only', subject }),
+    ],
+    [
+      /Failed (?:UDP )?ping: (\S.{0,255}?) \(timeout/,
+      ([subject]) => ({ kind: 'probe', outcome: 'no-direct-ack', subject }),
+    ],
+    [
+      /Failed (?:TCP )?fallback (?:TCP )?ping/,
+      (_, { text }) => streamFailure('ping', remoteOf(text), text),
+    ],
+    [
+      /Push\/Pull with (\S.{0,255}?) failed(.*)/,
+      ([subject, error]) =>
+        [streamFailure('sync', subject, error) ?? [], identity(subject, remoteOf(error))].flat(),
+    ],
+    [
+      /Initiating push\/pull sync with: +(?:(\S+) (?=\S+:\d))?(\S+)/,
+      ([name, address]) => identity(name, address),
+    ],
+    [
+      /Updating address for left or failed node (\S+) from \S+ to (\S+)/,
+      ([name, address]) => identity(name, address),
+    ],
+    [/ping for unexpected node '?([^'\s]+)/, ([subject]) => ({ kind: 'misdirected', subject })],
+    [
+      /Conflicting address for (\S+)\. Mine: (\S+) Theirs: (\S+)/,
+      ([subject, ...addresses]) => ({ kind: 'name-conflict', subject, addresses }),
+    ],
+    [
+      /[Ff]ailed to join \S{0,300}[\d\]]: |(?:^|\* )(?:Failed to (?:join|resolve)|failed to join) \S{0,300}: |\* failed to resolve /,
+      joinFailures,
+    ],
+    [/handler queue full|Too many pending push\/pull|Remote node state size/, own('overload')],
+    [
+      /Decrypt packet failed/,
+      (_, { text }) => ({ kind: 'rejection', reason: 'key', subject: senderOf(text) }),
+    ],
+    [
+      /discarding packet with unacceptable label|unexpected double packet/,
+      (_, { text }) => ({ kind: 'rejection', reason: 'label', subject: senderOf(text) }),
+    ],
+    [/discarding stream with|unexpected double stream|Failed push\/pull merge/, inbound],
+    [
+      /[Ii]gnoring (?:an )?alive message for '([^']+)'/,
+      ([subject], { text }) => streamFailure('inbound', subject, text),
+    ],
+    [
+      /Rejected (?:IP update from \S+ to \S+ for )?node ([^\s:]+).{0,200} not allowed/,
+      ([subject]) => ({ kind: 'rejection', reason: 'cidr', subject }),
+    ],
+    [
+      /Received invalid msgType \((\d+)\)|(?:msg|Message) type \((\d+)\) not supported/,
+      ([stream, packet], { text }) => ({
+        kind: 'rejection',
+        reason: FOREIGN_TYPES[stream || packet] ?? 'garbage',
+        subject: hostOf(senderOf(text)),
+      }),
+    ],
+    [
+      /missing message type byte|UDP packet too short|invalid checksum for UDP|Compound request had|Failed to decompress payload|cannot decode label; packet|Failed to decode (?:ping|indirect|n?ack|suspect|alive|dead|compound)/,
+      (_, { text }) => ({
+        kind: 'rejection',
+        reason: rejectionReason(text) ?? 'garbage',
+        subject: hostOf(senderOf(text)),
+      }),
+    ],
+    [
+      /(?:^|memberlist: )failed to receive(?::| and remove)|Failed to (?:receive user message|read remote state|push local state|send error)/,
+      inbound,
+    ],
+    [
+      /Failed to (?:send|forward) (?:indirect |UDP |TCP |compound ){0,3}(?:ping|n?ack|gossip)(?: and suspect message)?(?: to (\S+))?: /,
+      sendFailure,
+    ],
+    [/[Ff]ailed to get final advertise address/, own('unroutable')],
+    [/(?:Error accepting TCP|Error reading UDP).{0,200}too many open files/, own('overload')],
+    [
+      /(?:Error accepting TCP|Error reading UDP).{0,200}use of closed|(?:Stream|TCP) connection from|public address without encryption|not in the node map|Failed to shutdown transport/,
+      harmless,
+    ],
+  ],
+}

@@ -1,0 +1,62 @@
+/** The form of a product's message table. A table sees messages and their fields, never an envelope. */
+import type { Product } from '../../model/coverage.ts'
+import type { Observation } from '../../model/observation.ts'
+
+type WithoutContext<Each> = Each extends unknown ? Omit<Each, 'atS' | 'observer' | 'ref'> : never
+
+/** What a message states, apart from who logged it and when. */
+export type Fact = WithoutContext<Observation>
+
+export type Message = {
+  /** The message, followed by its `err` or `error` field. */
+  readonly text: string
+  /** Empty if the message has no such field. */
+  field(name: string): string
+}
+
+/** Returns undefined to leave the message to later rows. A group that did not match is empty. */
+export type Reading = (
+  groups: readonly [string, string, string],
+  message: Message,
+) => Fact | readonly Fact[] | undefined
+
+export type Row = readonly [pattern: RegExp, read: Reading]
+
+export type MessageTable = {
+  readonly product: Product
+  /** A cheap, case-sensitive test of the raw line. Lines that match no table's hint are not parsed. */
+  readonly hint: RegExp
+  /** Loggers that identify the product. */
+  readonly logger?: RegExp
+  /** Loggers of its gossip layer, whose unknown warnings are reported. */
+  readonly gossipLogger?: RegExp
+  /** Tried in order; they identify the product too. */
+  readonly rows: readonly Row[]
+  /** Rows whose wording other programs share. */
+  readonly sharedRows?: readonly Row[]
+}
+
+/** A known message that is not evidence of a fault. */
+export const harmless: Reading = () => []
+
+export const joined: Reading = () => ({
+  kind: 'stream',
+  purpose: 'join',
+  outcome: 'ok',
+  subject: '',
+})
+
+/** A message about the observer itself. */
+export function own(kind: 'started' | 'stopping' | 'overload' | 'unroutable'): Reading {
+  return () => ({ kind, subject: '' })
+}
+
+export function membership(
+  state: Extract<Fact, { kind: 'membership' }>['state'],
+  subject: string,
+  address = '',
+): Fact | undefined {
+  return subject === ''
+    ? undefined
+    : { kind: 'membership', state, subject, address: address || undefined }
+}

@@ -1,0 +1,28 @@
+/** Messages of MetalLB's speaker. */
+import { joinFailures } from './go-errors.ts'
+import { harmless, joined, type MessageTable, membership, own } from './message-table.ts'
+
+export const metallb: MessageTable = {
+  product: 'metallb',
+  hint: /MetalLB speaker|node event|partial join|speakerlist/,
+  logger: /speakerlist\.go|Member[lL]ist/,
+  gossipLogger: /speakerlist\.go/,
+  rows: [
+    [/MetalLB speaker starting/, own('started')],
+    [
+      /^[Nn]ode event/,
+      (_, { field }) => {
+        const event = field('node event')
+        if (event !== 'NodeJoin' && event !== 'NodeLeave') return undefined
+        return membership(
+          event === 'NodeJoin' ? 'alive' : 'gone',
+          field('node name'),
+          field('node addr'),
+        )
+      },
+    ],
+    [/^partial join/, joinFailures],
+    [/memberlist join succes/, joined],
+    [/no ml-secret-key set/, harmless],
+  ],
+}

@@ -1,0 +1,68 @@
+/** Messages of the Serf library, which Consul and Nomad embed, and of the Serf agent. */
+import { joinFailures } from './go-errors.ts'
+import {
+  harmless,
+  joined,
+  type MessageTable,
+  membership,
+  own,
+  type Reading,
+} from './message-table.ts'
+
+const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } as const
+
+const memberEvent: Reading = ([event, name, address]) =>
+  membership(STATES[event as keyof typeof STATES], name, address)
+
+export const serf: MessageTable = {
+  product: 'serf',
+  hint: /[sS]erf|EventMember|Node name|(?:Bind|Advertise) addr|[jJ]oin|racefully shut/,
+  gossipLogger: /[ .]serf(?:$| |\.[lw]an)/,
+  rows: [
+    // A name can contain spaces, so the address marks its end.
+    [
+      /EventMember(Join|Failed|Leave|Reap)(?: \(forced\))?: ([^"=\n]{1,256}?) (\d+\.\d+\.\d+\.\d+|[\da-f]*:[\da-f]*:[\da-f:.]+)/,
+      memberEvent,
+    ],
+    [/EventMember(Join|Failed|Leave|Reap)(?: \(forced\))?: ([^\s"]+)/, memberEvent],
+    [
+      /Name conflict for '([^']+)' both (\S+) and (\S+)/,
+      ([subject, ...addresses]) => ({ kind: 'name-conflict', subject, addresses }),
+    ],
+    [
+      /name conflicts with another node at (\S+)\. /,
+      ([address]) => ({ kind: 'name-conflict', subject: '', addresses: [address] }),
+    ],
+    [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
+    [/(?:Intent|Event|Query) queue depth/, own('overload')],
+    [
+      /attempting reconnect to (\S+) (\S+)/,
+      ([subject, address]) => ({ kind: 'identity', subject, address }),
+    ],
+    [/Re-joined to previously known node/, joined],
+    [/Starting Serf agent\.|Serf agent starting/, own('started')],
+    [
+      /Shutdown without a Leave|requesting (?:graceful leave from Serf|serf shutdown)/,
+      own('stopping'),
+    ],
+    [
+      /^Bind addr: ['"]?([^'"\s]+)/,
+      ([bindAddress]) => ({ kind: 'self', subject: '', bindAddress }),
+    ],
+    [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
+    // The first is also logged by a new member, whose snapshot is empty.
+    [
+      /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates/,
+      harmless,
+    ],
+  ],
+  sharedRows: [
+    [/Node name: ['"]?([^'"\s]+)/, ([subject]) => ({ kind: 'self', subject })],
+    [/^joined: [1-9]\d* nodes|^Join (?:\w+ )?completed/, joined],
+    [
+      /^error joining: |^[Jj]oin (?:\w+ )?failed|maximum retry join|max join.{0,5} retry exhausted/,
+      joinFailures,
+    ],
+    [/Gracefully shutting down agent/, own('stopping')],
+  ],
+}

@@ -1,0 +1,105 @@
+/**
+ * Tells apart the members that share one label, as in `cat *.log`, by what each says about itself when it starts.
+ */
+import { factOf, isBanner, type LogEvent } from './log-event.ts'
+import { hostOf } from './products/go-errors.ts'
+
+/** memberlist announces the local member first, at most this long after the process starts. */
+const OWN_JOIN_WITHIN_S = 60
+/** Alertmanager's name, and the suffix of dskit's, are random at every start. */
+const RANDOM_PART = /^[\dA-Z]{26}$|-[\da-f]{8}$/
+
+type Identity = { name: string; address: string }
+type Writer = Identity & { readonly label: string }
+
+export class Writers {
+  readonly #label: string
+  readonly #known = new Map<string, Writer>()
+  #current: Writer
+
+  constructor(label: string) {
+    this.#label = label
+    this.#current = { label, name: '', address: '' }
+  }
+
+  /** Splits events, oldest first, into runs by one writer. Adds a `self` fact to a member's own join. */
+  *attribute(events: readonly LogEvent[]): Generator<[label: string, events: LogEvent[]]> {
+    for (const run of splitAtStarts(events)) {
+      markOwnJoin(run)
+      this.#switchTo(identityIn(run))
+      yield [this.#current.label, run]
+    }
+  }
+
+  #switchTo({ name, address }: Identity): void {
+    const current = this.#current
+    if (differ(name, current.name) || differ(address, current.address)) {
+      this.#known.set(`${current.name} ${current.address}`, current)
+      this.#current = this.#known.get(`${name} ${address}`) ?? {
+        label: `${this.#label}#${this.#known.size + 1}`,
+        name,
+        address,
+      }
+    } else {
+      current.name ||= name
+      current.address ||= address
+    }
+  }
+}
+
+function differ(one: string, other: string): boolean {
+  return one !== '' && other !== '' && one !== other
+}
+
+function splitAtStarts(events: readonly LogEvent[]): LogEvent[][] {
+  const runs: LogEvent[][] = [[]]
+  let name = ''
+  let isPastBanner = false
+  for (const event of events) {
+    const stated = isBanner(event) ? (factOf(event, 'self')?.subject ?? '') : ''
+    if ((isPastBanner && factOf(event, 'started')) || differ(stated, name)) {
+      runs.push([])
+      name = ''
+      isPastBanner = false
+    }
+    name ||= stated
+    isPastBanner ||= event.facts.length > 0 && !isBanner(event)
+    runs.at(-1)?.push(event)
+  }
+  return runs
+}
+
+function markOwnJoin(run: readonly LogEvent[]): void {
+  const start = run.find((event) => factOf(event, 'started'))
+  if (start === undefined) return
+  const selves = run.filter(isBanner).flatMap((event) => factOf(event, 'self') ?? [])
+  const name = selves.find(({ subject }) => subject !== '')?.subject
+  const rest = run.filter(
+    (event) => event.facts.length > 0 && !isBanner(event) && !factOf(event, 'unroutable'),
+  )
+  const event =
+    name === undefined
+      ? firstJoin(rest)
+      : rest.find((next) => factOf(next, 'membership')?.subject === name)
+  const join = event && factOf(event, 'membership')
+  if (!event || join?.state !== 'alive' || Math.abs(event.atS - start.atS) > OWN_JOIN_WITHIN_S)
+    return
+  event.facts = [{ kind: 'self', subject: join.subject, address: join.address }, ...event.facts]
+}
+
+/** A Consul server joins its WAN pool first, as `name.datacenter`. */
+function firstJoin(events: readonly LogEvent[]): LogEvent | undefined {
+  const joins = events.filter((event) => !factOf(event, 'stream')).sort((a, b) => a.atS - b.atS)
+  const [first, second] = joins.slice(0, 2).map((event) => factOf(event, 'membership')?.subject)
+  return first?.startsWith(`${second}.`) ? joins[1] : joins[0]
+}
+
+function identityIn(run: readonly LogEvent[]): Identity {
+  const selves = run.flatMap((event) =>
+    factOf(event, 'refutation') ? [] : (factOf(event, 'self') ?? []),
+  )
+  const name = selves.find(({ subject }) => subject !== '')?.subject.replace(RANDOM_PART, '') ?? ''
+  const address = selves.findLast((self) => self.address)?.address ?? ''
+  // Without a lasting name, only the port separates members on one host.
+  return { name, address: name === '' ? address : hostOf(address) }
+}

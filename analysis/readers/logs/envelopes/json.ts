@@ -1,0 +1,23 @@
+/** A JSON object: structured loggers, Docker's json-file, `journalctl -o json` and the exports of log stores. */
+import { flatten, isObject, layerOf, parseJson, unescaped } from '../fields.ts'
+import type { Fields, Layer } from '../log-record.ts'
+
+const STRING_PAIR = /"([\w@. -]{1,64})" ?: ?"([^"\\]*(?:\\.[^"\\]*)*)/g
+
+export function json(text: string): Layer | undefined {
+  // json-seq starts an entry with a record separator, and json-sse with "data:".
+  const start = /^(?:\p{Cc}|data: )?(?=\{\s*")/u.exec(text)
+  if (start === null) return undefined
+  const value = parseJson(text.slice(start[0].length))
+  return layerOf(isObject(value) ? flatten(value) : salvage(text))
+}
+
+/** The string fields of an object that was cut off or edited. */
+function salvage(text: string): Fields {
+  return new Map(
+    Array.from(text.matchAll(STRING_PAIR), ([, key = '', value = '']) => [
+      key.toLowerCase(),
+      unescaped(value),
+    ]),
+  )
+}

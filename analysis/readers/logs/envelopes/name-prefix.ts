@@ -1,0 +1,30 @@
+/**
+ * Names before a complete log line: stern (`[namespace] pod container …`), kubetail (`[pod] …`), pdsh (`host: …`)
+ * and the like. Plain words count as a prefix only if what follows starts like a log line.
+ */
+import { type Layer, parseLevel } from '../log-record.ts'
+import { leadingTimestamp } from '../timestamps.ts'
+
+const BRACKETED = /^\[(\w[\w./-]*)(?: [\w.-]+)?\]:?\s/
+const NAME = /^(\w[\w./@-]*)(?::\s*|\s+)/
+const LINE_START =
+  /^(?:\{"|(?:ts|t|time|level|caller)=|\[[A-Z]{3,5}\]|[IWE]\d{4} |==> |(?:\|\s+)?\* Failed|(?:memberlist|serf): |(?:Node name|Datacenter|(?:Cluster|Bind|Advertise) [Aa]ddrs?): )/
+const NAMES_MAX = 3
+
+export function namePrefix(text: string): Layer | undefined {
+  const bracketed = BRACKETED.exec(text)
+  if (bracketed) return { message: text.slice(bracketed[0].length), tag: bracketed[1] }
+  const names: string[] = []
+  let message = text
+  while (names.length < NAMES_MAX) {
+    const [prefix, name = ''] = NAME.exec(message) ?? []
+    // A capitalized word starts a sentence.
+    if (prefix === undefined || /^[A-Z][a-z]+ /.test(prefix)) return undefined
+    names.push(name)
+    message = message.slice(prefix.length)
+    if (!LINE_START.test(message) && !leadingTimestamp(message)) continue
+    const origin = names.filter((word) => parseLevel(word) === undefined)
+    return { message, tag: origin.at(-2) ?? origin[0], level: names.map(parseLevel).find(Boolean) }
+  }
+  return undefined
+}

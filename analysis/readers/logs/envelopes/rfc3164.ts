@@ -1,0 +1,49 @@
+/** Traditional syslog and the `short` modes of journalctl: `TIME host program[pid]: …`. */
+import { type Layer, parseLevel } from '../log-record.ts'
+import { COMPLETENESS, leadingTimestamp } from '../timestamps.ts'
+
+/** BusyBox puts `facility.level` after the host; `journalctl --no-hostname` leaves the host out. */
+const HEADER = /^ (?:(\w[\w.:-]*(?<!:)) )?(?:[a-z\d]+\.[a-z]+ )?([\w./@-]+)(\[\d+\])?:(?: |$)/
+const MAY_HAVE_HEADER = /^.{8,45}? \w[\w.:-]*(?: [\w./@ -]{1,120})?(?:\[\d+\])?:(?: |$)/
+const MONOTONIC = /^\[ *(\d+\.\d{6})(?: <[ \d.*]+>| +)?\]/
+/** journalctl prints the month in the user's language. */
+const LOCAL_DATE = /^[\p{L}\d]{2,5}\.? [ \d]\d (?=\d\d:)/u
+
+export function rfc3164(entry: string): Layer | undefined {
+  if (!/^[<[\p{L}\d]/u.test(entry) || !MAY_HAVE_HEADER.test(entry)) return undefined
+  const text = entry.replace(/^<\d{1,3}>/, '')
+  const start = leadingTimestamp(text) ?? undatedTimestamp(text)
+  const match = start && HEADER.exec(text.slice(start.length))
+  if (!match) return undefined
+  const [header, host, program, pid] = match
+  // `TIME WARN memberlist: …` and `TIME Node name: …` have the same shape.
+  if (
+    pid === undefined &&
+    (host === undefined || parseLevel(host) || /^(?:Node|Bind|Cluster)$/.test(host))
+  )
+    return undefined
+  return {
+    message: text
+      .slice(start.length + header.length)
+      .replaceAll('#012', '\n')
+      .replaceAll('#011', '\t'),
+    time: start.time,
+    host,
+    // Without the program's own prefix, "serf" would be taken for the gossip library.
+    logger: `${program}[]`,
+  }
+}
+
+function undatedTimestamp(text: string): ReturnType<typeof leadingTimestamp> {
+  const uptime = MONOTONIC.exec(text)
+  if (uptime) {
+    return {
+      time: { atS: Number(uptime[1]), completeness: COMPLETENESS.noDate },
+      length: uptime[0].length,
+    }
+  }
+  const skipped = LOCAL_DATE.exec(text)?.[0].length
+  if (skipped === undefined) return undefined
+  const clock = leadingTimestamp(text.slice(skipped))
+  return clock && { time: clock.time, length: skipped + clock.length }
+}

@@ -1,0 +1,9 @@
+/** A leading timestamp, bare or in brackets: most loggers, `--timestamps` options and Grafana's text export. */
+import type { Layer } from '../log-record.ts'
+import { leadingTimestamp } from '../timestamps.ts'
+
+export function timePrefix(text: string): Layer | undefined {
+  const rest = text.startsWith('[') ? text.slice(1) : text
+  const found = leadingTimestamp(rest)
+  return found && { message: rest.slice(found.length).replace(/^\]?[:,;]?/, ''), time: found.time }
+}

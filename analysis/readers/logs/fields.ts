@@ -1,0 +1,173 @@
+/** Structured entries: parses logfmt and JSON into fields, and finds the well-known ones by name. */
+import { type Fields, type Layer, parseLevel } from './log-record.ts'
+import { leadingTimestamp, type Timestamp } from './timestamps.ts'
+
+/** Field names in order of preference. Alertmanager uses `memberlist` and `received` in place of `msg`. */
+const MESSAGE = [
+  '@message',
+  'msg',
+  'message',
+  'log',
+  'line',
+  'textpayload',
+  '_raw',
+  '_msg',
+  'short_message',
+  'body',
+  'content',
+  'text',
+  'logmessage',
+  'logentry',
+  'memberlist',
+  'received',
+]
+const TIME = [
+  'ts',
+  '@timestamp',
+  'tsns',
+  'timestamp',
+  'time',
+  '__realtime_timestamp',
+  '_time',
+  'timegenerated',
+  'date',
+  'datetime',
+  't',
+]
+const LEVEL = ['@level', 'level', 'lvl']
+const LOGGER = [
+  '@module',
+  'module',
+  'logger',
+  'component',
+  'subsystem',
+  'caller',
+  'source',
+  'syslog_identifier',
+]
+const POD = ['pod', 'pod_name', 'podname', 'pod.name', 'k8s_pod_name', 'kubernetes_pod_name']
+const HOST = [
+  '_hostname',
+  'hostname',
+  'host',
+  'host.name',
+  'host_name',
+  'computer',
+  'instance',
+  'instance_id',
+  'nodename',
+  'node_name',
+  'labels.node',
+]
+const TAG = [
+  'container_name',
+  'container.name',
+  'container',
+  'logstreamname',
+  '@logstream',
+  'alloc_id',
+]
+const FILE = ['filename', 'file.path']
+
+const DEPTH_MAX = 6
+const PAIR = /(?:^|[\s,{])([\w@.-]{1,64})=(?:"([^"\\]*(?:\\.[^"\\]*)*)"?|(\S*))/g
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '' }
+
+/** The `key=value` pairs in a text. The values of a repeated `msg` are joined. */
+export function parseLogfmt(text: string): Fields {
+  const fields = new Map<string, string>()
+  for (const [, key = '', quoted, bare = ''] of text.matchAll(PAIR)) {
+    const value = quoted === undefined ? bare : unescaped(quoted)
+    const earlier = key === 'msg' ? fields.get(key) : undefined
+    fields.set(key.toLowerCase(), earlier === undefined ? value : `${earlier} ${value}`)
+  }
+  return fields
+}
+
+export function unescaped(text: string): string {
+  return text.replace(/\\(u[\da-f]{4}|.)/g, (_, code: string) =>
+    code.length > 1
+      ? String.fromCharCode(Number.parseInt(code.slice(1), 16))
+      : (ESCAPES[code] ?? code),
+  )
+}
+
+/** Undefined if the text is not valid JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    return undefined
+  }
+}
+
+export function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** Each value is available under the last one and two parts of its path. Top-level keys take precedence. */
+export function flatten(object: Record<string, unknown>): Fields {
+  const fields = new Map<string, string>()
+  const visit = (value: unknown, path: readonly string[]): void => {
+    if (isObject(value)) {
+      if (path.length >= DEPTH_MAX) return
+      for (const key of Object.keys(value))
+        visit(value[key], [...path, ...key.toLowerCase().split('.')])
+      return
+    }
+    const name = path.at(-1) ?? ''
+    const text = textOf(value)
+    if (path.length > 1) fields.set(path.slice(-2).join('.'), text)
+    if (path.length === 1 || !fields.has(name)) fields.set(name, text)
+  }
+  visit(object, [])
+  return fields
+}
+
+function textOf(value: unknown): string {
+  if (!Array.isArray(value)) return String(value ?? '')
+  // journald exports a message with control characters as an array of bytes.
+  return value.every(Number.isInteger)
+    ? new TextDecoder().decode(Uint8Array.from(value))
+    : value.filter((item) => typeof item === 'string').join(' ')
+}
+
+export function isMessageField(name: string): boolean {
+  return MESSAGE.includes(name.toLowerCase())
+}
+
+/** Undefined if there is no message. */
+export function layerOf(
+  fields: Fields,
+  message: string | undefined = first(fields, MESSAGE),
+): Layer | undefined {
+  if (message === undefined) return undefined
+  return {
+    message,
+    fields,
+    time: timeOf(fields),
+    level: parseLevel(first(fields, LEVEL)),
+    logger: LOGGER.flatMap((name) => fields.get(name) ?? []).join(' '),
+    pod: first(fields, POD),
+    host: first(fields, HOST),
+    tag: first(fields, TAG),
+    file: first(fields, FILE),
+  }
+}
+
+function first(fields: Fields, names: readonly string[]): string | undefined {
+  for (const name of names) {
+    const value = fields.get(name)
+    if (value) return value
+  }
+  return undefined
+}
+
+function timeOf(fields: Fields): Timestamp | undefined {
+  for (const name of TIME) {
+    const value = fields.get(name)
+    const found = value && leadingTimestamp(value)
+    if (found) return found.time
+  }
+  return undefined
+}

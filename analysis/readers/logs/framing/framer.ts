@@ -1,0 +1,19 @@
+/** A framer splits a file into entries. It emits structured entries as one line of JSON, for the JSON envelope. */
+
+export type EntrySink = {
+  /** `line` is where the entry starts, counted from 1. */
+  entry(text: string, line: number): void
+  /** An entry could not be read. */
+  skip(reason: 'too-long' | 'malformed'): void
+}
+
+export type Framer = {
+  push(text: string): void
+  end(): void
+}
+
+/** Returns a framer if the first characters of a file are in this format. */
+export type Framing = (head: string, sink: EntrySink) => Framer | undefined
+
+/** A longer entry is skipped and counted. */
+export const ENTRY_CHARS_MAX = 2 ** 16

@@ -1,0 +1,78 @@
+/** CSV and TSV exports with a header row that names a message column: Grafana, Kibana, Splunk, CloudWatch. */
+import { isMessageField, parseJson, parseLogfmt } from '../fields.ts'
+import { ENTRY_CHARS_MAX, type EntrySink, type Framer } from './framer.ts'
+import { byLine } from './lines.ts'
+
+/** A title or Excel's `sep=` line can precede the header. */
+const HEADER_LINE_MAX = 6
+const COLUMN_NAME = /^(?:[\p{L}@_#][\p{L}\w@ ./()[\]-]*)?$/u
+
+export function table(head: string, sink: EntrySink): Framer | undefined {
+  for (const [index, text] of head.split('\n', HEADER_LINE_MAX).entries()) {
+    for (const delimiter of ',;\t|') {
+      const split = splitter(delimiter)
+      const columns = split(text).map((name) => name.trim())
+      const isHeader =
+        columns.length > 1 &&
+        columns.some(isMessageField) &&
+        columns.every((name) => COLUMN_NAME.test(name))
+      if (isHeader) return rows(columns, index + 1, split, sink)
+    }
+  }
+  return undefined
+}
+
+type Split = (row: string) => string[]
+
+/** Tolerates quotes inside unquoted cells, which logfmt messages in TSV have. */
+function splitter(delimiter: string): Split {
+  const cell = new RegExp(
+    ` *"([^"]*(?:""[^"]*)*)" *[${delimiter}]|([^${delimiter}]*)[${delimiter}]`,
+    'gy',
+  )
+  return (row) =>
+    Array.from(
+      (row + delimiter).matchAll(cell),
+      ([, quoted, bare = '']) => quoted?.replaceAll('""', '"') ?? bare,
+    )
+}
+
+function rows(
+  columns: readonly string[],
+  headerLine: number,
+  split: Split,
+  sink: EntrySink,
+): Framer {
+  let row = ''
+  let firstLine = 0
+  let quotes = 0
+  const flush = (): void => {
+    const cells = row.length > ENTRY_CHARS_MAX ? [] : split(row)
+    if (quotes % 2 === 1) sink.skip('malformed')
+    if (cells.length === columns.length) {
+      const fields = columns.map((name, at) => [
+        name.replaceAll(' ', '_'),
+        cellValue(name, cells[at] ?? ''),
+      ])
+      sink.entry(JSON.stringify(Object.fromEntries(fields)), firstLine)
+    } else if (row !== '') {
+      for (const [at, text] of row.split('\n').entries()) sink.entry(text, firstLine + at)
+    }
+    row = ''
+    quotes = 0
+  }
+  return byLine((text, line) => {
+    if (line <= headerLine) return
+    if (row === '') firstLine = line
+    row += row === '' ? text : `\n${text}`
+    quotes += text.split('"').length - 1
+    if (quotes % 2 === 0 || row.length > ENTRY_CHARS_MAX) flush()
+  }, flush)
+}
+
+/** A cell can hold a label set, as JSON or in Loki's notation. */
+function cellValue(column: string, cell: string): unknown {
+  const text = cell.trim()
+  if (isMessageField(column) || !text.startsWith('{')) return text
+  return parseJson(text) ?? Object.fromEntries(parseLogfmt(text))
+}

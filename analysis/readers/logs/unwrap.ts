@@ -1,0 +1,44 @@
+/** Removes the nested envelopes of a log entry, from the outside in. */
+import { ENVELOPES } from './envelopes/registry.ts'
+import type { Layer, LogRecord } from './log-record.ts'
+import { findTimestamp, type Timestamp } from './timestamps.ts'
+
+/** Deeper layers stay in the message, which is still searched for known text. */
+const LAYERS_MAX = 16
+/** A timestamp further into the message is part of its content. */
+const HEADER_CHARS = 120
+/** Colours that were escaped in an outer layer, and the BOMs of RFC 5424 and of concatenated files. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
+const INVISIBLE = /(?:\x1b|#033)\[[\d;]{0,20}m|[\ufeff\0]/g
+
+export function unwrap(entry: string): LogRecord {
+  let message = entry.replace(INVISIBLE, '').replaceAll('\u00a0', ' ').trim()
+  let logger = ''
+  let outerTime: Timestamp | undefined
+  let { time, level, fields, pod, host, tag, file }: Partial<Layer> = {}
+  for (let depth = 0; depth < LAYERS_MAX; depth++) {
+    const layer = outerLayer(message)
+    if (layer === undefined) break
+    message = (layer.fields ? layer.message.replace(INVISIBLE, '') : layer.message).trim()
+    if (layer.logger) logger += ` ${layer.logger}`
+    if (layer.time && layer.time.completeness >= (time?.completeness ?? 0)) time = layer.time
+    outerTime ??= layer.time
+    // The program knows its level best; the collector knows the origin best.
+    level = layer.level ?? level
+    fields = layer.fields ?? fields
+    pod ??= layer.pod
+    host ??= layer.host
+    tag ??= layer.tag
+    file ??= layer.file
+  }
+  time ??= findTimestamp(message.slice(0, HEADER_CHARS))
+  return { message, logger, time, outerTime, level, fields, pod, host, tag, file }
+}
+
+function outerLayer(text: string): Layer | undefined {
+  for (const envelope of ENVELOPES) {
+    const layer = envelope(text)
+    if (layer !== undefined) return layer
+  }
+  return undefined
+}

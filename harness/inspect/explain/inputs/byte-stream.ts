@@ -1,0 +1,94 @@
+/** Identifies a stream of bytes by its content. File extensions are never used. */
+import { isPacketFile } from '../../../../analysis/readers/packet-file/packet-file.ts'
+import { decodeText } from '../../../../analysis/records/text-decoding.ts'
+import { checkBuffered } from './limits.ts'
+
+export type Chunks = AsyncIterable<Uint8Array>
+
+export type Format =
+  | 'text'
+  | 'capture'
+  | 'gzip'
+  | 'zstd'
+  | 'tar'
+  | 'zip'
+  | 'xz'
+  | 'bzip2'
+  | '7z'
+  | 'journal'
+  | 'binary'
+
+const HEAD_BYTES = 512
+const CHUNK_BYTES = 2 ** 16
+const SIGNATURES: readonly (readonly [Format, signature: string, offset?: number])[] = [
+  ['gzip', '\x1f\x8b'],
+  ['zstd', '\x28\xb5\x2f\xfd'],
+  ['zip', 'PK\x03\x04'],
+  ['tar', 'ustar\0', 257],
+  ['tar', 'ustar  \0', 257],
+  ['xz', '\xfd7zXZ'],
+  ['bzip2', '1AY&SY', 4],
+  ['7z', '7z\xbc\xaf'],
+  ['journal', 'LPKSHHRH'],
+]
+
+type Identified = {
+  readonly format: Format
+  /** The whole stream, including the bytes that identified it. */
+  readonly chunks: Chunks
+  close(): Promise<unknown> | undefined
+}
+
+export async function identify(stream: Chunks): Promise<Identified> {
+  const rest = stream[Symbol.asyncIterator]()
+  let head: Buffer = Buffer.alloc(0)
+  let failure: unknown
+  try {
+    while (head.length < HEAD_BYTES) {
+      const next = await rest.next()
+      if (next.done) break
+      head = Buffer.concat([head, next.value])
+    }
+  } catch (error) {
+    if (head.length === 0) throw error
+    failure = error
+  }
+  async function* whole(): Chunks {
+    yield head
+    if (failure) throw failure
+    for (let next = await rest.next(); !next.done; next = await rest.next()) yield next.value
+  }
+  return {
+    format: formatOf(head.subarray(0, HEAD_BYTES)),
+    chunks: whole(),
+    close: () => rest.return?.(),
+  }
+}
+
+function formatOf(head: Buffer): Format {
+  if (isPacketFile(head)) return 'capture'
+  const text = head.toString('latin1')
+  const known = SIGNATURES.find(([, signature, offset]) => text.startsWith(signature, offset))
+  if (known) return known[0]
+  // A log rotated with copytruncate can start with zero bytes.
+  const invalid =
+    decodeText(head)
+      .replace(/^\0+/, '')
+      .match(/(?!\s)[\p{Cc}\ufffd]/gu)?.length ?? 0
+  return invalid > head.length / 5 ? 'binary' : 'text'
+}
+
+export async function buffered(name: string, chunks: Chunks): Promise<Buffer> {
+  const all: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of chunks) {
+    bytes += chunk.length
+    checkBuffered(name, bytes)
+    all.push(chunk)
+  }
+  return Buffer.concat(all)
+}
+
+export async function* sliced(bytes: Uint8Array, size: number = CHUNK_BYTES): Chunks {
+  for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+}

@@ -1,0 +1,157 @@
+/** Reads logs and captures from files, folders, archives and pipes into observations. */
+import { LogReader } from '../../../analysis/diagnosis/logs/log-reader.ts'
+import type { SourceCoverage } from '../../../analysis/diagnosis/model/coverage.ts'
+import type { ObservationSink } from '../../../analysis/diagnosis/model/observation.ts'
+import { labelFiles } from '../../../analysis/readers/logs/file-labels.ts'
+import { interrupted, UserError } from '../../machine/errors.ts'
+import type { Chunks } from './inputs/byte-stream.ts'
+import { findSources, type Source } from './inputs/find-sources.ts'
+import { type Input, type Unreadable, unpack, untilDamage } from './inputs/unpack.ts'
+
+export type InputOptions = {
+  readonly observe: ObservationSink
+  /** Gossip keys, for encrypted captures. */
+  readonly keys: readonly Uint8Array[]
+  readonly signal?: AbortSignal | undefined
+  /** Called for every chunk, with the decompressed bytes read from all inputs so far. */
+  readonly onProgress?: ((progress: { source: string; bytes: number }) => void) | undefined
+}
+
+/** An input by its position in its source. */
+type Listed = Pick<Input, 'kind' | 'name'> & { readonly source: Source; readonly index: number }
+
+/** `-` is stdin. A damaged or unsupported file becomes a warning, unless nothing else can be read. */
+export async function readInputs(
+  paths: readonly string[],
+  options: InputOptions,
+): Promise<SourceCoverage[]> {
+  const reading = new InputReading(options)
+  const listed = await reading.list(await findSources(paths))
+  const logs = listed.filter(({ kind }) => kind === 'text')
+  const captures = listed.filter(({ kind }) => kind === 'capture')
+  if (logs.length + captures.length === 0) {
+    const [first] = reading.unreadable.values()
+    throw new UserError(
+      first
+        ? `cannot read ${first.name}: ${first.problem}`
+        : `no text logs or packet captures in ${paths.join(', ')}`,
+      {
+        suggestion:
+          first?.advice ??
+          'Pass log files, pcap or pcapng files, or a folder or archive that contains them.',
+        exitCode: 2,
+      },
+    )
+  }
+  return [
+    ...(await reading.readLogs(logs)),
+    ...(await reading.readCaptures(captures)),
+    ...Array.from(reading.unreadable.values(), ({ name, problem, advice }) =>
+      notRead(name, {
+        message: `${name} could not be read completely: ${problem}`,
+        advice,
+        isBlindSpot: true,
+      }),
+    ),
+    ...listed
+      .filter(({ kind, name }) => kind === 'binary' && paths.includes(name))
+      .map(({ name }) =>
+        notRead(name, {
+          message: `${name} is neither a text log nor a packet capture`,
+          advice: null,
+          isBlindSpot: true,
+        }),
+      ),
+  ]
+}
+
+class InputReading {
+  readonly unreadable = new Map<string, Unreadable>()
+  readonly #options: InputOptions
+  #bytes = 0
+
+  constructor(options: InputOptions) {
+    this.#options = options
+  }
+
+  /** A first pass, because the label of a file depends on the names of all the others. */
+  async list(sources: readonly Source[]): Promise<Listed[]> {
+    const listed: Listed[] = []
+    for (const source of sources) {
+      let index = 0
+      if (source.sizeBytes === undefined) {
+        listed.push({ kind: 'text', name: source.name, source, index })
+        continue
+      }
+      for await (const input of this.#unpack(source)) {
+        if (input.kind === 'unreadable') this.unreadable.set(input.name, input)
+        listed.push({ kind: input.kind, name: input.name, source, index: index++ })
+      }
+    }
+    return listed
+  }
+
+  async readLogs(logs: readonly Listed[]): Promise<SourceCoverage[]> {
+    const reader = new LogReader(this.#options.observe, Date.now() / 1000)
+    const labels = labelFiles(logs.map(({ name }) => name))
+    const coverages: SourceCoverage[] = []
+    for (const source of new Set(logs.map((log) => log.source))) {
+      for await (const input of this.#unpack(source)) {
+        if (input.kind !== 'text') continue
+        const file = reader.open(input.name, labels.get(input.name) ?? input.name)
+        for await (const chunk of this.#content(input.name, input.chunks)) file.push(chunk)
+        coverages.push(file.end())
+      }
+    }
+    return coverages
+  }
+
+  async readCaptures(captures: readonly Listed[]): Promise<SourceCoverage[]> {
+    if (captures.length === 0) return []
+    const { readCaptures } = await import('./read-captures.ts')
+    return readCaptures(
+      captures.map((capture) => ({ name: capture.name, open: () => this.#reopen(capture) })),
+      this.#options,
+    )
+  }
+
+  async *#reopen({ source, index }: Listed): Chunks {
+    let at = 0
+    for await (const input of this.#unpack(source)) {
+      if (at++ < index) continue
+      if (input.kind === 'unreadable') this.unreadable.set(input.name, input)
+      else yield* this.#content(input.name, input.chunks)
+      return
+    }
+  }
+
+  async *#content(name: string, chunks: Chunks): Chunks {
+    for await (const chunk of untilDamage(name, chunks, (damage) =>
+      this.unreadable.set(name, damage),
+    )) {
+      this.#bytes += chunk.length
+      this.#options.onProgress?.({ source: name, bytes: this.#bytes })
+      yield chunk
+    }
+  }
+
+  #unpack(source: Source): AsyncGenerator<Input> {
+    return unpack(source, () => {
+      if (this.#options.signal?.aborted)
+        throw interrupted(`interrupted while reading ${source.name}`)
+    })
+  }
+}
+
+function notRead(source: string, warning: SourceCoverage['warnings'][number]): SourceCoverage {
+  return {
+    source,
+    unit: 'lines',
+    read: 0,
+    understood: 0,
+    skipped: {},
+    products: [],
+    unrecognized: [],
+    warnings: [warning],
+  }
+}
