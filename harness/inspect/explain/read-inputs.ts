@@ -1,15 +1,14 @@
 /** Reads logs and captures from files, folders, archives and pipes into observations. */
 import { LogReader } from '../../../analysis/diagnosis/logs/log-reader.ts'
 import type { SourceCoverage } from '../../../analysis/diagnosis/model/coverage.ts'
-import type { ObservationSink } from '../../../analysis/diagnosis/model/observation.ts'
+import type { CaptureOptions } from '../../../analysis/diagnosis/packets/observe-captures.ts'
 import { labelFiles } from '../../../analysis/readers/logs/file-labels.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import type { Chunks } from './inputs/byte-stream.ts'
 import { findSources, type Source } from './inputs/find-sources.ts'
 import { type Input, type Unreadable, unpack, untilDamage } from './inputs/unpack.ts'
 
-export type InputOptions = {
-  readonly observe: ObservationSink
+export type InputOptions = Pick<CaptureOptions, 'observe' | 'onUnanswered'> & {
   /** Gossip keys, for encrypted captures. */
   readonly keys: readonly Uint8Array[]
   readonly signal?: AbortSignal | undefined
