@@ -1,4 +1,6 @@
 /** The result of a diagnosis as typed values. The report layer turns them into sentences. */
+import type { Event, Span } from './event.ts'
+
 export const CAUSES = [
   'down',
   'stalled',
@@ -19,3 +21,44 @@ export const CAUSES = [
 ] as const
 
 export type Cause = (typeof CAUSES)[number]
+
+/** A more specific form of a cause, which needs its own description or advice. */
+export type Variant =
+  /** `unreachable`: it answered some probes and missed others. */
+  | 'intermittent'
+  /** `unreachable`: the member fails to reach its peers, and their side is unknown. */
+  | 'outbound'
+  /** `unreachable`: its seed addresses do not resolve. */
+  | 'dns'
+  /** `partition`: one running member is cut off from all others. */
+  | 'isolated'
+  /** `partition`: only the path between two members is broken. */
+  | 'link'
+  /** `wrong-address`: another member answers at its address. */
+  | 'reused'
+  /** `key-mismatch`. */
+  | 'tls'
+  /** `unknown`: traffic on the gossip port is not gossip. */
+  | 'garbage'
+
+/** What a rule concludes. */
+export type Conclusion = {
+  readonly isCertain: boolean
+  readonly variant?: Variant | undefined
+  /** The events that show this cause, in time order. Never empty. */
+  readonly evidence: readonly Event[]
+  /** With a partition: all members on the same side. */
+  readonly group?: readonly string[] | undefined
+}
+
+export type Finding = Conclusion &
+  Span & {
+    readonly cause: Cause
+    /** Undefined if no single member is at fault. */
+    readonly member: string | undefined
+    readonly aliases: readonly string[]
+    /** Everything that the finding explains, in time order. */
+    readonly symptoms: readonly Event[]
+    /** Undefined unless the input shows that the problem ended. */
+    readonly endedAtS: number | undefined
+  }

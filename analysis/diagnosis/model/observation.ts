@@ -21,6 +21,8 @@ type Membership = {
   readonly incarnation?: number | undefined
   /** The observer's own suspicion timer expired ("Marking … as failed"). */
   readonly isTimeout?: boolean | undefined
+  /** With `isTimeout`: how many peers confirmed the suspicion. */
+  readonly confirmations?: number | undefined
   /** With `alive`: the subject is a new process. */
   readonly isRestart?: boolean | undefined
 }

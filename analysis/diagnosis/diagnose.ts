@@ -1,0 +1,68 @@
+/** The entry point of the diagnosis: observations in, typed findings and a status out. */
+import { findCauses } from './find-causes.ts'
+import type { Episode } from './history/episodes.ts'
+import { History } from './history/history.ts'
+import { Investigation } from './locate/investigation.ts'
+import type { SourceCoverage } from './model/coverage.ts'
+import type { Event } from './model/event.ts'
+import type { Finding } from './model/finding.ts'
+import type { ObservationStore } from './observation-store.ts'
+import { type Suspicion, suspicionsOf } from './suspicions.ts'
+
+/** A reason why the absence of findings does not prove health. */
+export type Gap =
+  | { readonly kind: 'no-gossip' | 'no-contact' | 'blind-spot' | 'unrecognized' }
+  | { readonly kind: 'dropped'; readonly count: number }
+  | { readonly kind: 'unexplained' | 'unclear-departures'; readonly events: readonly Event[] }
+
+export type Diagnosis = {
+  readonly status: 'healthy' | 'problems' | 'inconclusive'
+  readonly findings: readonly Finding[]
+  readonly gaps: readonly Gap[]
+  /** In time order. */
+  readonly suspicions: readonly Suspicion[]
+  readonly episodes: readonly Episode[]
+  readonly members: readonly string[]
+  readonly coverage: readonly SourceCoverage[]
+  readonly history: History
+  /** `utc`: seconds since 1970. `relative`: since the start of a run. `none`: the input has no timestamps. */
+  readonly clock: 'utc' | 'relative' | 'none'
+}
+
+/** Leaves the store unchanged, so it can be called again as observations arrive. */
+export function diagnose(store: ObservationStore, coverage: readonly SourceCoverage[]): Diagnosis {
+  const snapshot = store.snapshot()
+  const history = new History(snapshot, coverage)
+  const investigation = new Investigation(history)
+  const { findings, unexplained } = findCauses(investigation)
+  const { allEpisodes: episodes, lifecycle } = investigation
+  const candidates: readonly (Gap | false)[] = [
+    coverage.some(({ warnings }) => warnings.some((one) => one.isBlindSpot)) && { kind: 'blind-spot' },
+    coverage.some(({ unrecognized }) => unrecognized.length > 0) && { kind: 'unrecognized' },
+    snapshot.dropped > 0 && { kind: 'dropped', count: snapshot.dropped },
+    unexplained.length > 0 && { kind: 'unexplained', events: unexplained },
+    lifecycle.unclear.length > 0 && { kind: 'unclear-departures', events: lifecycle.unclear },
+    findings.length === 0 &&
+      !history.events.some(showsContact) && {
+        kind: history.events.length === 0 ? 'no-gossip' : 'no-contact',
+      },
+  ]
+  const gaps = candidates.filter((gap) => gap !== false)
+  return {
+    status: findings.length > 0 ? 'problems' : gaps.length > 0 ? 'inconclusive' : 'healthy',
+    findings,
+    gaps,
+    suspicions: suspicionsOf(episodes, findings),
+    episodes,
+    members: [...history.members].sort(),
+    coverage,
+    history,
+    clock: history.isTimed ? 'utc' : 'none',
+  }
+}
+
+/** Positive evidence of a working cluster. */
+function showsContact({ signal, observer, subject, traits }: Event): boolean {
+  if (signal === 'stream:ok') return traits.isLogged
+  return signal === 'probe:acked' || (signal === 'membership:alive' && observer !== subject)
+}

@@ -1,0 +1,202 @@
+/** Groups all reports about a member into episodes: from the first suspicion to its refutation or return. */
+import type { Event, Span } from '../model/event.ts'
+import { compareText, overlaps, widened } from './events.ts'
+import type { History } from './history.ts'
+
+export type Episode = {
+  readonly member: string
+  readonly fromS: number
+  /** The time of the last report. */
+  toS: number
+  /** One per reporter. The observer is empty if the reporter is unknown. */
+  suspicions: readonly Event[]
+  /** The first declaration of death. */
+  death: Event | undefined
+  /** The most peer confirmations that any log reports. */
+  confirmations: number
+  /** The refutation, rejoin, restart or graceful leave that ended it. */
+  end: Event | undefined
+}
+
+/** Many logs have whole seconds only, so a refutation can precede its suspicion. */
+const CLOCK_ERROR_S = 1.1
+/** In probe intervals: a probe that began before a death may fail this much later. */
+const IN_FLIGHT = 15
+/** In probe intervals: memberlist's longest suspicion timeout for up to ten members, with a margin. */
+const SUSPICION_TIMEOUT = 37
+/** How long an outdated update may keep circulating. */
+const STALE_S = 60
+
+/** `isDeath`: whether a departure of unknown kind was a failure. */
+export function episodesOf(history: History, isDeath: (event: Event) => boolean): Episode[] {
+  return [...history.members]
+    .flatMap((member) => {
+      const [lan, wan] = [new Tracker(member, history), new Tracker(member, history)]
+      for (const event of history.of(member)) {
+        const isFailure = event.signal === 'membership:gone' && isDeath(event)
+        if (event.traits.isWan || event.signal === 'started') wan.take(event, isFailure)
+        if (!event.traits.isWan) lan.take(event, isFailure)
+      }
+      // A Consul server fails in both of its pools, later in the slower one.
+      const isEcho = (episode: Span): boolean =>
+        lan.episodes.some((other) => overlaps(episode, widened(other, STALE_S)))
+      return lan.episodes.concat(wan.episodes.filter((episode) => !isEcho(episode)))
+    })
+    .sort((one, other) => one.fromS - other.fromS || compareText(one.member, other.member))
+}
+
+/** How long the member was affected. A death lasts until the member returns. */
+export function durationOf({ fromS, toS, death, end }: Episode): Span {
+  return { fromS, toS: end?.atS ?? (death === undefined ? toS : Number.POSITIVE_INFINITY) }
+}
+
+export function isRestart({ signal, traits }: Event): boolean {
+  return signal === 'started' || (traits.kind === 'membership' && traits.isRestart === true)
+}
+
+class Tracker {
+  readonly episodes: Episode[] = []
+  readonly #member: string
+  readonly #history: History
+  /** Of the latest episode. */
+  readonly #reporters = new Set<string>()
+  readonly #declarers = new Map<string, Event>()
+  readonly #sawReturn = new Set<string>()
+  #incarnation: number | undefined
+
+  constructor(member: string, history: History) {
+    this.#member = member
+    this.#history = history
+  }
+
+  take(event: Event, isFailure: boolean): void {
+    const { signal, observer, subject } = event
+    if (observer === this.#member && signal === 'refutation') this.#refute(event)
+    if (observer === this.#member && signal === 'started') this.#close(event)
+    if (subject !== this.#member) return
+    if (signal === 'membership:alive') this.#revive(event)
+    if (signal === 'membership:left' && !this.episodes.at(-1)?.death) this.#close(event)
+    if (observer === this.#member) return
+    if (signal === 'suspicion') this.#suspect(event)
+    if (signal === 'membership:dead' || isFailure) this.#declare(event)
+  }
+
+  #suspect(event: Event): void {
+    const last = this.episodes.at(-1)
+    if (last?.end !== undefined && this.#isLate(event, last.end)) {
+      if (!last.death && event.atS - last.end.atS <= CLOCK_ERROR_S) this.#report(last, event)
+      return
+    }
+    // Nobody probes a member that it considers dead, so the member must have returned unlogged.
+    const sinceDeathS = event.atS - (this.#declarers.get(event.observer)?.atS ?? event.atS)
+    const hasReturned =
+      event.value === undefined && sinceDeathS > IN_FLIGHT * this.#history.probeIntervalS(event)
+    const episode = (hasReturned ? undefined : this.#current(event)) ?? this.#open(event)
+    episode.toS = event.atS
+    this.#incarnation = event.value ?? this.#incarnation
+    // In a state sync, members restate a known death as a suspicion of their own.
+    if (event.traits.isLogged || episode.death === undefined) this.#report(episode, event)
+  }
+
+  #declare(event: Event): void {
+    const { observer, traits, atS } = event
+    const last = this.episodes.at(-1)
+    const earlier = this.#declarers.get(observer)
+    const isAgain =
+      this.#sawReturn.has(observer) ||
+      (earlier !== undefined && isTimeout(earlier) && isTimeout(event) && atS > earlier.atS + 1)
+    const episode =
+      last?.end !== undefined && this.#isStaleDeath(event, last, isAgain)
+        ? last
+        : ((isAgain ? undefined : this.#current(event)) ?? this.#open(event))
+    if (episode.end === undefined) episode.toS = atS
+    if (episode === this.episodes.at(-1) && !episode.end) this.#incarnation ??= event.value
+    episode.death ??= event
+    if (traits.kind === 'membership') {
+      episode.confirmations = Math.max(episode.confirmations, traits.confirmations ?? 0)
+    }
+    if (!this.#declarers.has(observer) || isTimeout(event)) this.#declarers.set(observer, event)
+  }
+
+  /** A refutation proves a suspicion, even if the reporter's log is missing. */
+  #refute(event: Event): void {
+    if (event.traits.kind !== 'refutation' || event.traits.of === 'alive') return
+    const reporter = event.subject === this.#member ? '' : event.subject
+    const last = this.episodes.at(-1)
+    const sinceEndS = event.atS - (last?.end?.atS ?? Number.NEGATIVE_INFINITY)
+    const isKnown = reporter === '' || this.#reporters.has(reporter) || last?.death !== undefined
+    const isRepeat = isKnown && sinceEndS <= CLOCK_ERROR_S
+    const episode = this.#current(event)
+    if (event.traits.isLogged && !isRepeat && (episode === undefined || !isKnown)) {
+      const implied = { ...event, observer: reporter, subject: this.#member }
+      this.#report(episode ?? this.#open(event), { ...implied, signal: 'suspicion' })
+    }
+    this.#close(event)
+  }
+
+  #revive(event: Event): void {
+    const { observer, value } = event
+    const isInvolved = this.#declarers.has(observer) || this.#reporters.has(observer)
+    const isNewer = value !== undefined && value > (this.#incarnation ?? -1)
+    if (this.#declarers.has(observer)) this.#sawReturn.add(observer)
+    if (isInvolved || isNewer || isRestart(event)) this.#close(event)
+  }
+
+  #close(event: Event): void {
+    const episode = this.#current(event)
+    if (episode !== undefined) episode.end = event
+    if (isRestart(event)) this.#incarnation = undefined
+  }
+
+  /** Whether a report is about the episode that `end` closed. */
+  #isLate({ value, atS }: Event, end: Event): boolean {
+    if (value === undefined || this.#incarnation === undefined) return atS - end.atS <= CLOCK_ERROR_S
+    const hasAdvanced = end.value === undefined || end.value > this.#incarnation
+    return hasAdvanced && value <= this.#incarnation && atS - end.atS <= STALE_S
+  }
+
+  /** Whether the observer has merely not yet heard that the episode ended. */
+  #isStaleDeath(event: Event, { end, death }: Episode, isAgain: boolean): boolean {
+    if (end === undefined || event.atS - end.atS > STALE_S) return false
+    if (event.value !== undefined) return this.#isLate(event, end)
+    return !isAgain && (death !== undefined || this.#reporters.has(event.observer))
+  }
+
+  /** The open episode, unless its suspicions must have timed out by now. */
+  #current(event: Event): Episode | undefined {
+    const last = this.episodes.at(-1)
+    if (last === undefined || last.end !== undefined) return undefined
+    const { members, hasRoster } = this.#history
+    const scale = Math.max(hasRoster ? 1 : 2, Math.log10(members.size))
+    const timeoutS = SUSPICION_TIMEOUT * scale * this.#history.probeIntervalS(event)
+    const isOpen = last.death !== undefined || !event.traits.isLogged
+    return isOpen || event.atS - last.toS <= timeoutS ? last : undefined
+  }
+
+  #open({ atS }: Event): Episode {
+    for (const state of [this.#reporters, this.#declarers, this.#sawReturn]) state.clear()
+    this.#incarnation = undefined
+    const episode: Episode = {
+      member: this.#member,
+      fromS: atS,
+      toS: atS,
+      suspicions: [],
+      death: undefined,
+      confirmations: 0,
+      end: undefined,
+    }
+    this.episodes.push(episode)
+    return episode
+  }
+
+  #report(episode: Episode, event: Event): void {
+    if (this.#reporters.has(event.observer)) return
+    this.#reporters.add(event.observer)
+    // Unlike push, concat reserves no spare room, which matters with many short episodes.
+    episode.suspicions = episode.suspicions.concat(event)
+  }
+}
+
+function isTimeout({ traits }: Event): boolean {
+  return traits.kind === 'membership' && traits.isTimeout === true && traits.isLogged
+}

@@ -1,0 +1,91 @@
+/** Queries on lists of events in time order. */
+import { firstWhere } from '../../figures/statistics/first-where.ts'
+import type { Event, Signal, Span } from '../model/event.ts'
+
+/** The direct ping got no ack in time. */
+export const MISSED_PINGS: readonly Signal[] = [
+  'probe:failed',
+  'probe:indirect',
+  'probe:tcp-only',
+  'probe:no-direct-ack',
+]
+/** The host answered that nothing listens on the port. */
+export const REFUSALS: readonly Signal[] = ['stream:refused', 'port-closed']
+
+export function only(events: readonly Event[], ...signals: readonly Signal[]): Event[] {
+  return events.filter(({ signal }) => signals.includes(signal))
+}
+
+export function during(events: readonly Event[], { fromS, toS }: Span): Event[] {
+  const first = (holds: (atS: number) => boolean): number =>
+    firstWhere(0, events.length, (index) => holds((events[index] as Event).atS))
+  return events.slice(
+    first((atS) => atS >= fromS),
+    first((atS) => atS > toS),
+  )
+}
+
+export function spanOf(events: readonly Event[]): Span {
+  return { fromS: events[0]?.atS ?? 0, toS: events.at(-1)?.atS ?? 0 }
+}
+
+export function widened({ fromS, toS }: Span, marginS: number): Span {
+  return { fromS: fromS - marginS, toS: toS + marginS }
+}
+
+export function overlaps(one: Span, other: Span): boolean {
+  return one.fromS <= other.toS && other.fromS <= one.toS
+}
+
+export function byTime(one: Event, other: Event): number {
+  return one.atS - other.atS
+}
+
+export function compareText(one: string, other: string): number {
+  return one === other ? 0 : one < other ? -1 : 1
+}
+
+/** The other members that take part in the events. */
+export function peersIn(events: readonly Event[], member: string | undefined): Set<string> {
+  const peers = new Set<string>()
+  for (const { observer, subject } of events) peers.add(observer).add(subject)
+  peers.delete('')
+  peers.delete(member ?? '')
+  return peers
+}
+
+export function gapsOf(events: readonly Event[]): number[] {
+  return events.slice(1).map(({ atS }, index) => atS - (events[index] as Event).atS)
+}
+
+/** Splits wherever nothing happens for more than `gapS`. */
+export function burstsOf(events: readonly Event[], gapS: number): Event[][] {
+  const bursts: Event[][] = []
+  let lastS = Number.NEGATIVE_INFINITY
+  for (const event of events) {
+    if (event.atS - lastS > gapS) bursts.push([])
+    bursts.at(-1)?.push(event)
+    lastS = event.atS
+  }
+  return bursts
+}
+
+export function hasPurpose({ traits }: Event, purpose: string): boolean {
+  return traits.kind === 'stream' && traits.purpose === purpose
+}
+
+export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key)
+  if (list === undefined) lists.set(key, [value])
+  else list.push(value)
+}
+
+/** Each event under both of its members. */
+export function byMember(events: readonly Event[]): Map<string, Event[]> {
+  const lists = new Map<string, Event[]>()
+  for (const event of events) {
+    if (event.observer !== '') append(lists, event.observer, event)
+    if (event.subject !== '' && event.subject !== event.observer) append(lists, event.subject, event)
+  }
+  return lists
+}

@@ -1,0 +1,123 @@
+/** All observations with one name per member, one clock, in time order and without duplicates. */
+import type { Product, SourceCoverage } from '../model/coverage.ts'
+import type { Event, Signal, Span } from '../model/event.ts'
+import type { Snapshot } from '../observation-store.ts'
+import { clockOffsets } from './clock-offsets.ts'
+import { byMember, compareText, during } from './events.ts'
+import { Identities } from './identities.ts'
+
+type Draft = { -readonly [Key in keyof Event]: Event[Key] }
+
+/** Their subject is a member of the cluster, and not just an address that was contacted. */
+const MEMBER_KINDS = new Set(['membership', 'suspicion', 'refutation', 'probe', 'name-conflict'])
+/** The order of cause and effect, for events with the same timestamp. */
+const ORDER: Partial<Record<Signal, number>> = {
+  suspicion: 1,
+  'membership:suspect': 2,
+  'membership:dead': 3,
+  'membership:gone': 4,
+  'membership:left': 4,
+  refutation: 5,
+  'membership:alive': 6,
+}
+
+export class History {
+  readonly events: readonly Event[]
+  readonly identities: Identities
+  readonly members = new Set<string>()
+  /** Members whose own log is in the input. */
+  readonly writers = new Set<string>()
+  readonly products: ReadonlySet<Product>
+  readonly clockOffsets: ReadonlyMap<string, number>
+  readonly span: Span
+  /** False if no event has a timestamp. Times then only reflect the order of lines. */
+  readonly isTimed: boolean
+  /** Whether the input lists healthy members too, so that the size of the cluster is known. */
+  readonly hasRoster: boolean
+  /** Whether the probes of every member are known, as in a recorded run. */
+  readonly hasAllProbes: boolean
+  readonly original: Snapshot['original']
+  readonly successWeight: number
+  readonly #byMember: ReadonlyMap<string, readonly Event[]>
+
+  constructor({ events, original, successWeight }: Snapshot, sources: readonly SourceCoverage[]) {
+    this.original = original
+    this.successWeight = successWeight
+    this.products = new Set(sources.flatMap(({ products }) => products))
+    this.identities = new Identities(events)
+    this.isTimed = events.some(({ atS }) => !Number.isNaN(atS))
+    this.#resolve(events)
+    this.clockOffsets = this.isTimed ? alignClocks(events) : new Map()
+    this.events = events.filter(
+      (event, index) => index === 0 || compareEvents(events[index - 1] as Event, event) !== 0,
+    )
+    this.#byMember = byMember(this.events)
+    this.span = spanOfInput(this.events, this.clockOffsets.size === 0 ? sources : [])
+    this.hasAllProbes =
+      sources.some(({ unit }) => unit === 'rows') && events.some(({ signal }) => signal === 'probe:acked')
+    this.hasRoster = events.some(
+      ({ signal, observer, subject }) =>
+        signal === 'probe:acked' || (signal === 'membership:alive' && observer === subject),
+    )
+    for (const { observer, subject, traits } of this.events) {
+      if (traits.isLogged) this.writers.add(observer)
+      if (traits.isLogged) this.members.add(observer)
+      if (MEMBER_KINDS.has(traits.kind)) this.members.add(observer).add(subject)
+    }
+    this.members.delete('')
+  }
+
+  /** Events in which the member is the observer or the subject. */
+  of(member: string, span?: Span): readonly Event[] {
+    const events = this.#byMember.get(member) ?? []
+    return span === undefined ? events : during(events, span)
+  }
+
+  /** The default probe interval of the pool that the event belongs to. */
+  probeIntervalS({ traits }: Event): number {
+    return traits.isWan || this.products.has('dskit') ? 5 : 1
+  }
+
+  #resolve(events: Draft[]): void {
+    const lastS = events.reduce((latest, { atS }) => (atS > latest ? atS : latest), 0)
+    for (const event of events) {
+      if (Number.isNaN(event.atS)) event.atS = lastS + (this.original(event).ref.line ?? 0)
+      event.observer = this.identities.observerOf(event)
+      event.subject = this.identities.memberOf(event.subject, event.atS)
+    }
+    events.sort(compareEvents)
+  }
+}
+
+function alignClocks(events: Draft[]): Map<string, number> {
+  const offsets = clockOffsets(events)
+  if (offsets.size === 0) return offsets
+  for (const event of events) {
+    if (event.traits.isLogged) event.atS -= offsets.get(event.observer) ?? 0
+  }
+  events.sort(compareEvents)
+  return offsets
+}
+
+function compareEvents(one: Event, other: Event): number {
+  return (
+    one.atS - other.atS ||
+    (ORDER[one.signal] ?? 0) - (ORDER[other.signal] ?? 0) ||
+    compareText(one.signal, other.signal) ||
+    compareText(one.observer, other.observer) ||
+    compareText(one.subject, other.subject) ||
+    (one.value ?? 0) - (other.value ?? 0) ||
+    (one.traits === other.traits
+      ? 0
+      : compareText(JSON.stringify(one.traits), JSON.stringify(other.traits)))
+  )
+}
+
+function spanOfInput(events: readonly Event[], sources: readonly SourceCoverage[]): Span {
+  const isDated = ({ signal }: Event): boolean => signal !== 'self' && signal !== 'started'
+  const timesS = [events.find(isDated)?.atS, events.findLast(isDated)?.atS]
+    .concat(sources.flatMap(({ fromS, toS }) => [fromS, toS]))
+    .filter((atS): atS is number => Number.isFinite(atS))
+    .sort((one, other) => one - other)
+  return { fromS: timesS[0] ?? 0, toS: timesS.at(-1) ?? 0 }
+}

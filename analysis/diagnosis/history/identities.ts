@@ -1,0 +1,178 @@
+/** Decides which names, ids, addresses and log labels belong to the same member. */
+import type { Event } from '../model/event.ts'
+import { append, compareText } from './events.ts'
+import { hostOf, isGeneratedId, isWildcard, parseAddress, withoutRandomSuffix } from './labels.ts'
+
+export class Identities {
+  /** A union-find forest over all labels. */
+  readonly #parents = new Map<string, string>()
+  /** By address: the names that used it, and since when. */
+  readonly #claims = new Map<string, Map<string, number>>()
+  /** By log label: what its writer calls itself. A label may equal another member's name. */
+  readonly #writers = new Map<string, string>()
+  readonly #datacenters = new Set<string>()
+  readonly #wanNames = new Set<string>()
+  readonly #subjects = new Set<string>()
+  readonly #members = new Map<string, string>()
+  readonly #aliases = new Map<string, string[]>()
+  /** Addresses that passed from one member to another: the owners, oldest first. */
+  readonly #reused = new Map<string, [name: string, sinceS: number][]>()
+
+  constructor(events: readonly Event[]) {
+    for (const event of events) if (event.signal === 'self') this.#learnSelf(event)
+    for (const event of events) this.#learn(event)
+    this.#joinNameVariants()
+    this.#joinClaimedAddresses()
+    this.#joinByHost()
+    this.#chooseNames(events.some(({ traits }) => traits.isLogged))
+  }
+
+  /** The member that a name or address meant at that time. */
+  memberOf(label: string, atS = Number.POSITIVE_INFINITY): string {
+    const owners = this.#reused.get(label)
+    const [owner = label] = owners?.findLast(([, sinceS]) => sinceS <= atS) ?? owners?.[0] ?? []
+    return this.#members.get(owner) ?? this.#members.get(this.#writers.get(owner) ?? '') ?? owner
+  }
+
+  observerOf({ observer, atS }: Event): string {
+    return this.memberOf(this.#writers.get(observer) ?? observer, atS)
+  }
+
+  aliasesOf(member: string): readonly string[] {
+    return this.#aliases.get(member) ?? []
+  }
+
+  #learnSelf({ observer, subject, traits, atS }: Event): void {
+    if (traits.kind !== 'self') return
+    if (traits.datacenter !== undefined) this.#datacenters.add(traits.datacenter)
+    for (const name of [subject, traits.id]) {
+      if (!name) continue
+      this.#join(this.#writers.get(observer) ?? name, name)
+      this.#writers.set(observer, name)
+      this.#claim(name, traits.address, atS)
+    }
+  }
+
+  #learn({ observer, subject, traits, atS }: Event): void {
+    const self = this.#writers.get(observer) ?? observer
+    this.#root(self)
+    this.#root(subject)
+    this.#subjects.add(subject)
+    if (traits.isWan) this.#wanNames.add(subject)
+    if (traits.kind === 'self') {
+      for (const address of [traits.address, traits.bindAddress]) this.#claim(self, address, atS)
+    } else if (traits.kind === 'name-conflict') {
+      for (const address of traits.addresses) this.#claim(subject || self, address, atS)
+    } else if (traits.kind === 'advertises') this.#join(observer, subject)
+    else if ('address' in traits) this.#claim(subject, traits.address, atS)
+  }
+
+  #claim(name: string, address: string | undefined, atS: number): void {
+    if (name === '' || !address) return
+    const claims = this.#claims.get(address) ?? new Map<string, number>()
+    if (claims.size === 0 && isWildcard(hostOf(address))) return
+    this.#root(address)
+    this.#claims.set(address, claims.set(name, Math.min(atS, claims.get(name) ?? atS)))
+  }
+
+  /** `web1.dc1` is the WAN name of `web1`; `loki-2-cc33dd44` runs in the pod `loki-2`. */
+  #joinNameVariants(): void {
+    const names = [...this.#parents.keys()].filter((label) => parseAddress(label) === undefined)
+    const hosts = new Map<string, string[]>()
+    for (const [address, claims] of this.#claims) {
+      for (const name of claims.keys()) append(hosts, name, hostOf(address))
+    }
+    const dotted = names.filter((name) => name.lastIndexOf('.') > 0)
+    for (const [base, variants] of Map.groupBy(dotted, (name) => name.replace(/\.[^.]*$/, ''))) {
+      if (!this.#parents.has(base)) continue
+      for (const name of variants) {
+        const [own, ofBase] = [hosts.get(name), hosts.get(base)]
+        const suffix = name.slice(base.length + 1)
+        const isLocal = this.#datacenters.size === 1 && this.#datacenters.has(suffix)
+        const isOnlyVariant = variants.length === 1 && this.#datacenters.size === 0
+        const isSame = own && ofBase ? own.some((host) => ofBase.includes(host)) : isOnlyVariant
+        if (isLocal || isSame) this.#join(name, base)
+      }
+    }
+    for (const name of names) {
+      const pod = withoutRandomSuffix(name)
+      if (this.#parents.has(pod) && !this.#subjects.has(pod)) this.#join(name, pod)
+      const [short = name] = name.split('.', 1)
+      if (!this.#subjects.has(name) && this.#subjects.has(short)) this.#join(name, short)
+    }
+  }
+
+  #joinClaimedAddresses(): void {
+    for (const [address, claims] of this.#claims) {
+      const names = [...claims.keys()]
+      const stable = names.filter((name) => this.#subjects.has(name) && !isGeneratedId(name))
+      const isOneMember =
+        new Set(stable.map((name) => this.#root(name))).size <= 1 ||
+        new Set(stable.map(withoutRandomSuffix)).size === 1
+      if (isOneMember) for (const name of names) this.#join(name, address)
+      else if (parseAddress(address)?.port !== undefined) {
+        this.#reused.set(
+          address,
+          [...claims].sort(([, oneS], [, otherS]) => oneS - otherS),
+        )
+      }
+    }
+  }
+
+  /** A host without a port means a member only if no other member runs on that host. */
+  #joinByHost(): void {
+    const addresses = [...this.#parents.keys()].filter((label) => parseAddress(label))
+    for (const [host, labels] of Map.groupBy(addresses, hostOf)) {
+      const owners = labels.flatMap((label) => [...(this.#claims.get(label)?.keys() ?? [])])
+      const named = owners.filter((name) => this.#subjects.has(name))
+      const lan = labels.filter((label) => label !== host && !this.#isWanAddress(label))
+      const count = (some: readonly string[]): number =>
+        new Set(some.map((label) => this.#root(label))).size
+      if (count(named) > 1 || count(lan) > 1) continue
+      for (const label of labels) this.#join(label, labels[0] as string)
+    }
+  }
+
+  #isWanAddress(label: string): boolean {
+    return label.endsWith(':8302') || (this.#wanNames.has(label) && !label.endsWith(':4648'))
+  }
+
+  /** Captures and runs call a member by its address, logs by its name. */
+  #chooseNames(prefersNames: boolean): void {
+    for (const labels of Map.groupBy(this.#parents.keys(), (one) => this.#root(one)).values()) {
+      const hosts = new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))
+      const rank = (label: string): number => {
+        const address = parseAddress(label)
+        if (address !== undefined) return address.port === undefined ? 2 : 1
+        if (isGeneratedId(label)) return 5
+        if (!this.#subjects.has(label)) return 4
+        return prefersNames || hosts.size > 1 ? 0 : 3
+      }
+      const [member = '', ...aliases] = labels.sort(
+        (one, other) => rank(one) - rank(other) || compareText(one, other),
+      )
+      for (const label of labels) this.#members.set(label, member)
+      this.#aliases.set(member, aliases)
+    }
+    for (const [address, claims] of this.#claims) {
+      for (const member of new Set(claims.keys().map((name) => this.memberOf(name)))) {
+        if (this.#members.get(address) !== member) append(this.#aliases, member, address)
+      }
+    }
+  }
+
+  #root(label: string): string {
+    if (!this.#parents.has(label)) this.#parents.set(label, label)
+    let current = label
+    for (;;) {
+      const parent = this.#parents.get(current) as string
+      if (parent === current) return current
+      this.#parents.set(current, this.#parents.get(parent) as string)
+      current = parent
+    }
+  }
+
+  #join(one: string, other: string): void {
+    if (one !== '' && other !== '') this.#parents.set(this.#root(one), this.#root(other))
+  }
+}

@@ -1,0 +1,36 @@
+/** What the spelling of a member's label reveals. */
+
+export type Address = { readonly host: string; readonly port: string | undefined }
+
+const IPV4 = /^(\d{1,3}(?:\.\d{1,3}){3})(?::(\d{1,5}))?$/
+const BRACKETED_IPV6 = /^\[([\da-f:.]+)(?:%\w+)?\](?::(\d{1,5}))?$/i
+const BARE_IPV6 = /^((?:[\da-f]{0,4}:){2,7}[\da-f.]*)$/i
+
+/** Undefined for names. */
+export function parseAddress(label: string): Address | undefined {
+  const [, host, port] =
+    IPV4.exec(label) ?? BRACKETED_IPV6.exec(label) ?? BARE_IPV6.exec(label) ?? []
+  return host === undefined ? undefined : { host, port }
+}
+
+export function hostOf(label: string): string {
+  return parseAddress(label)?.host ?? label
+}
+
+/** An id that a process generates at each start: Alertmanager's ULID or Docker's node id. */
+export function isGeneratedId(label: string): boolean {
+  return /^(?:[0-7][0-9A-Z]{25}|[0-9a-f]{12})$/.test(label)
+}
+
+/** dskit and older Docker versions append a random suffix to the host name at each start. */
+export function withoutRandomSuffix(label: string): string {
+  return label.replace(/-(?:[0-9a-f]{8}|[0-9a-f]{12})$/, '')
+}
+
+export function isLoopback(host: string): boolean {
+  return host.startsWith('127.') || host === '::1'
+}
+
+export function isWildcard(host: string): boolean {
+  return host === '0.0.0.0' || host === '::'
+}

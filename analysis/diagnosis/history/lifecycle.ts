@@ -1,0 +1,105 @@
+/** Tells planned starts, leaves and restarts from failures. */
+import type { Event, Span } from '../model/event.ts'
+import { isRestart } from './episodes.ts'
+import { append, burstsOf, only, widened } from './events.ts'
+import type { History } from './history.ts'
+import { isGeneratedId } from './labels.ts'
+
+/** Probes in flight fail for this long around a leave or a start. */
+const SETTLE_S = 3
+/** A departure this soon after a suspicion is a failure. */
+const SUSPECTED_S = 40
+/** A member that disappears this often is not being maintained. */
+const CRASH_LOOP_MIN = 3
+
+/** From the first report that a member is gone until it is back. */
+type Absence = { readonly reports: Event[]; end: Event | undefined }
+
+export class Lifecycle {
+  /** Departures that could be failures or graceful leaves. */
+  readonly unclear: Event[] = []
+  readonly #history: History
+  readonly #planned = new Map<string, Span[]>()
+  readonly #failures = new Set<Event>()
+
+  constructor(history: History) {
+    this.#history = history
+    for (const member of history.members) {
+      const events = history.of(member)
+      const hasLeft = only(events, 'stopping', 'membership:left', 'membership:gone').length > 0
+      const absences = hasLeft ? absencesOf(member, events) : []
+      const starts = absences.map(({ reports }) => reports[0] as Event)
+      const looping = burstsOf(starts, 600).filter(({ length }) => length >= CRASH_LOOP_MIN)
+      const inLoop = new Set(looping.flat())
+      for (const one of absences) this.#judge(member, one, inLoop.has(one.reports[0] as Event))
+    }
+  }
+
+  /** Whether the member had been stopped on purpose at that time. */
+  isAway(member: string, atS: number): boolean {
+    return this.#planned.get(member)?.some(({ fromS, toS }) => fromS <= atS && atS <= toS) === true
+  }
+
+  /** For a departure whose log line does not say why. */
+  isFailure(departure: Event): boolean {
+    return this.#failures.has(departure)
+  }
+
+  #judge(member: string, absence: Absence, isInLoop: boolean): void {
+    const first = absence.reports[0] as Event
+    const kind = this.#kindOf(member, absence, isInLoop)
+    if (kind === 'failure') {
+      for (const report of only(absence.reports, 'membership:gone')) this.#failures.add(report)
+      return
+    }
+    if (kind === 'unclear') this.unclear.push(first)
+    const span = { fromS: first.atS, toS: absence.end?.atS ?? Number.POSITIVE_INFINITY }
+    append(this.#planned, member, widened(span, SETTLE_S))
+  }
+
+  #kindOf(
+    member: string,
+    { reports, end }: Absence,
+    isInLoop: boolean,
+  ): 'planned' | 'failure' | 'unclear' {
+    const first = reports[0] as Event
+    if (first.signal === 'membership:dead') return 'failure'
+    if (first.signal === 'membership:left') return 'planned'
+    const isOwn = reports.some(({ observer, atS }) => observer === member && atS < first.atS + 2)
+    if (isOwn) {
+      const wasDeclaredDead = only(reports, 'membership:dead').length > 0
+      return wasDeclaredDead && (end === undefined || isInLoop) ? 'failure' : 'planned'
+    }
+    const before = this.#history.of(member, { fromS: first.atS - SUSPECTED_S, toS: first.atS + 1 })
+    const alarms = only(before, 'suspicion', 'membership:dead')
+    if (isInLoop || alarms.some(({ subject }) => subject === member)) return 'failure'
+    if (end === undefined) return 'unclear'
+    const [oldId, newId] = [first, end].map((event) => this.#history.original(event).subject)
+    if (isRestart(end) || oldId !== newId) return 'planned'
+    // A process that has left does not come back with the id that it generated at its start.
+    return isGeneratedId(oldId ?? '') ? 'failure' : 'unclear'
+  }
+}
+
+function absencesOf(member: string, events: readonly Event[]): Absence[] {
+  const absences: Absence[] = []
+  for (const event of events) {
+    const { signal, observer, subject } = event
+    if ((event.traits.kind === 'membership' ? subject : observer) !== member) continue
+    const last = absences.at(-1)
+    const open = last?.end === undefined ? last : undefined
+    switch (signal) {
+      case 'stopping':
+      case 'membership:left':
+      case 'membership:gone':
+      case 'membership:dead':
+        if (open === undefined) absences.push({ reports: [event], end: undefined })
+        else open.reports.push(event)
+        break
+      case 'started':
+      case 'membership:alive':
+        if (open !== undefined) open.end = event
+    }
+  }
+  return absences
+}

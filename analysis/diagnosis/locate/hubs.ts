@@ -1,0 +1,98 @@
+/**
+ * Finds the few members that failures have in common. A faulty member fails with all the peers that the input
+ * can show, while a healthy one fails only with the faulty ones.
+ */
+import { append, byTime, compareText } from '../history/events.ts'
+import type { History } from '../history/history.ts'
+import type { Event } from '../model/event.ts'
+
+export type Hub = { readonly member: string; readonly events: readonly Event[] }
+/** By peer: the failures between it and one member, in either direction. */
+type Links = Map<string, Event[]>
+
+const HUBS_MAX = 32
+/** The remainder is treated as background noise. */
+export const BULK = 0.9
+
+export class HubFinder {
+  readonly #history: History
+  readonly #visible = new Map<string, number>()
+
+  constructor(history: History) {
+    this.#history = history
+  }
+
+  /** A greedy cover: each hub takes the events that earlier hubs left. */
+  find(events: readonly Event[]): Hub[] {
+    const graph = graphOf(events)
+    const scores = new Map([...graph].map(([member, own]) => [member, this.#score(member, own)]))
+    const hubs: Hub[] = []
+    while (hubs.length < HUBS_MAX) {
+      const [best] = [...scores].sort((a, b) => b[1] - a[1] || compareText(b[0], a[0]))
+      if (best === undefined || best[1] === 0) break
+      const [member] = best
+      const links = graph.get(member) as Links
+      hubs.push({ member, events: [...links.values()].flat().sort(byTime) })
+      for (const peer of links.keys()) {
+        const theirs = graph.get(peer)
+        if (theirs?.delete(member)) scores.set(peer, this.#score(peer, theirs))
+      }
+      scores.delete(member)
+    }
+    return hubs
+  }
+
+  /** The number of failures, discounted if they are confined to some of the member's peers. */
+  #score(member: string, links: Links): number {
+    const counts = [...links.values()].map(({ length }) => length).sort((a, b) => b - a)
+    const total = counts.reduce((sum, count) => sum + count, 0)
+    if (total === 0) return 0
+    let [peers, covered, blamed] = [0, 0, 0]
+    while (covered < BULK * total) covered += counts[peers++] as number
+    for (const events of links.values()) {
+      for (const event of events) if (defaultCulprit(event) === member) blamed += 1
+    }
+    const visible = Math.max(this.#visiblePeers(member), links.size)
+    // One failed probe is reported up to three times: by UDP, by TCP and as a suspicion.
+    const draws = Math.max(links.size, total / 3)
+    const expected = visible * (1 - (1 - 1 / visible) ** draws)
+    const spread = Math.min(1, peers / expected)
+    const isCoincidence = blamed === 0 && links.size === 2 && visible > 2
+    return total * spread ** 2 * (isCoincidence ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
+  }
+
+  /** With how many peers the input would show a failure of this member. */
+  #visiblePeers(member: string): number {
+    const known = this.#visible.get(member)
+    if (known !== undefined) return known
+    const { writers, members, hasRoster } = this.#history
+    const probed = new Set<string>()
+    for (const { traits, observer, subject } of this.#history.of(member)) {
+      if (traits.kind === 'probe') probed.add(observer === member ? subject : observer)
+    }
+    const logged = writers.has(member) ? members.size - (hasRoster ? 1 : 0) : writers.size
+    const visible = Math.max(logged, probed.size) || members.size - 1
+    this.#visible.set(member, visible)
+    return visible
+  }
+}
+
+/** Breaks ties: the silent side, or the newcomer whose join was rejected. */
+function defaultCulprit({ traits, observer, subject }: Event): string {
+  return traits.kind === 'rejection' && traits.isOutbound ? observer : subject || observer
+}
+
+function graphOf(events: readonly Event[]): Map<string, Links> {
+  const graph = new Map<string, Links>()
+  const add = (member: string, peer: string, event: Event): void => {
+    if (member === '') return
+    if (!graph.has(member)) graph.set(member, new Map())
+    append(graph.get(member) as Links, peer, event)
+  }
+  for (const event of events) {
+    const { observer, subject } = event
+    add(observer, observer === subject ? '' : subject, event)
+    if (observer !== subject) add(subject, observer, event)
+  }
+  return graph
+}

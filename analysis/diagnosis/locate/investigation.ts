@@ -1,0 +1,64 @@
+/** The symptoms of a history, and which of them still lack an explanation. */
+import { type Episode, episodesOf } from '../history/episodes.ts'
+import { byMember, during } from '../history/events.ts'
+import type { History } from '../history/history.ts'
+import { Lifecycle } from '../history/lifecycle.ts'
+import { isPlanned, symptomsOf } from '../history/symptoms.ts'
+import type { Event, Signal, Span } from '../model/event.ts'
+import { HubFinder } from './hubs.ts'
+
+export class Investigation {
+  readonly history: History
+  readonly lifecycle: Lifecycle
+  readonly hubs: HubFinder
+  /** Including those of planned restarts. */
+  readonly allEpisodes: readonly Episode[]
+  readonly episodes: readonly Episode[]
+  readonly #symptoms: readonly Event[]
+  readonly #byMember: ReadonlyMap<string, readonly Event[]>
+  /** By event id. */
+  readonly #isExplained: Uint8Array
+
+  constructor(history: History) {
+    this.history = history
+    this.lifecycle = new Lifecycle(history)
+    this.hubs = new HubFinder(history)
+    this.allEpisodes = episodesOf(history, (event) => this.lifecycle.isFailure(event))
+    this.episodes = this.allEpisodes.filter((one) => !isPlanned(one, history, this.lifecycle))
+    this.#symptoms = symptomsOf(history, this.lifecycle, this.episodes)
+    this.#byMember = byMember(this.#symptoms)
+    this.#isExplained = new Uint8Array(history.events.reduce((n, { id }) => Math.max(n, id + 1), 0))
+  }
+
+  isOpen({ id }: Event): boolean {
+    return this.#isExplained[id] === 0
+  }
+
+  /** Unexplained symptoms with these signals, or all of them. */
+  open(...signals: readonly Signal[]): Event[] {
+    return this.#symptoms.filter(
+      (event) => (signals.length === 0 || signals.includes(event.signal)) && this.isOpen(event),
+    )
+  }
+
+  /** A member's unexplained failures to reach peers or be reached. Deaths that it only heard of are not its own. */
+  failuresOf(member: string, span: Span): Event[] {
+    return during(this.#byMember.get(member) ?? [], span).filter(
+      (event) =>
+        this.isOpen(event) && (isFailure(event) || (isDeath(event) && event.subject === member)),
+    )
+  }
+
+  explain(events: readonly Event[]): void {
+    for (const { id } of events) this.#isExplained[id] = 1
+  }
+}
+
+/** One member failed to reach another. */
+export function isFailure({ signal, traits: { kind } }: Event): boolean {
+  return kind === 'probe' || kind === 'stream' || kind === 'port-closed' || signal === 'suspicion'
+}
+
+export function isDeath({ traits }: Event): boolean {
+  return traits.kind === 'membership'
+}

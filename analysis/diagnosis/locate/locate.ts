@@ -1,0 +1,120 @@
+/** Attributes failed probes, connections and deaths to members, before any rule names their cause. */
+import { durationOf } from '../history/episodes.ts'
+import {
+  append,
+  burstsOf,
+  byTime,
+  only,
+  overlaps,
+  peersIn,
+  spanOf,
+  widened,
+} from '../history/events.ts'
+import type { Event, Span } from '../model/event.ts'
+import { BULK, type Hub } from './hubs.ts'
+import { type Investigation, isFailure } from './investigation.ts'
+import { type Outages, takeOutages } from './outages.ts'
+import { type Trouble, troubleOf } from './trouble.ts'
+
+export type Located = {
+  readonly troubles: readonly Trouble[]
+  /** Failures all over the cluster that single out no member. */
+  readonly scattered: readonly Event[]
+}
+
+const BURST_GAP_S = 10
+/** Outdated suspicions and deaths circulate for this long after a member that was cut off returns. */
+export const AFTERMATH_S = 45
+
+/** `disruptions`: the times of faults that have been found already. */
+export function locate(investigation: Investigation, disruptions: readonly Span[]): Located {
+  const { history, hubs } = investigation
+  const outages = takeOutages(investigation)
+  const { symptoms } = outages
+  const take = ({ member, events }: Hub): void => {
+    investigation.explain(events)
+    for (const event of events) append(symptoms, member, event)
+  }
+  dropAftermath(investigation, outages, disruptions)
+  for (const burst of burstsOf(investigation.open().filter(isFailure), BURST_GAP_S)) {
+    const [hub] = peersIn(burst, undefined).size > 3 ? hubs.find(burst) : []
+    if (hub !== undefined && hub.events.length >= BULK * burst.length) take(hub)
+  }
+  const rest = investigation.open().filter(isFailure)
+  for (const hub of distinctHubs(hubs.find(rest), rest)) take(hub)
+  const scattered = investigation.open().filter(isFailure)
+  for (const { member, death, suspicions } of investigation.episodes) {
+    if (death === undefined || !investigation.isOpen(death)) continue
+    const reporters = [...suspicions, death].map(({ observer }) => observer)
+    const culprit = [member, ...reporters].find((one) => symptoms.has(one))
+    if (culprit === member || culprit === death.observer) take({ member: culprit, events: [death] })
+    investigation.explain([death])
+  }
+  // A member's health score also rises when a peer fails.
+  const involved = peersIn([...symptoms.values()].flat(), undefined)
+  for (const [member, events] of Map.groupBy(investigation.open('degraded'), (e) => e.observer)) {
+    if (involved.has(member) && !symptoms.has(member)) investigation.explain(events)
+    else take({ member, events })
+  }
+  const troubles = [...symptoms].map(([member, own]) =>
+    troubleOf(member, own.sort(byTime), outages.episodes.get(member) ?? [], history, symptoms),
+  )
+  return { troubles, scattered }
+}
+
+/**
+ * A member that returns spreads the deaths that it declared while it was cut off. Its peers restate them as
+ * suspicions of their own, without a failed probe.
+ */
+function dropAftermath(
+  investigation: Investigation,
+  outages: Outages,
+  disruptions: readonly Span[],
+): void {
+  const { history } = investigation
+  const isSecondHand = (event: Event): boolean => {
+    if (event.traits.isLogged) return event.traits.kind === 'refutation'
+    const before = history.of(event.observer, { fromS: event.atS - 10, toS: event.atS })
+    return !only(before, 'probe:failed').some(({ subject }) => subject === event.subject)
+  }
+  const candidates = investigation.open('suspicion').filter(isSecondHand)
+  if (candidates.length === 0) return
+  const spans = [...outages.episodes.values()]
+    .flatMap((episodes) => episodes.filter(({ end }) => end !== undefined).map(durationOf))
+    .concat(disruptions)
+    .sort((one, other) => one.fromS - other.fromS)
+  let [next, untilS] = [0, Number.NEGATIVE_INFINITY]
+  for (const event of candidates) {
+    for (let span = spans[next]; span && span.fromS <= event.atS; span = spans[++next]) {
+      untilS = Math.max(untilS, span.toS + AFTERMATH_S)
+    }
+    if (event.atS <= untilS) investigation.explain([event])
+  }
+}
+
+/** The hubs that chance does not explain. If every link loses packets, some member is always the worst. */
+function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly Hub[] {
+  const members = peersIn(events, undefined).size
+  const topTwo = (hubs[0]?.events.length ?? 0) + (hubs[1]?.events.length ?? 0)
+  if (topTwo >= BULK * events.length) return hubs
+  let remaining = events.length
+  const distinct = hubs.map(({ events: { length } }, index) => {
+    const [share, usual] = [length / remaining, 2 / (members - index)]
+    // A failed probe and its suspicion are one draw.
+    const surprise = (remaining / 2) * divergence(share, usual)
+    remaining -= length
+    return index < members / 2 && share > 1.5 * usual && surprise > Math.log(members) + 2
+  })
+  return hubs.slice(0, distinct.lastIndexOf(true) + 1)
+}
+
+/** Kullback-Leibler divergence of two coins: the exponent per draw in Chernoff's bound. */
+function divergence(share: number, usual: number): number {
+  const term = (p: number, q: number): number => (p === 0 ? 0 : p * Math.log(p / q))
+  return term(share, usual) + term(1 - share, 1 - usual)
+}
+
+/** Whether two lists of events happened at about the same time. */
+export function coincide(one: readonly Event[], other: readonly Event[]): boolean {
+  return overlaps(widened(spanOf(one), AFTERMATH_S), spanOf(other))
+}

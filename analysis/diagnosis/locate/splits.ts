@@ -1,0 +1,102 @@
+/** Finds times at which the cluster fell into two groups of running members. */
+import { durationOf, type Episode, isRestart } from '../history/episodes.ts'
+import { append, compareText, only, REFUSALS, widened } from '../history/events.ts'
+import type { Event, Span } from '../model/event.ts'
+import type { Investigation } from './investigation.ts'
+
+export type Split = {
+  /** The smaller side, or the far side if the input covers only one. */
+  readonly group: readonly string[]
+  readonly span: Span
+  readonly isCertain: boolean
+}
+
+/** In probe intervals: the deaths that one cut causes follow each other within this time. */
+const WAVE_GAP = 20
+
+export function splitsOf(investigation: Investigation): Split[] {
+  return wavesOf(investigation).flatMap((wave) => {
+    const lost = new Set(wave.map(({ member }) => member))
+    if (lost.size < 2) return []
+    const endsS = wave.map((one) => durationOf(one).toS).sort((one, other) => one - other)
+    const cut = { fromS: (wave[0] as Episode).fromS, toS: (endsS[0] as number) - 2 }
+    const failures = [...lost].flatMap((member) =>
+      investigation.failuresOf(member, cut).filter(({ subject }) => subject === member),
+    )
+    if (only(failures, ...REFUSALS).length > 0) return []
+    const probes = failures.filter(isFailedProbe)
+    const sides = probes.some(({ observer }) => lost.has(observer))
+      ? bothSides(probes, lost)
+      : farSide(wave, investigation)
+    const span = widened({ fromS: cut.fromS, toS: endsS.at(-1) as number }, 10)
+    return sides === undefined ? [] : { ...sides, span }
+  })
+}
+
+/** Fatal episodes that began close together, before any of them ended. */
+function wavesOf(investigation: Investigation): Episode[][] {
+  const waves: Episode[][] = []
+  let [quietS, healedS] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY]
+  for (const episode of investigation.episodes) {
+    const { death, fromS, end } = episode
+    if (death === undefined || !investigation.isOpen(death)) continue
+    if (end !== undefined && (isRestart(end) || end.atS < death.atS + 1)) continue
+    if (fromS > Math.min(quietS, healedS)) {
+      waves.push([])
+      healedS = Number.POSITIVE_INFINITY
+    }
+    waves.at(-1)?.push(episode)
+    quietS = Math.max(quietS, death.atS + WAVE_GAP * investigation.history.probeIntervalS(death))
+    healedS = Math.min(healedS, durationOf(episode).toS)
+  }
+  return waves
+}
+
+function isFailedProbe({ signal, traits }: Event): boolean {
+  return signal === 'probe:failed' || traits.kind === 'suspicion'
+}
+
+/** Two-colours the members so that every failed probe crosses from one side to the other. */
+function bothSides(
+  probes: readonly Event[],
+  lost: ReadonlySet<string>,
+): Omit<Split, 'span'> | undefined {
+  const opponents = new Map<string, string[]>()
+  for (const { observer, subject } of probes) {
+    append(opponents, observer, subject)
+    append(opponents, subject, observer)
+  }
+  const [first = ''] = [...opponents.keys()].sort(compareText)
+  const isFar = new Map([[first, false]])
+  for (const [member, side] of isFar) {
+    for (const opponent of opponents.get(member) ?? []) {
+      if (isFar.get(opponent) === side) return undefined
+      isFar.set(opponent, !side)
+    }
+  }
+  const sideOf = (side: boolean): string[] =>
+    [...isFar.keys()].filter((member) => isFar.get(member) === side).sort(compareText)
+  const [near, far] = [sideOf(false), sideOf(true)]
+  const reporters = new Set(probes.map(({ observer }) => observer))
+  const isRunningGroup = (side: readonly string[]): boolean =>
+    side.filter((member) => lost.has(member) && reporters.has(member)).length >= 2
+  if (!isRunningGroup(near) || !isRunningGroup(far)) return undefined
+  const isCertain = near.length !== far.length && isFar.size === opponents.size
+  return { group: near.length < far.length ? near : far, isCertain }
+}
+
+/** Seen from one side: several members vanished together, and on returning had this side down as dead. */
+function farSide(
+  wave: readonly Episode[],
+  { history }: Investigation,
+): Omit<Split, 'span'> | undefined {
+  const group = [...new Set(wave.map(({ member }) => member))].sort(compareText)
+  const hasAlly = wave.some((one) => one.confirmations > 0 || one.suspicions.length !== 1)
+  if (!hasAlly || wave.some(({ end }) => end === undefined)) return undefined
+  const wasMutual = wave.some(({ death, end }) => {
+    const [{ observer }, { atS }] = [death as Event, end as Event]
+    const around = history.of(observer, widened({ fromS: atS, toS: atS }, 5))
+    return only(around, 'refutation').some((event) => event.observer === observer)
+  })
+  return wasMutual ? { group, isCertain: false } : undefined
+}

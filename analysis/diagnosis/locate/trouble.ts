@@ -1,0 +1,53 @@
+/** The failures attributed to one member, in the views that rules need. */
+import type { Episode } from '../history/episodes.ts'
+import { MISSED_PINGS, only, peersIn, spanOf } from '../history/events.ts'
+import type { History } from '../history/history.ts'
+import type { Event } from '../model/event.ts'
+
+export type Trouble = {
+  readonly member: string
+  readonly history: History
+  /** In time order, like all lists here. */
+  readonly symptoms: readonly Event[]
+  /** Peers failed to reach the member. */
+  readonly inbound: readonly Event[]
+  /** The member failed to reach peers. */
+  readonly outbound: readonly Event[]
+  /** Episodes in which it was silent until it was declared dead. */
+  readonly outages: readonly Episode[]
+  /** Captured or recorded probes to and from it, between the first and the last one that failed. */
+  readonly probes: readonly Event[]
+  /** The share of those without a direct ack. Undefined for logs, which omit successful probes. */
+  readonly missRate: number | undefined
+  /** Several peers, none of them faulty itself, failed to reach it. */
+  readonly isCorroborated: boolean
+}
+
+export function troubleOf(
+  member: string,
+  symptoms: readonly Event[],
+  outages: readonly Episode[],
+  history: History,
+  faulty: Pick<ReadonlySet<string>, 'has'>,
+): Trouble {
+  const inbound = symptoms.filter(({ subject }) => subject === member)
+  const missed = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
+  const isMissed = new Set(missed)
+  const probes = (missed.length === 0 ? [] : history.of(member, spanOf(missed))).filter(
+    (event) => event.signal === 'probe:acked' || isMissed.has(event),
+  )
+  const acked = (probes.length - missed.length) * history.successWeight
+  const firstHand = inbound.filter(({ traits }) => traits.kind !== 'membership')
+  const witnesses = [...peersIn(firstHand, member)].filter((peer) => !faulty.has(peer))
+  return {
+    member,
+    history,
+    symptoms,
+    inbound,
+    outbound: symptoms.filter(({ subject }) => subject !== member),
+    outages: outages.toSorted((one, other) => one.fromS - other.fromS),
+    probes,
+    missRate: missed.length === 0 ? undefined : missed.length / (missed.length + acked),
+    isCorroborated: witnesses.length >= (history.members.size <= 4 ? 2 : 3),
+  }
+}

@@ -1,0 +1,43 @@
+/** An observation after identities and clocks have been resolved. */
+import type { Observation } from './observation.ts'
+
+type Without<T, Key extends string> = T extends unknown ? Omit<T, Key> : never
+
+/** The part of an observation that many observations share. */
+export type Traits = Without<
+  Observation,
+  'atS' | 'observer' | 'subject' | 'ref' | 'rttS' | 'incarnation'
+> & { readonly isLogged: boolean }
+
+type SignalOf<T> = T extends { kind: infer Kind extends string }
+  ? T extends { outcome: infer Variant extends string }
+    ? `${Kind}:${Variant}`
+    : T extends { state: infer Variant extends string }
+      ? `${Kind}:${Variant}`
+      : T extends { reason: infer Variant extends string }
+        ? `${Kind}:${Variant}`
+        : Kind
+  : never
+
+/** An observation's kind and variant, such as `probe:tcp-only`. Rules select events by it. */
+export type Signal = SignalOf<Observation>
+
+export type Event = {
+  readonly signal: Signal
+  readonly atS: number
+  readonly observer: string
+  readonly subject: string
+  readonly traits: Traits
+  /** The RTT of a probe in seconds, or the incarnation of a membership update. */
+  readonly value: number | undefined
+  /** Locates the original observation in the store. */
+  readonly id: number
+}
+
+export type Span = { readonly fromS: number; readonly toS: number }
+
+export function signalOf(traits: Traits): Signal {
+  if ('outcome' in traits) return `${traits.kind}:${traits.outcome}` as Signal
+  if ('state' in traits) return `${traits.kind}:${traits.state}`
+  return 'reason' in traits ? `${traits.kind}:${traits.reason}` : traits.kind
+}

@@ -1,0 +1,115 @@
+/** Collects observations in any order, within a fixed memory budget. */
+import type { Event } from './model/event.ts'
+import type { Observation } from './model/observation.ts'
+import { ObservationTable } from './observation-table.ts'
+
+export type StoreOptions = {
+  /** Forget observations that are this much older than the newest one. */
+  readonly windowS?: number
+  /** Beyond this many observations the older half is dropped. */
+  readonly capacity?: number
+}
+
+/** The content of a store at one moment. */
+export type Snapshot = {
+  /** Fresh objects, with names as the input spelled them. */
+  readonly events: Event[]
+  readonly original: (event: Event) => Observation
+  /** How many successful probes or connections each stored one stands for. */
+  readonly successWeight: number
+  /** Observations dropped because the store was full. */
+  readonly dropped: number
+}
+
+const CAPACITY = 1_200_000
+const WINDOW_CAPACITY = 200_000
+/** Shares of the capacity. */
+const [SUCCESS_SHARE, DISTINCT_SHARE, IDENTITY_SHARE] = [1 / 8, 1 / 3, 1 / 8]
+const TABLES = ['successes', 'identities', 'others'] as const
+type TableName = (typeof TABLES)[number]
+
+export class ObservationStore {
+  readonly #windowS: number
+  readonly #capacity: number
+  /** Successes are sampled when there are too many. Identities outlive the window. */
+  readonly #tables: Record<TableName, ObservationTable> = {
+    successes: new ObservationTable(),
+    identities: new ObservationTable(),
+    others: new ObservationTable(),
+  }
+  #successWeight = 1
+  #dropped = 0
+  #newestS = Number.NEGATIVE_INFINITY
+  #prunedAtS = Number.NEGATIVE_INFINITY
+
+  constructor({ windowS, capacity }: StoreOptions = {}) {
+    this.#windowS = windowS ?? Number.POSITIVE_INFINITY
+    this.#capacity = capacity ?? (windowS === undefined ? CAPACITY : WINDOW_CAPACITY)
+  }
+
+  add(observation: Observation): void {
+    if (observation.atS > this.#newestS) this.#advance(observation.atS)
+    if (isSuccess(observation)) this.#addSuccess(observation)
+    else if (observation.kind === 'identity' || observation.kind === 'self') {
+      this.#addBounded('identities', observation, this.#capacity * IDENTITY_SHARE)
+    } else this.#dropped += this.#addBounded('others', observation, this.#capacity)
+  }
+
+  snapshot(): Snapshot {
+    const tables = TABLES.map((name) => this.#tables[name])
+    const oldestS = this.#newestS - this.#windowS
+    const events: Event[] = []
+    for (const [index, table] of tables.entries()) {
+      for (let row = 0; row < table.length; row++) {
+        if (table.timeAt(row) < oldestS && table !== this.#tables.identities) continue
+        events.push(table.eventAt(row, row * tables.length + index))
+      }
+    }
+    const original = ({ id }: Event): Observation =>
+      (tables[id % tables.length] as ObservationTable).observationAt(Math.floor(id / tables.length))
+    return { events, original, successWeight: this.#successWeight, dropped: this.#dropped }
+  }
+
+  #advance(nowS: number): void {
+    this.#newestS = nowS
+    if (nowS - this.#prunedAtS <= this.#windowS / 2) return
+    this.#prunedAtS = nowS
+    this.#dropped = 0
+    for (const name of ['successes', 'others'] as const) {
+      this.#tables[name] = this.#tables[name].filter((atS) => atS >= nowS - this.#windowS)
+    }
+  }
+
+  #addSuccess(observation: Observation): void {
+    if (!isSampled(observation.atS, this.#successWeight)) return
+    const table = this.#tables.successes
+    table.add(observation)
+    if (table.length <= this.#capacity * SUCCESS_SHARE) return
+    this.#successWeight *= 2
+    this.#tables.successes = table.filter((atS) => isSampled(atS, this.#successWeight))
+  }
+
+  /** Returns how many observations were dropped to make room. */
+  #addBounded(name: TableName, observation: Observation, capacity: number): number {
+    const table = this.#tables[name]
+    table.add(observation)
+    if (table.length <= capacity && table.distinct <= this.#capacity * DISTINCT_SHARE) return 0
+    const timesS = Float64Array.from({ length: table.length }, (_, row) => table.timeAt(row)).sort()
+    const medianS = timesS[timesS.length >> 1] as number
+    this.#tables[name] = table.filter((atS) => atS > medianS)
+    return table.length - this.#tables[name].length
+  }
+}
+
+function isSuccess(observation: Observation): boolean {
+  if (observation.kind === 'probe') return observation.outcome === 'acked'
+  const { kind } = observation
+  return kind === 'stream' && observation.outcome === 'ok' && observation.purpose !== 'join'
+}
+
+/** Decided by a hash of the time, so that the sample does not depend on the order of the input. */
+function isSampled(atS: number, weight: number): boolean {
+  if (weight === 1) return true
+  const hash = Math.imul((atS * 1e6) % 2 ** 32, 0x9e3779b1)
+  return ((Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) >>> 0) + 1) * weight <= 2 ** 32
+}

@@ -1,0 +1,13 @@
+/** Declared dead and back repeatedly, with no deeper cause in evidence. */
+import type { Rule } from './rule.ts'
+
+const RETURNS_MIN = 2
+
+export const flapping: Rule = {
+  cause: 'flapping',
+  classify({ outages, isCorroborated }) {
+    const returns = outages.length - (outages.at(-1)?.end === undefined ? 1 : 0)
+    if (returns < RETURNS_MIN) return undefined
+    return { isCertain: isCorroborated, evidence: outages.flatMap(({ death }) => death ?? []) }
+  },
+}

@@ -1,0 +1,14 @@
+/** Different gossip keys, or encryption or TLS on one side only. */
+import { rejectedMembers } from '../locate/rejected-members.ts'
+import type { Rule } from './rule.ts'
+
+export const keyMismatch: Rule = {
+  cause: 'key-mismatch',
+  detect(investigation) {
+    const rejections = investigation.open('rejection:key', 'rejection:tls')
+    return rejectedMembers(rejections, investigation).map((rejected) => {
+      const isTls = rejected.evidence.every(({ signal }) => signal === 'rejection:tls')
+      return { ...rejected, variant: isTls ? 'tls' : undefined }
+    })
+  },
+}

@@ -1,0 +1,54 @@
+/** Running members cannot reach each other: two groups, one isolated member, or one link. */
+import { durationOf } from '../history/episodes.ts'
+import { byTime, during, MISSED_PINGS, only, peersIn, spanOf } from '../history/events.ts'
+import { splitsOf } from '../locate/splits.ts'
+import type { Trouble } from '../locate/trouble.ts'
+import type { Conclusion } from '../model/finding.ts'
+import type { Rule } from './rule.ts'
+
+const LINK_PROBES_MIN = 4
+
+export const partition: Rule = {
+  cause: 'partition',
+  detect: (investigation) =>
+    splitsOf(investigation).flatMap(({ group, span, isCertain }) =>
+      group.flatMap((member, index) => {
+        const evidence = investigation.failuresOf(member, span)
+        // Each side declares the other dead.
+        const deaths = index > 0 ? [] : investigation.open('membership:dead', 'membership:gone')
+        const symptoms = during(deaths, span)
+        return evidence.length === 0 ? [] : { member, group, isCertain, evidence, symptoms }
+      }),
+    ),
+  classify: (trouble) => isolated(trouble) ?? brokenLink(trouble),
+}
+
+/** While its peers got no answer from it, it kept probing them and got no answer either. */
+function isolated(trouble: Trouble): Conclusion | undefined {
+  const { member, outages, inbound, outbound, symptoms, missRate, isCorroborated } = trouble
+  if (only(symptoms, 'probe:tcp-only').length > 1) return undefined
+  const attempts = only(outbound, 'suspicion', 'probe:failed').filter(
+    ({ signal, traits }) => signal === 'probe:failed' || traits.isLogged,
+  )
+  const isSilent = (missRate ?? 0) > 0.95 && only(inbound, 'probe:failed').length > 2
+  const spans = outages.length === 0 && isSilent ? [spanOf(inbound)] : outages.map(durationOf)
+  // A process that resumes after a pause fails the one probe that was in flight.
+  const own = spans.flatMap(({ fromS, toS }) => {
+    const failed = during(attempts, { fromS, toS: toS - 2 })
+    return failed.length >= 2 ? failed : []
+  })
+  if (own.length === 0 || peersIn(inbound, member).size === 0) return undefined
+  const evidence = own.concat(inbound).sort(byTime)
+  return { variant: 'isolated', isCertain: isCorroborated, evidence }
+}
+
+/** Every direct probe between two members fails, while relays reach both. */
+function brokenLink({ member, symptoms, probes, outages }: Trouble): Conclusion | undefined {
+  const evidence = only(symptoms, ...MISSED_PINGS)
+  const [peer, ...others] = peersIn(evidence, member)
+  if (peer === undefined || others.length > 0 || outages.length > 0) return undefined
+  const relayed = only(evidence, 'probe:indirect').length
+  const hasAck = peersIn(only(probes, 'probe:acked'), member).has(peer)
+  if (relayed < LINK_PROBES_MIN || hasAck) return undefined
+  return { variant: 'link', isCertain: false, evidence }
+}

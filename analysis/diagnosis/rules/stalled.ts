@@ -1,0 +1,49 @@
+/** The process is alive but paused or too slow. */
+import { durationOf, isRestart } from '../history/episodes.ts'
+import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events.ts'
+import type { Trouble } from '../locate/trouble.ts'
+import type { Rule } from './rule.ts'
+
+export const stalled: Rule = {
+  cause: 'stalled',
+  classify(trouble) {
+    const { inbound, symptoms, outages, isCorroborated } = trouble
+    if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined
+    const missed = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
+    const late = missed.filter(({ value }) => value !== undefined)
+    const isSuspected = only(inbound, 'suspicion').length > 0
+    if (late.length * 3 >= missed.length && late.length >= (isSuspected ? 1 : 3)) {
+      return { isCertain: isCorroborated, evidence: late }
+    }
+    if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
+    if (only(symptoms, 'probe:tcp-only', 'probe:indirect').length > outages.length) return undefined
+    const isPaused = acceptsWithoutAnswering(trouble) || resumedUnaware(trouble)
+    return isPaused ? { isCertain: isCorroborated && outages.length > 0, evidence: inbound } : undefined
+  },
+}
+
+/** The kernel completes TCP handshakes for a process that does not run. */
+function acceptsWithoutAnswering({ inbound }: Trouble): boolean {
+  const accepted = only(inbound, 'stream:stalled').length
+  const probes = only(inbound, 'probe:no-direct-ack').length
+  const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
+  const timeouts = only(inbound, 'stream:connect-timeout').length
+  return accepted > timeouts && accepted * 2 >= Math.max(probes, suspicions.length)
+}
+
+/** The same process came back and had noticed nothing. If it had been cut off, its own probes would have failed. */
+function resumedUnaware({ member, history, outages, outbound }: Trouble): boolean {
+  return (
+    outages.length > 0 &&
+    outages.every((outage) => {
+      const { end } = outage
+      if (end === undefined) return false
+      const around = history.of(member, widened({ fromS: end.atS, toS: end.atS }, 2))
+      const hasLogged = only(around, 'refutation').some(
+        ({ observer, traits }) => observer === member && traits.isLogged,
+      )
+      const isIdle = during(outbound, widened(durationOf(outage), -2)).length === 0
+      return isIdle && (hasLogged || history.hasAllProbes)
+    })
+  )
+}

@@ -1,0 +1,27 @@
+/** TCP connections cannot be opened while UDP probes succeed. */
+import { hasPurpose, MISSED_PINGS, only, spanOf, widened } from '../history/events.ts'
+import type { Rule } from './rule.ts'
+
+export const tcpBlocked: Rule = {
+  cause: 'tcp-blocked',
+  classify({ member, history, symptoms, outages, isCorroborated }) {
+    if (history.products.has('dskit') || outages.length > 0) return undefined
+    const evidence = only(symptoms, 'stream:connect-timeout', 'stream:no-route', 'stream:refused')
+      // A fallback ping is sent only after UDP has failed.
+      .filter((event) => !hasPurpose(event, 'ping'))
+    if (evidence.length <= only(symptoms, ...MISSED_PINGS).length) return undefined
+    if (only(symptoms, 'suspicion', 'port-closed').length > 0) return undefined
+    const { fromS, toS } = spanOf(evidence)
+    // A short restart refuses connections too. A firewall keeps doing so.
+    const isBrief = toS - fromS < 20
+    if (isBrief && evidence.every(({ signal }) => signal === 'stream:refused')) return undefined
+    const acks = only(history.of(member, widened({ fromS, toS }, 10)), 'probe:acked')
+    const joins = only(history.of(member), 'membership:alive')
+    const isAlive =
+      acks.length > 0 ||
+      // Members sync only with peers that pass their probes.
+      evidence.some((event) => hasPurpose(event, 'sync')) ||
+      joins.some(({ observer, subject }) => observer !== subject)
+    return isAlive ? { isCertain: isCorroborated && !isBrief, evidence } : undefined
+  },
+}

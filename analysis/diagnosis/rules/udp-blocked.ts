@@ -1,0 +1,52 @@
+/** UDP does not pass while TCP does. A blocked port fails every UDP probe; packet loss fails only some. */
+import { gapsOf, only, spanOf, widened } from '../history/events.ts'
+import type { Trouble } from '../locate/trouble.ts'
+import type { Event } from '../model/event.ts'
+import type { Rule } from './rule.ts'
+
+const MISS_RATE_MIN = 0.85
+const CERTAIN_PROBES_MIN = 6
+
+export const udpBlocked: Rule = {
+  cause: 'udp-blocked',
+  classify(trouble) {
+    const { symptoms, history, missRate, isCorroborated } = trouble
+    if (history.products.has('dskit')) return undefined
+    const evidence = only(symptoms, 'probe:tcp-only')
+    if (evidence.length === 0) {
+      return syncsWhileSilent(trouble) ? { isCertain: false, evidence: symptoms } : undefined
+    }
+    // The TCP fallback prevents suspicions, unless TCP suffers too.
+    if (only(symptoms, 'suspicion').length * 3 > evidence.length) return undefined
+    const isTotal =
+      missRate === undefined
+        ? failsEveryRound(evidence, trouble)
+        : missRate >= MISS_RATE_MIN && evidence.length > 1
+    const isCertain = isCorroborated && evidence.length >= CERTAIN_PROBES_MIN
+    return isTotal ? { isCertain, evidence } : undefined
+  },
+}
+
+/** Logs omit successful probes, but each member probes each peer once per round. */
+function failsEveryRound(overTcp: readonly Event[], { symptoms, history }: Trouble): boolean {
+  const missed = only(symptoms, 'probe:no-direct-ack').length
+  if (missed > 0) return overTcp.length >= 0.7 * missed
+  if (!history.hasRoster) return true
+  const links = Map.groupBy(overTcp, (one) => `${one.observer} ${one.subject} ${one.traits.isWan}`)
+  const rounds = [...links.values()]
+    .flatMap((own) => {
+      const roundS = (history.members.size - 1) * history.probeIntervalS(own[0] as Event)
+      return gapsOf(own).map((gapS) => gapS / roundS)
+    })
+    .sort((one, other) => one - other)
+  const quantile = (share: number): number => rounds[Math.floor(share * rounds.length)] ?? 0
+  // Evenly spaced failures mean a longer probe interval than the default; loss is random.
+  return quantile(0.75) <= 2 || (rounds.length > 1 && quantile(0.9) <= 1.5 * quantile(0.1))
+}
+
+/** Without a TCP fallback, the member misses all probes and still answers state syncs. */
+function syncsWhileSilent({ member, history, probes, missRate = 0 }: Trouble): boolean {
+  if (missRate < 0.98 || probes.some(({ value }) => value !== undefined)) return false
+  const streams = only(history.of(member, widened(spanOf(probes), -2)), 'stream:ok')
+  return streams.filter(({ subject }) => subject === member).length >= 2
+}

@@ -1,0 +1,22 @@
+/** Something keeps going wrong, and no other rule says what. */
+import { burstsOf, only } from '../history/events.ts'
+import type { Rule } from './rule.ts'
+
+const OCCURRENCES_MIN = 3
+
+export const unknown: Rule = {
+  cause: 'unknown',
+  detect(investigation) {
+    return investigation.hubs
+      .find(investigation.open('rejection:garbage'))
+      .filter(({ events }) => events.length >= OCCURRENCES_MIN)
+      .map(({ member, events }) => {
+        return { member, evidence: events, symptoms: [], variant: 'garbage', isCertain: false }
+      })
+  },
+  classify({ symptoms }) {
+    const evidence = only(symptoms, 'stream:failed', 'stream:closed', 'stream:stalled')
+    const isRepeated = burstsOf(evidence, 0.9).length >= OCCURRENCES_MIN
+    return isRepeated ? { isCertain: false, evidence } : undefined
+  },
+}

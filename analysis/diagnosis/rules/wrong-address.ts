@@ -1,0 +1,58 @@
+/** A member advertises an address at which peers do not reach it, or its address has been reused. */
+import { byTime, only, peersIn } from '../history/events.ts'
+import { hostOf, isLoopback, parseAddress } from '../history/labels.ts'
+import type { Investigation } from '../locate/investigation.ts'
+import type { Trouble } from '../locate/trouble.ts'
+import type { Detection, Rule } from './rule.ts'
+
+export const wrongAddress: Rule = {
+  cause: 'wrong-address',
+  detect: (investigation) => [...unusable(investigation), ...reused(investigation)],
+  classify(trouble) {
+    const { member, history, inbound, symptoms } = trouble
+    const suspicions = only(inbound, 'suspicion', 'probe:failed')
+    const reached = only(history.of(member), 'probe:acked', 'probe:tcp-only', 'probe:indirect')
+    if (suspicions.length === 0 || reached.some(({ subject }) => subject === member)) {
+      return undefined
+    }
+    // Behind NAT the source address differs too, but then the advertised address works.
+    const sources = only(history.of(member), 'advertises')
+    if (sources.length > 0) {
+      return { isCertain: true, evidence: sources.concat(suspicions).sort(byTime) }
+    }
+    if (advertisesLoopback(trouble)) return { isCertain: true, evidence: suspicions }
+    return onlyConnectsOutward(trouble) ? { isCertain: false, evidence: symptoms } : undefined
+  },
+}
+
+/** Acks go to the advertised address, so only the member's own TCP connections work. */
+function onlyConnectsOutward({ member, inbound, outbound }: Trouble): boolean {
+  const overTcp = only(outbound, 'probe:tcp-only')
+  return (
+    peersIn(overTcp, member).size >= 2 &&
+    overTcp.length >= 8 * (only(outbound, 'suspicion').length + 1) &&
+    only(inbound, 'suspicion').length >= 1
+  )
+}
+
+function advertisesLoopback({ member, history, inbound }: Trouble): boolean {
+  const hostsOf = (one: string): string[] =>
+    [one, ...history.identities.aliasesOf(one)].filter(parseAddress).map(hostOf)
+  const peers = [...peersIn(inbound, member)].flatMap(hostsOf)
+  return hostsOf(member).some(isLoopback) && peers.length > 0 && !peers.some(isLoopback)
+}
+
+function unusable(investigation: Investigation): Detection[] {
+  const byMember = Map.groupBy(investigation.open('unroutable'), ({ observer }) => observer)
+  return [...byMember].map(([member, evidence]) => ({ member, evidence, isCertain: false }))
+}
+
+function reused(investigation: Investigation): Detection[] {
+  const byName = Map.groupBy(
+    investigation.open('misdirected'),
+    ({ observer, subject }) => subject || observer,
+  )
+  return [...byName].map(([member, evidence]) => {
+    return { member, evidence, variant: 'reused', isCertain: false }
+  })
+}
