@@ -37,7 +37,9 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const { findings, unexplained } = findCauses(investigation)
   const { allEpisodes: episodes, lifecycle } = investigation
   const candidates: readonly (Gap | false)[] = [
-    coverage.some(({ warnings }) => warnings.some((one) => one.isBlindSpot)) && { kind: 'blind-spot' },
+    coverage.some(({ warnings }) => warnings.some((one) => one.isBlindSpot)) && {
+      kind: 'blind-spot',
+    },
     coverage.some(({ unrecognized }) => unrecognized.length > 0) && { kind: 'unrecognized' },
     snapshot.dropped > 0 && { kind: 'dropped', count: snapshot.dropped },
     unexplained.length > 0 && { kind: 'unexplained', events: unexplained },

@@ -43,7 +43,9 @@ export function findCauses(investigation: Investigation): Causes {
   }
   const findings = withoutOverconfidence(withoutShallow(drafts), history)
     .map((draft) => completed(draft, history))
-    .sort((a, b) => b.symptoms.length - a.symptoms.length || compareText(`${a.member}`, `${b.member}`))
+    .sort(
+      (a, b) => b.symptoms.length - a.symptoms.length || compareText(`${a.member}`, `${b.member}`),
+    )
   const rest = unclassified.flat().concat(investigation.open())
   return { findings, unexplained: rest.filter(isSerious).sort(byTime) }
 }
@@ -86,7 +88,10 @@ function clusterWideCause(symptoms: readonly Event[], history: History): Draft |
   const probes = symptoms.filter(({ traits }) => traits.kind === 'probe').length
   const acked = only(history.events, 'probe:acked').filter(({ atS }) => fromS <= atS && atS <= toS)
   const loggedRounds = (toS - fromS) / history.probeIntervalS(symptoms[0] as Event)
-  const sent = Math.max(probes + acked.length * history.successWeight, loggedRounds * history.writers.size)
+  const sent = Math.max(
+    probes + acked.length * history.successWeight,
+    loggedRounds * history.writers.size,
+  )
   if (isMostly('probe:tcp-only') && probes > sent / 2) return { ...base, cause: 'udp-blocked' }
   if (probes >= Math.max(SCATTERED_MIN, SCATTERED_RATE_MIN * sent)) {
     return { ...base, cause: 'packet-loss' }
@@ -101,7 +106,9 @@ function withoutShallow(drafts: readonly Draft[]): Draft[] {
       const index = kept.findIndex(
         ({ cause, symptoms }) =>
           cause === draft.cause ||
-          (SHALLOW.includes(draft.cause) && !SHALLOW.includes(cause) && coincide(symptoms, draft.symptoms)),
+          (SHALLOW.includes(draft.cause) &&
+            !SHALLOW.includes(cause) &&
+            coincide(symptoms, draft.symptoms)),
       )
       const root = kept[index]
       if (root === undefined) kept.push(draft)
@@ -114,7 +121,8 @@ function withoutShallow(drafts: readonly Draft[]): Draft[] {
 /** If the whole network or most members look faulty, the observers may be the ones at fault. */
 function withoutOverconfidence(drafts: readonly Draft[], { members }: History): readonly Draft[] {
   const silent = drafts.filter(({ cause }) => SHALLOW.includes(cause)).length
-  const isWidespread = silent * 2 >= members.size || drafts.some(({ member }) => member === undefined)
+  const isWidespread =
+    silent * 2 >= members.size || drafts.some(({ member }) => member === undefined)
   const isInferred = (cause: Cause): boolean =>
     SHALLOW.includes(cause) || ['packet-loss', 'partition', 'stalled'].includes(cause)
   return drafts.map((draft) =>

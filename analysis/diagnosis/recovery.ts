@@ -18,7 +18,10 @@ export function recoveryOf(
 ): number | undefined {
   const lastS = (symptoms.at(-1) as Event).atS
   const since = (fromS: number): Event[] =>
-    during(member === undefined ? history.events : history.of(member), { fromS, toS: history.span.toS })
+    during(member === undefined ? history.events : history.of(member), {
+      fromS,
+      toS: history.span.toS,
+    })
   const alarm = only(symptoms, 'suspicion', 'membership:dead', 'membership:gone').findLast(
     ({ subject }) => subject === member,
   )

@@ -14,7 +14,9 @@ export function peerTable({ probes, changes }: Story, by?: string): Table | unde
   const { addresses, agent, target, outcome, answerS } = probes.table
   const own = by === undefined ? changes : changes.filter((change) => change.agent === by)
   const states = new Map(own.map(({ member, status }) => [member, status]))
-  const pings = target.keys().filter((row) => by === undefined || addresses[agent[row] ?? 0] === by)
+  const pings = [...target.keys()].filter(
+    (row) => by === undefined || addresses[agent[row] ?? 0] === by,
+  )
   const peers = [...Map.groupBy(pings, (row) => target[row] as number)].map(([number, rows]) => {
     const member = addresses[number] ?? ''
     const unanswered = rows.filter((row) => outcome[row] === TIMED_OUT).length

@@ -21,7 +21,9 @@ export function clockOffsets(events: readonly Event[]): Map<string, number> {
     (one, other) => other[1].length - one[1].length || compareText(one[0], other[0]),
   )
   const reference = occurrencesIn(longest?.[1] ?? [])
-  const offsets = others.map(([name, own]) => [name, offset(occurrencesIn(own), reference)] as const)
+  const offsets = others.map(
+    ([name, own]) => [name, offset(occurrencesIn(own), reference)] as const,
+  )
   return new Map(offsets.filter(([, seconds]) => seconds !== 0))
 }
 

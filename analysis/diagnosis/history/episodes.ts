@@ -150,7 +150,8 @@ class Tracker {
 
   /** Whether a report is about the episode that `end` closed. */
   #isLate({ value, atS }: Event, end: Event): boolean {
-    if (value === undefined || this.#incarnation === undefined) return atS - end.atS <= CLOCK_ERROR_S
+    if (value === undefined || this.#incarnation === undefined)
+      return atS - end.atS <= CLOCK_ERROR_S
     const hasAdvanced = end.value === undefined || end.value > this.#incarnation
     return hasAdvanced && value <= this.#incarnation && atS - end.atS <= STALE_S
   }

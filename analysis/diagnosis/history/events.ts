@@ -85,7 +85,8 @@ export function byMember(events: readonly Event[]): Map<string, Event[]> {
   const lists = new Map<string, Event[]>()
   for (const event of events) {
     if (event.observer !== '') append(lists, event.observer, event)
-    if (event.subject !== '' && event.subject !== event.observer) append(lists, event.subject, event)
+    if (event.subject !== '' && event.subject !== event.observer)
+      append(lists, event.subject, event)
   }
   return lists
 }

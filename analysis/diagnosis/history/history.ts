@@ -54,7 +54,8 @@ export class History {
     this.#byMember = byMember(this.events)
     this.span = spanOfInput(this.events, this.clockOffsets.size === 0 ? sources : [])
     this.hasAllProbes =
-      sources.some(({ unit }) => unit === 'rows') && events.some(({ signal }) => signal === 'probe:acked')
+      sources.some(({ unit }) => unit === 'rows') &&
+      events.some(({ signal }) => signal === 'probe:acked')
     this.hasRoster = events.some(
       ({ signal, observer, subject }) =>
         signal === 'probe:acked' || (signal === 'membership:alive' && observer === subject),

@@ -1,7 +1,14 @@
 /** Decides which names, ids, addresses and log labels belong to the same member. */
 import type { Event } from '../model/event.ts'
 import { append, compareText } from './events.ts'
-import { hostOf, isGeneratedId, isWildcard, parseAddress, withoutRandomSuffix } from './labels.ts'
+import {
+  hostOf,
+  isGeneratedId,
+  isWildcard,
+  parseAddress,
+  phrasesIn,
+  withoutRandomSuffix,
+} from './labels.ts'
 
 export class Identities {
   /** A union-find forest over all labels. */
@@ -13,6 +20,8 @@ export class Identities {
   readonly #datacenters = new Set<string>()
   readonly #wanNames = new Set<string>()
   readonly #subjects = new Set<string>()
+  /** By log label: the members that its writer failed to reach, and therefore is not. */
+  readonly #probed = new Map<string, Set<string>>()
   readonly #members = new Map<string, string>()
   readonly #aliases = new Map<string, string[]>()
   /** Addresses that passed from one member to another: the owners, oldest first. */
@@ -21,7 +30,8 @@ export class Identities {
   constructor(events: readonly Event[]) {
     for (const event of events) if (event.signal === 'self') this.#learnSelf(event)
     for (const event of events) this.#learn(event)
-    this.#joinNameVariants()
+    this.#joinWanNames()
+    this.#joinLogLabels()
     this.#joinClaimedAddresses()
     this.#joinByHost()
     this.#chooseNames(events.some(({ traits }) => traits.isLogged))
@@ -58,6 +68,9 @@ export class Identities {
     this.#root(self)
     this.#root(subject)
     this.#subjects.add(subject)
+    if ((traits.kind === 'suspicion' || traits.kind === 'probe') && self.includes(subject)) {
+      this.#probed.set(self, (this.#probed.get(self) ?? new Set<string>()).add(subject))
+    }
     if (traits.isWan) this.#wanNames.add(subject)
     if (traits.kind === 'self') {
       for (const address of [traits.address, traits.bindAddress]) this.#claim(self, address, atS)
@@ -75,8 +88,8 @@ export class Identities {
     this.#claims.set(address, claims.set(name, Math.min(atS, claims.get(name) ?? atS)))
   }
 
-  /** `web1.dc1` is the WAN name of `web1`; `loki-2-cc33dd44` runs in the pod `loki-2`. */
-  #joinNameVariants(): void {
+  /** `web1.dc1` is the WAN name of `web1`. */
+  #joinWanNames(): void {
     const names = [...this.#parents.keys()].filter((label) => parseAddress(label) === undefined)
     const hosts = new Map<string, string[]>()
     for (const [address, claims] of this.#claims) {
@@ -94,11 +107,16 @@ export class Identities {
         if (isLocal || isSame) this.#join(name, base)
       }
     }
-    for (const name of names) {
-      const pod = withoutRandomSuffix(name)
-      if (this.#parents.has(pod) && !this.#subjects.has(pod)) this.#join(name, pod)
-      const [short = name] = name.split('.', 1)
-      if (!this.#subjects.has(name) && this.#subjects.has(short)) this.#join(name, short)
+  }
+
+  /** A log that never states its writer's name may have it in its label: `consul-ash`, `ash.example.org`, the pod `loki-2`. */
+  #joinLogLabels(): void {
+    const known = Map.groupBy(this.#subjects, withoutRandomSuffix)
+    for (const label of [...this.#parents.keys()]) {
+      if (this.#subjects.has(label) || parseAddress(label) !== undefined) continue
+      const name = phrasesIn(label).find((phrase) => known.has(phrase) || this.#claims.has(phrase))
+      if (name === undefined || this.#probed.get(label)?.has(name)) continue
+      for (const one of known.get(name) ?? [name]) this.#join(label, one)
     }
   }
 
@@ -155,7 +173,7 @@ export class Identities {
       this.#aliases.set(member, aliases)
     }
     for (const [address, claims] of this.#claims) {
-      for (const member of new Set(claims.keys().map((name) => this.memberOf(name)))) {
+      for (const member of new Set([...claims.keys()].map((name) => this.memberOf(name)))) {
         if (this.#members.get(address) !== member) append(this.#aliases, member, address)
       }
     }

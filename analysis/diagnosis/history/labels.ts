@@ -34,3 +34,15 @@ export function isLoopback(host: string): boolean {
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::'
 }
+
+const WORDS_MAX = 16
+
+/** Every run of whole words in a label, longest first. */
+export function phrasesIn(label: string): string[] {
+  const words = [...label.matchAll(/[\p{L}\p{N}]+/gu)].slice(-WORDS_MAX)
+  return words
+    .flatMap((first, index) =>
+      words.slice(index).map((last) => label.slice(first.index, last.index + last[0].length)),
+    )
+    .sort((one, other) => other.length - one.length)
+}

@@ -22,7 +22,8 @@ export function rejectedMembers(
   )
   const outsiderOf = ({ observer, subject, traits }: Event): string => {
     if (subject === '') return ''
-    if (joined.has(observer) !== joined.has(subject)) return joined.has(subject) ? observer : subject
+    if (joined.has(observer) !== joined.has(subject))
+      return joined.has(subject) ? observer : subject
     const isJoining = traits.kind === 'rejection' && traits.isOutbound && !joined.has(observer)
     return isJoining && history.hasRoster ? observer : ''
   }

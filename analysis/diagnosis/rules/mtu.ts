@@ -15,7 +15,8 @@ export const mtu: Rule = {
       return { isCertain: isCorroborated && lost.length > 1, evidence: lost }
     }
     const evidence = only(symptoms, 'stream:stalled', 'stream:closed').filter((event) => {
-      if (event.signal === 'stream:closed') return event.traits.isLogged && hasPurpose(event, 'sync')
+      if (event.signal === 'stream:closed')
+        return event.traits.isLogged && hasPurpose(event, 'sync')
       return !hasPurpose(event, 'ping') && !hasPurpose(event, 'packet')
     })
     const isStray = evidence.length < 3 && !history.members.has(member)

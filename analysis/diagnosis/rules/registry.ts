@@ -8,6 +8,7 @@ import { nameConflict } from './name-conflict.ts'
 import { overload } from './overload.ts'
 import { packetLoss } from './packet-loss.ts'
 import { partition } from './partition.ts'
+import type { Rule } from './rule.ts'
 import { sendFailure } from './send-failure.ts'
 import { stalled } from './stalled.ts'
 import { tcpBlocked } from './tcp-blocked.ts'
@@ -15,6 +16,22 @@ import { udpBlocked } from './udp-blocked.ts'
 import { unknown } from './unknown.ts'
 import { unreachable } from './unreachable.ts'
 import { wrongAddress } from './wrong-address.ts'
-import type { Rule } from './rule.ts'
 
-export const RULES: readonly Rule[] = [nameConflict, keyMismatch, foreignCluster, sendFailure, wrongAddress, overload, udpBlocked, mtu, tcpBlocked, stalled, partition, packetLoss, flapping, down, unreachable, unknown]
+export const RULES: readonly Rule[] = [
+  nameConflict,
+  keyMismatch,
+  foreignCluster,
+  sendFailure,
+  wrongAddress,
+  overload,
+  udpBlocked,
+  mtu,
+  tcpBlocked,
+  stalled,
+  partition,
+  packetLoss,
+  flapping,
+  down,
+  unreachable,
+  unknown,
+]

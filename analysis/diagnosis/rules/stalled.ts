@@ -18,7 +18,9 @@ export const stalled: Rule = {
     if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
     if (only(symptoms, 'probe:tcp-only', 'probe:indirect').length > outages.length) return undefined
     const isPaused = acceptsWithoutAnswering(trouble) || resumedUnaware(trouble)
-    return isPaused ? { isCertain: isCorroborated && outages.length > 0, evidence: inbound } : undefined
+    return isPaused
+      ? { isCertain: isCorroborated && outages.length > 0, evidence: inbound }
+      : undefined
   },
 }
 

@@ -1,0 +1,61 @@
+/** The tables of a stored or live run. */
+import type { AccuserState } from '../../records/accuser-state.ts'
+import type { ProbeTable } from '../../records/probe-table.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import type { UnansweredPing } from '../../records/unanswered-ping.ts'
+import type { ViewChange } from '../../records/view-change.ts'
+
+/** A released type. All lists are in time order. */
+export type Story = {
+  /** For titles, such as the id of a run. */
+  readonly label: string
+  readonly changes: readonly ViewChange[]
+  readonly probes?: { readonly table: ProbeTable; readonly intervalS: number } | undefined
+  /** The packets of probes that got no ack in time. */
+  readonly unanswered?:
+    | {
+        readonly pings: readonly UnansweredPing[]
+        /** Whether packets were seen at both ends, and not only in transit. */
+        readonly seesArrivals: boolean
+      }
+    | undefined
+  /** The CPU and health state of members when they reported a suspicion. */
+  readonly accusers?: readonly AccuserState[] | undefined
+  /** If set, times count from this moment; otherwise from 1970. */
+  readonly beganAtS?: number | undefined
+  /** If the changes come from logs: the members whose logs were read. */
+  readonly witnesses?: ReadonlySet<string>
+  /** Failed attempts to reach a member. */
+  readonly unreached?: readonly Pick<ViewChange, 'atS' | 'agent' | 'member'>[]
+  /** By member: the peers that reached it over TCP while UDP failed. */
+  readonly withoutUdp?: ReadonlyMap<string, readonly string[]>
+  /** Warnings about the input. */
+  readonly doubts: readonly string[]
+  /** Maps a member's other names to the one used here. */
+  readonly nameOf?: (member: string) => string
+}
+
+export type RunTables = {
+  readonly probes?: ProbeTable | undefined
+  readonly changes?: readonly ViewChange[]
+  readonly unanswered?: readonly UnansweredPing[] | undefined
+  readonly accusers?: readonly AccuserState[] | undefined
+}
+
+/** Leaves out the injected faults: they must not serve as evidence. */
+export function storyOfRun(
+  { id, implementation, startedAt }: RunRecord,
+  { probes, changes = [], unanswered, accusers }: RunTables,
+): Story {
+  const { probeIntervalS } = implementation.settings
+  const intervalS = typeof probeIntervalS === 'number' ? probeIntervalS : 1
+  return {
+    label: id,
+    changes,
+    probes: probes && { table: probes, intervalS },
+    unanswered: unanswered && { pings: unanswered, seesArrivals: true },
+    accusers,
+    beganAtS: Date.parse(startedAt) / 1000,
+    doubts: [],
+  }
+}

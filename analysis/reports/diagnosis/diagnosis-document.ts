@@ -1,0 +1,144 @@
+/** The report of `explain` and `watch`: findings first, then suspicions and what the input covered. */
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import type { Finding } from '../../diagnosis/model/finding.ts'
+import { formatCount, plural } from '../../figures/format.ts'
+import { shellWord } from '../../figures/shell-word.ts'
+import type { Fault } from '../../records/fault.ts'
+import {
+  asideOf,
+  type Block,
+  type Document,
+  part,
+  presentOf,
+  tableOf,
+  textOf,
+  type Verdict,
+  warningsOf,
+} from '../document.ts'
+import { describeFinding } from './describe-finding.ts'
+import { describeGaps, describeWarnings } from './describe-gaps.ts'
+import { findingBlocks, injectedFaultsPart } from './finding-blocks.ts'
+import { peerTable, suspicionTable, timelineTable } from './member-tables.ts'
+import { type ProbeDetails, stepsPart } from './suspicion-steps.ts'
+import { spanText } from './time-text.ts'
+
+export type DocumentOptions = {
+  /** What was read, such as `3 logs`. */
+  readonly label: string
+  /** Report only on this member. */
+  readonly member?: string | undefined
+  /** Trace the suspicion nearest to this time. */
+  readonly atS?: number | undefined
+  /** The command line of this report, quoted for a shell. */
+  readonly again?: string | undefined
+  readonly details?: ProbeDetails | undefined
+  readonly faults?: readonly Fault[] | undefined
+  /** Placed after the findings, such as the charts of a page. */
+  readonly extras?: readonly Block[] | undefined
+}
+
+const WARNINGS_SHORT = 5
+
+export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions): Document {
+  const { label, member, atS, again, details = {}, faults = [], extras = [] } = options
+  const { suspicions, members, status } = diagnosis
+  const findings = diagnosis.findings.filter((one) => member === undefined || one.member === member)
+  const own =
+    member === undefined
+      ? suspicions
+      : suspicions.filter((one) => one.member === member || one.by === member)
+  const warnings = describeWarnings(diagnosis)
+  const reason = status === 'inconclusive' ? warnings.shift() : undefined
+  const more = warnings.splice(WARNINGS_SHORT)
+  const next = member === undefined && own.length > 0 ? findings[0]?.member : undefined
+  return {
+    command: 'explain',
+    title: `${plural(members.length, 'member')} and ${plural(suspicions.length, 'suspicion')} in ${label}`,
+    verdict: verdictOf(findings[0], diagnosis, member),
+    about: [],
+    blocks: presentOf<Block>([
+      reason?.advice ? { kind: 'text', text: reason.advice } : undefined,
+      ...findingBlocks(findings, diagnosis),
+      injectedFaultsPart(faults),
+      warningsOf(warnings),
+      more.length > 0
+        ? asideOf(`${plural(more.length, 'more warning')} under "Coverage".`)
+        : undefined,
+      ...extras,
+      member === undefined
+        ? part('detail', 'members', 'Suspicions by member', [suspicionTable(diagnosis)])
+        : part('answer', 'story', `Timeline of ${member}`, [
+            timelineTable(own, diagnosis) ??
+              textOf('the input has no suspicion of or by this member'),
+          ]),
+      member === undefined && atS === undefined
+        ? undefined
+        : stepsPart(own, diagnosis, details, atS),
+      part('detail', 'peers', member === undefined ? 'Probes by target' : 'Its probes by target', [
+        peerTable(diagnosis, member),
+      ]),
+      part('detail', 'coverage', 'Coverage', [coverageTable(diagnosis), warningsOf(more)]),
+      asideOf(coverageText(diagnosis)),
+      next === undefined || !again ? undefined : timelineHint(again, next),
+    ]),
+  }
+}
+
+export function timelineHint(command: string, member: string): Block {
+  const text = `${command} --member ${shellWord(member)}`
+  return { kind: 'text', text: ['Timeline: ', { text, look: 'code' }] }
+}
+
+function verdictOf(
+  first: Finding | undefined,
+  diagnosis: Diagnosis,
+  member: string | undefined,
+): Verdict {
+  if (first !== undefined) {
+    return {
+      tone: first.isCertain ? 'bad' : 'attention',
+      text: describeFinding(first, diagnosis).text,
+    }
+  }
+  if (diagnosis.status === 'healthy') {
+    return {
+      tone: 'good',
+      text: 'Healthy: members reached each other, and the input shows no fault.',
+    }
+  }
+  const text =
+    diagnosis.status === 'problems'
+      ? `No finding names ${member}; the cluster has ${plural(diagnosis.findings.length, 'finding')}.`
+      : `Inconclusive: ${describeGaps(diagnosis)[0]?.message}`
+  return { tone: 'attention', text }
+}
+
+function coverageText(diagnosis: Diagnosis): string {
+  const { coverage, history, members } = diagnosis
+  const amounts = [...Map.groupBy(coverage, ({ unit }) => unit)].map(([unit, sources]) => {
+    const total = (field: 'read' | 'understood'): string =>
+      formatCount(sources.reduce((sum, source) => sum + source[field], 0))
+    return `${total('understood')} of ${total('read')} ${unit}`
+  })
+  const used = `Used ${amounts.join(' and ')} ${spanText(history.span.fromS, history.span.toS, diagnosis)}`
+  const { size } = history.writers
+  const logs =
+    size > 0 && size < members.length
+      ? ` The logs come from ${size} of ${plural(members.length, 'member')}.`
+      : ''
+  return `${used.trimEnd()}.${logs}`
+}
+
+function coverageTable({ coverage }: Diagnosis): Block | undefined {
+  const rows = coverage.map(({ source, unit, read, understood, skipped }) => [
+    source,
+    `${formatCount(read)} ${unit}`,
+    formatCount(understood),
+    Object.entries(skipped)
+      .filter(([, count]) => count > 0)
+      .map(([reason, count]) => `${formatCount(count)} ${reason}`)
+      .join(', '),
+  ])
+  const columns = ['input', 'read', 'understood', 'skipped']
+  return tableOf('Coverage', { columns, rows }, { texts: [0, 3] })
+}

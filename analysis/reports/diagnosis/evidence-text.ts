@@ -1,0 +1,105 @@
+/** Events as counts and as references into the input. */
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import type { Event, Signal } from '../../diagnosis/model/event.ts'
+import type { Reference } from '../../diagnosis/model/observation-base.ts'
+import { plural } from '../../figures/format.ts'
+import { isoTime } from './time-text.ts'
+
+export type EvidenceReference = Reference & {
+  /** ISO 8601; null for runs and for lines without a timestamp. */
+  readonly time: string | null
+  /** Seconds since 1970, or since the start of a run. */
+  readonly atS: number | null
+  readonly observer: string
+  readonly text: string
+}
+
+/** Nouns whose plural ends in "s". */
+const NOUNS: Partial<Record<Signal, string>> = {
+  suspicion: 'suspicion',
+  'membership:dead': 'death',
+  'membership:gone': 'departure',
+  'membership:alive': 'restart',
+  started: 'restart',
+  stopping: 'shutdown',
+  degraded: 'local health warning',
+  overload: 'overload warning',
+  'send-failure': 'send error',
+  'name-conflict': 'conflict report',
+  misdirected: 'misdirected ping',
+  unroutable: 'advertise address warning',
+  advertises: 'source address difference',
+  'port-closed': 'ICMP port-unreachable message',
+  'probe:failed': 'failed probe',
+  'probe:no-direct-ack': 'missed direct ack',
+  'probe:indirect': 'relay-only ack',
+  'probe:tcp-only': 'TCP-only ack',
+  'stream:refused': 'refused connection',
+  'stream:no-route': '"no route to host" error',
+  'stream:connect-timeout': 'connect timeout',
+  'stream:stalled': 'stalled connection',
+  'stream:closed': 'dropped connection',
+  'stream:large-lost': 'lost large segment',
+  'stream:unresolved': 'failed DNS lookup',
+  'stream:failed': 'failed connection',
+  'rejection:key': 'encryption error',
+  'rejection:tls': 'TLS error',
+  'rejection:label': 'wrong cluster label',
+  'rejection:datacenter': 'wrong-datacenter error',
+  'rejection:version': 'version error',
+  'rejection:cidr': 'disallowed-address error',
+  'rejection:garbage': 'undecodable message',
+}
+
+function nounOf({ signal, traits, value }: Event): string {
+  if (traits.kind === 'probe' && value !== undefined) return 'late ack'
+  // memberlist logs "Suspect …" after each failed probe, also of a member that it suspects already.
+  if (traits.kind === 'suspicion' && traits.isLogged) return 'failed probe'
+  return NOUNS[signal] ?? 'event'
+}
+
+/** `78 TCP-only acks, 2 failed probes`. */
+export function countsText(events: readonly Event[]): string {
+  return [...Map.groupBy(events, nounOf)]
+    .sort(([, one], [, other]) => other.length - one.length)
+    .map(([noun, own]) => plural(own.length, noun))
+    .join(', ')
+}
+
+/** Up to `count` events: the first of each kind, then the first of each observer, then the earliest. */
+export function referencesTo(
+  events: readonly Event[],
+  count: number,
+  diagnosis: Diagnosis,
+): EvidenceReference[] {
+  const firstOfEach = (key: 'signal' | 'observer'): Event[] =>
+    [...Map.groupBy(events, (event) => event[key]).values()].flatMap((own) => own.slice(0, 1))
+  const chosen = new Set([
+    ...firstOfEach('signal'),
+    ...firstOfEach('observer'),
+    ...events.slice(0, count),
+  ])
+  return [...chosen]
+    .slice(0, count)
+    .sort((one, other) => one.atS - other.atS)
+    .map((event) => {
+      const original = diagnosis.history.original(event)
+      const atS = Number.isNaN(original.atS) ? undefined : event.atS
+      const observer = event.traits.kind === 'refutation' ? event.subject : event.observer
+      const text = original.ref.text ?? `${nounOf(event)}: ${event.subject || observer}`
+      return { ...original.ref, time: isoTime(atS, diagnosis), atS: atS ?? null, observer, text }
+    })
+}
+
+/** `node-1.log:41`, or `node-1.pcap, packet 41`. */
+export function locationText({ source, line, packet }: Reference): string {
+  if (line) return `${source}:${line}`
+  return packet ? `${source}, packet ${packet}` : source
+}
+
+const NAMES_MAX = 3
+
+export function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_MAX
+  return more > 1 ? `${names.slice(0, NAMES_MAX).join(', ')} and ${more} others` : names.join(', ')
+}

@@ -1,0 +1,94 @@
+/** A diagnosis as the plain data that `explain --json` prints. */
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import type { SourceCoverage } from '../../diagnosis/model/coverage.ts'
+import type { Cause } from '../../diagnosis/model/finding.ts'
+import type { Fault } from '../../records/fault.ts'
+import type { Doubt } from '../document.ts'
+import { describeFinding } from './describe-finding.ts'
+import { describeGaps, describeWarnings } from './describe-gaps.ts'
+import { type EvidenceReference, referencesTo } from './evidence-text.ts'
+import { isoTime } from './time-text.ts'
+
+export type ExplainFinding = {
+  /** Absent if no single member is at fault. */
+  readonly member?: string
+  readonly isCertain: boolean
+  readonly text: string
+  readonly cause: Cause
+  readonly aliases: readonly string[]
+  /** With a partition: all members on the same side. */
+  readonly group?: readonly string[]
+  /** Seconds since 1970, or since the start of a run. Null if unknown. */
+  readonly startedAtS: number | null
+  readonly endedAtS: number | null
+  readonly evidence: readonly EvidenceReference[]
+  readonly advice: { readonly confirm: string; readonly fix: string }
+}
+
+export type ExplainResult = {
+  readonly status: Diagnosis['status']
+  /** With `inconclusive`: why, and what to collect. */
+  readonly reasons: readonly Doubt[]
+  /** Suspicions, counted once per reporter and episode. */
+  readonly accusations: number
+  readonly members: number
+  readonly findings: readonly ExplainFinding[]
+  readonly warnings: readonly Doubt[]
+  readonly coverage: Pick<SourceCoverage, 'read' | 'understood' | 'skipped'> & {
+    readonly members: readonly string[]
+    readonly from: string | null
+    readonly to: string | null
+    readonly sources: readonly SourceCoverage[]
+  }
+  /** For a run. The diagnosis does not use them. */
+  readonly injectedFaults?: readonly Fault[]
+}
+
+const REFERENCES_MAX = 5
+
+export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): ExplainResult {
+  const { status, suspicions, members, findings, clock } = diagnosis
+  return {
+    status,
+    reasons: status === 'inconclusive' ? describeGaps(diagnosis) : [],
+    accusations: suspicions.length,
+    members: members.length,
+    findings: findings.map((finding): ExplainFinding => {
+      const { member, isCertain, cause, aliases, group, fromS, endedAtS = null } = finding
+      const { text, confirm, fix } = describeFinding(finding, diagnosis)
+      return {
+        ...(member !== undefined && { member }),
+        isCertain,
+        text,
+        cause,
+        aliases,
+        ...(group && { group }),
+        startedAtS: clock === 'none' ? null : fromS,
+        endedAtS: clock === 'none' ? null : endedAtS,
+        evidence: referencesTo(finding.evidence, REFERENCES_MAX, diagnosis),
+        advice: { confirm, fix },
+      }
+    }),
+    warnings: describeWarnings(diagnosis),
+    coverage: totalCoverage(diagnosis),
+    ...(faults && { injectedFaults: faults }),
+  }
+}
+
+function totalCoverage(diagnosis: Diagnosis): ExplainResult['coverage'] {
+  const { coverage, members, history } = diagnosis
+  const skipped: Record<string, number> = {}
+  for (const [reason, count] of coverage.flatMap((source) => Object.entries(source.skipped))) {
+    skipped[reason] = (skipped[reason] ?? 0) + count
+  }
+  return {
+    read: coverage.reduce((sum, { read }) => sum + read, 0),
+    understood: coverage.reduce((sum, { understood }) => sum + understood, 0),
+    skipped,
+    members,
+    from: isoTime(history.span.fromS, diagnosis),
+    to: isoTime(history.span.toS, diagnosis),
+    // Drops undefined fields, so that the library returns exactly what --json prints.
+    sources: JSON.parse(JSON.stringify(coverage)),
+  }
+}

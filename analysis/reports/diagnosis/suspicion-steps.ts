@@ -1,0 +1,134 @@
+/** How a suspicion arose and ended, step by step. */
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import { isRestart } from '../../diagnosis/history/episodes.ts'
+import { only } from '../../diagnosis/history/events.ts'
+import type { Story } from '../../diagnosis/recorded/story.ts'
+import type { Suspicion } from '../../diagnosis/suspicions.ts'
+import { formatDuration, plural } from '../../figures/format.ts'
+import type { UnansweredPing } from '../../records/unanswered-ping.ts'
+import { type Part, part } from '../document.ts'
+import { pingText, relayTexts } from './ping-steps.ts'
+import { reporterState } from './reporter-state.ts'
+import { timeText } from './time-text.ts'
+
+/** What captures and runs know about single probes. */
+export type ProbeDetails = Pick<Story, 'unanswered' | 'accusers' | 'probes'>
+
+const SHOWN_MAX = 3
+/** A probe takes several intervals when the member's local health is poor. */
+const PROBE_S_MAX = 10
+const LAG_S_MIN = 0.05
+
+/** For the suspicion nearest to `atS`, or else for the most harmful ones. */
+export function stepsPart(
+  suspicions: readonly Suspicion[],
+  diagnosis: Diagnosis,
+  details: ProbeDetails,
+  atS?: number,
+): Part | undefined {
+  const rank = (one: Suspicion): number =>
+    atS === undefined ? -harmOf(one) : Math.abs(one.startedAtS - atS)
+  const items = suspicions
+    .toSorted((one, other) => rank(one) - rank(other))
+    .slice(0, atS === undefined ? SHOWN_MAX : 1)
+    .sort((one, other) => one.startedAtS - other.startedAtS)
+    .map((one) => ({
+      text: {
+        text: `${timeText(one.startedAtS, diagnosis, 3)}: ${one.by || 'a peer'} suspected ${one.member}`,
+        look: 'strong' as const,
+      },
+      notes: [
+        ...lagSteps(one, details),
+        ...probeSteps(one, diagnosis, details),
+        ...reporterState(one, details.accusers ?? []),
+        ...spreadSteps(one, diagnosis),
+        outcomeText(one),
+        ...returnSteps(one),
+      ],
+    }))
+  return items.length === 0
+    ? undefined
+    : part('answer', 'steps', 'Step by step', [{ kind: 'list', items }])
+}
+
+export function outcomeText({ outcome, startedAtS, endedAtS }: Suspicion): string {
+  const tookS = (endedAtS ?? startedAtS) - startedAtS
+  const texts = {
+    refuted: 'refuted',
+    confirmed: 'declared dead',
+    superseded: 'left or restarted',
+    open: 'no outcome in the input',
+  }
+  return tookS > 0 ? `${texts[outcome]} after ${formatDuration(tookS)}` : texts[outcome]
+}
+
+/** The unanswered ping that led to a suspicion. */
+export function pingOf(
+  suspicion: Suspicion,
+  { history: { identities } }: Diagnosis,
+  { unanswered }: ProbeDetails,
+): UnansweredPing | undefined {
+  return unanswered?.pings.findLast(
+    ({ agent, target, ping }) =>
+      precedes(ping.sentAtS, suspicion) &&
+      identities.memberOf(agent) === suspicion.by &&
+      identities.memberOf(target) === suspicion.member,
+  )
+}
+
+function precedes(sentAtS: number, { startedAtS }: Suspicion): boolean {
+  return sentAtS <= startedAtS && startedAtS - sentAtS <= PROBE_S_MAX
+}
+
+/** A false death is worse than a refuted suspicion, which is worse than a correct one. */
+function harmOf({ outcome, finding }: Suspicion): number {
+  if (outcome === 'confirmed') return finding?.cause === 'down' ? 0 : 2
+  return outcome === 'refuted' ? 1 : 0
+}
+
+function lagSteps(suspicion: Suspicion, { probes }: ProbeDetails): string[] {
+  if (probes === undefined) return []
+  const { addresses, agent, target, intendedAtS, sentAtS } = probes.table
+  const [from, to] = [addresses.indexOf(suspicion.by), addresses.indexOf(suspicion.member)]
+  const row = sentAtS.findLastIndex(
+    (atS, index) => agent[index] === from && target[index] === to && precedes(atS, suspicion),
+  )
+  const lagS = (sentAtS[row] ?? 0) - (intendedAtS[row] ?? 0)
+  return lagS >= LAG_S_MIN ? [`the reporter sent its ping ${formatDuration(lagS)} late`] : []
+}
+
+function probeSteps(suspicion: Suspicion, diagnosis: Diagnosis, details: ProbeDetails): string[] {
+  const ping = pingOf(suspicion, diagnosis, details)
+  if (ping === undefined) return []
+  const seesArrivals = details.unanswered?.seesArrivals === true
+  const earlier = formatDuration(suspicion.startedAtS - ping.ping.sentAtS)
+  const relays = relayTexts(ping, seesArrivals)
+  return [
+    `direct ping, ${earlier} earlier: ${pingText(ping, seesArrivals)}`,
+    relays.length === 0
+      ? 'no indirect ping was seen'
+      : `indirect pings through ${relays.join('; ')}`,
+  ]
+}
+
+function spreadSteps(
+  { member, by, startedAtS, endedAtS, episode }: Suspicion,
+  { history }: Diagnosis,
+): string[] {
+  const events = history.of(member, { fromS: startedAtS, toS: endedAtS ?? episode.toS })
+  const shared = only(events, 'suspicion', 'membership:suspect').filter(
+    ({ observer, subject }) => subject === member && observer !== by,
+  )
+  const last = shared.at(-1)
+  if (last === undefined) return []
+  const others = plural(new Set(shared.map(({ observer }) => observer)).size, 'other member')
+  return [`at least ${others} suspected it too, within ${formatDuration(last.atS - startedAtS)}`]
+}
+
+function returnSteps({ episode: { fromS, death, end }, finding }: Suspicion): string[] {
+  if (death === undefined || end === undefined || end.atS <= death.atS) return []
+  const back = `it was back ${formatDuration(end.atS - death.atS)} later`
+  const wasRunning = !isRestart(end) && ['stalled', 'packet-loss'].includes(finding?.cause ?? '')
+  const remedy = `a suspicion timeout of ${formatDuration(end.atS - fromS)} would have avoided this`
+  return [wasRunning ? `${back}: ${remedy}` : back]
+}
