@@ -1,25 +1,52 @@
 #!/usr/bin/env bash
-# Brings everything that swimbench needs: npm packages (a pinned Node among them), the system's
-# tools where that is allowed, and the build. Does only what is missing; instant when nothing is.
+# Installs the npm packages (including a pinned Node) and the missing Debian packages, then builds.
+#   ./setup.sh           everything that swimbench uses
+#   ./setup.sh --tests   also the programs that only the tests use
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
-# Program, Debian package, what it is for.
+# Program or file, Debian package, purpose.
 TOOLS=(
   "strace strace system call captures"
   "perf linux-perf CPU profiles and hardware counters"
-  "bpftrace bpftrace system call timing at little cost"
-  "chromium chromium the tests of the HTML report"
-  "gcc gcc the C program, for bench:rtt and its tests"
+  "bpftrace bpftrace low-overhead system call timing"
 )
+TEST_TOOLS=(
+  "git git install and comparison tests"
+  "chromium chromium HTML report tests"
+  "gcc gcc the C baseline"
+  "/usr/include/stdio.h libc6-dev the C baseline"
+  "python3 python3 the example member"
+  "serf serf tests against Serf"
+  "/usr/bin/go golang-go tests against memberlist"
+  "/usr/share/gocode/src/github.com/hashicorp/memberlist golang-github-hashicorp-memberlist-dev tests against memberlist"
+  "tcpdump tcpdump packet capture tests"
+  "ip iproute2 multi-host tests"
+  "ssh openssh-client multi-host tests"
+  "/usr/sbin/sshd openssh-server multi-host tests"
+  "tcsh tcsh multi-host tests"
+  "/usr/sbin/slurmctld slurm-wlm multi-host tests"
+  "munge munge multi-host tests"
+)
+case "$*" in
+  "") next="npx swimbench run --duration 30s" ;;
+  --tests)
+    TOOLS+=("${TEST_TOOLS[@]}")
+    next="npm test"
+    ;;
+  *)
+    echo "usage: ./setup.sh [--tests]" >&2
+    exit 2
+    ;;
+esac
 # Kept in node_modules, so that they vanish with it.
 STAMPS=node_modules/.cache/swimbench
 # What the build reads. Folders are among it: a deleted file makes its folder newer.
-SOURCES=(agent analysis harness test package.json tsconfig.json)
+SOURCES=(agent analysis harness packaging package-lock.json package.json tsconfig.json)
 
 say() { printf 'setup: %s\n' "$*"; }
 warn() { printf 'setup: %s\n' "$*" >&2; }
-has() { command -v "$1" >/dev/null 2>&1; }
+has() { [[ $1 == /* && -e $1 ]] || command -v "$1" >/dev/null 2>&1; }
 
 require_npm() {
   if has npm && has node; then return; fi
@@ -44,34 +71,35 @@ install_packages() {
 }
 
 install_tools() {
+  if [[ $(uname -s) != Linux ]]; then return; fi
   local entry program package purpose missing=() packages=()
   for entry in "${TOOLS[@]}"; do
     read -r program package purpose <<<"$entry"
     if has "$program"; then continue; fi
-    missing+=("$program ($purpose)")
+    missing+=("$package ($purpose)")
     packages+=("$package")
   done
   if [[ ${#packages[@]} -eq 0 ]]; then return; fi
 
   say "missing: $(printf '%s; ' "${missing[@]}" | sed 's/; $//')"
+  if ! has apt-get; then
+    warn "continuing without them; install the equivalent packages with your package manager"
+    return
+  fi
   local as_root=()
   if [[ $(id -u) -ne 0 ]]; then
     if has sudo && sudo -n true 2>/dev/null; then as_root=(sudo -n); else
-      warn "going on without; this installs them: sudo apt-get install ${packages[*]}"
+      warn "continuing without them; to install them: sudo apt-get install ${packages[*]}"
       return
     fi
   fi
-  if ! has apt-get; then
-    warn "going on without; your system's package manager has them, likely as: ${packages[*]}"
-    return
-  fi
-  say "installing ${packages[*]}"
+  say "running: ${as_root[*]:+sudo }apt-get install ${packages[*]}"
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get update -q >/dev/null || true
   # One at a time: a package that this release lacks must not keep the others away.
   for package in "${packages[@]}"; do
     if ! "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
       apt-get install -q -y --no-install-recommends "$package" >/dev/null; then
-      warn "$package could not be installed; going on without it"
+      warn "$package could not be installed; continuing without it"
     fi
   done
 }
@@ -90,8 +118,6 @@ build() {
   say "building"
   local begun
   begun=$(mktemp)
-  # What is no longer in the sources must not stay in the build: the CLI finds commands by their files.
-  rm -rf dist
   if ! npm run --silent build; then
     warn "the build failed"
     exit 1
@@ -114,4 +140,4 @@ install_tools
 mount_tracefs
 build
 link_program
-say "ready: npx swimbench run --duration 30s"
+say "ready: $next"

@@ -41,7 +41,8 @@ export class MemberList {
 
   /** Some member that has never sent anything. */
   anySilent(): Member | undefined {
-    return this.#byAddress.values().find(({ hasSpoken }) => !hasSpoken)
+    for (const member of this.#byAddress.values()) if (!member.hasSpoken) return member
+    return undefined
   }
 
   get former(): ReadonlySet<Address> {

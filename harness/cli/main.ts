@@ -1,15 +1,12 @@
 #!/usr/bin/env node
-/**
- * The executable. Any Node since 12 must be able to load this file, so that an old one is told so in
- * one line: it imports nothing by name and everything else lives behind a dynamic import.
- */
-const NODE_MAJOR_MIN = 24
+/** The executable. It has no static imports, so that an unsupported Node gets a clear message. */
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 
-if (Number(process.versions.node.split('.')[0]) < NODE_MAJOR_MIN) {
+if (major > 22 || (major === 22 && minor >= 15) || (major === 20 && minor >= 19)) {
+  import('./command-line/start.ts').then((commandLine) => commandLine.start())
+} else {
   process.stderr.write(
-    `swimbench needs Node ${NODE_MAJOR_MIN} or newer; this is ${process.version} (${process.execPath}). In a checkout, ./setup.sh brings one and npx uses it.\n`,
+    `swimbench needs Node 20.19+, 22.15+ or 24+, but ${process.execPath} is ${process.version}. Install a current version from https://nodejs.org/en/download\n`,
   )
   process.exitCode = 1
-} else {
-  import('./command-line/start.ts').then((commandLine) => commandLine.start())
 }

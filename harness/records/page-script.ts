@@ -4,7 +4,7 @@
  * knows the forms of import and export that our modules have, and refuses any other.
  */
 import { readFileSync } from 'node:fs'
-import { stripTypeScriptTypes } from 'node:module'
+import nodeModule from 'node:module'
 
 const IMPORT = /^import \{([^}]*)\} from '(\.[^']+)'/gm
 const EXPORT = /^export (?=(?:async )?(?:function\*?|class|const) (\w+))/gm
@@ -20,10 +20,12 @@ export function pageScript(entry: URL): string {
     const known = places.get(module.href)
     if (known !== undefined) return known
     const exported: string[] = []
+    const imports: string[] = []
     const text = readScript(module)
       .replace(IMPORT, (_, names: string, path: string) => {
         const place = add(new URL(path, module))
-        return `const {${names.replaceAll(' as ', ': ')}} = modules[${place}]`
+        imports.push(`const {${names.replaceAll(' as ', ': ')}} = modules[${place}];`)
+        return ''
       })
       .replace(EXPORT, (_, name: string) => {
         exported.push(name)
@@ -32,7 +34,8 @@ export function pageScript(entry: URL): string {
     const refused = OTHER_FORM.exec(text)
     if (refused !== null) throw new Error(`${module.pathname}: no page can have ${refused[0]}`)
     places.set(module.href, modules.length)
-    return modules.push(`(() => {\n${text}\nreturn { ${exported.join(', ')} }\n})()`) - 1
+    const body = [...imports, text].join('\n')
+    return modules.push(`(() => {\n${body}\nreturn { ${exported.join(', ')} }\n})()`) - 1
   }
 
   add(entry)
@@ -53,7 +56,7 @@ function withoutTypes(text: string): string {
   const { emitWarning } = process
   process.emitWarning = () => {}
   try {
-    return stripTypeScriptTypes(text)
+    return nodeModule.stripTypeScriptTypes(text)
   } finally {
     process.emitWarning = emitWarning
   }

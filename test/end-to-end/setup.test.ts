@@ -9,7 +9,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SETUP = fileURLToPath(new URL('../../setup.sh', import.meta.url))
 /** What it would otherwise install. */
-const TOOLS = ['strace', 'perf', 'bpftrace', 'chromium', 'gcc']
+const TOOLS = ['strace', 'perf', 'bpftrace']
 
 /** A project that wants a Node that nobody has, and whose build says that it was there. */
 async function project(folder: string, dependencies: Readonly<Record<string, string>> = {}) {
@@ -25,7 +25,7 @@ async function project(folder: string, dependencies: Readonly<Record<string, str
     copyFile(SETUP, at('setup.sh')),
     writeFile(at('package.json'), JSON.stringify({ ...manifest, scripts, dependencies })),
     writeFile(at('package-lock.json'), JSON.stringify(lock)),
-    ...['agent', 'harness', 'analysis', 'test'].map((source) => mkdir(at(source))),
+    ...['agent', 'harness', 'analysis', 'packaging'].map((source) => mkdir(at(source))),
     ...TOOLS.map((tool) => writeFile(at('bin', tool), '#!/bin/sh\n', { mode: 0o755 })),
   ])
   // Without the programs of this project, which npm adds when it runs tests.

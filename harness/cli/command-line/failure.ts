@@ -2,9 +2,8 @@
  * Whatever ended a command, as what a person needs: one message, what to do about it, and the exit
  * code. 1: it failed; 2: it was asked for wrongly.
  */
-import { Errors } from '@oclif/core'
 import { closest } from '../../machine/closest.ts'
-import { messageOf, UserError } from '../../machine/errors.ts'
+import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 
 export type Failure = {
   readonly message: string
@@ -32,7 +31,7 @@ type FlagShape = {
 
 /** oclif's way of ending early with nothing to tell, as after help. */
 export function isOrderlyExit(error: unknown): boolean {
-  return error instanceof Errors.ExitError
+  return systemCode(error) === 'EEXIT'
 }
 
 export function describeFailure(error: unknown): Failure {
@@ -50,8 +49,9 @@ export function describeFailure(error: unknown): Failure {
   }
   const [word] = parserError.args ?? []
   if (typeof word === 'string') return unexpectedWord(word, parserError)
-  if (error instanceof Errors.CLIError) {
-    return { ...readable(error.message), exitCode: USAGE_EXIT_CODE }
+  // Not instanceof: plugins have their own copy of oclif.
+  if (parserError.oclif !== undefined) {
+    return { ...readable(parserError.message), exitCode: USAGE_EXIT_CODE }
   }
   return {
     message: `swimbench failed unexpectedly: ${messageOf(error)}`,

@@ -9,6 +9,7 @@ import { userInfo } from 'node:os'
 import { dirname, extname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
+import { userCache } from '../../machine/files/user-cache.ts'
 import { ownWordsFor } from './other-names.ts'
 
 type Manifest = {
@@ -22,6 +23,7 @@ const VERSION = ['--version', '-v', '-V', 'version']
 export async function start(): Promise<void> {
   switchOffMemoryReducer()
   tellWhereHomeIs()
+  cacheCompiledCode()
   // Nobody may be reading what we say; what is measured must not depend on it.
   process.stderr.on('error', () => {})
   const argv = process.argv.slice(2)
@@ -49,19 +51,28 @@ function tellWhereHomeIs(): void {
   }
 }
 
+/** Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it. */
+function cacheCompiledCode(): void {
+  process.getBuiltinModule('node:module').enableCompileCache?.(join(userCache(), 'compiled'))
+}
+
 async function answer(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {
   // oclif reads the width when it is loaded, and knows only a variable of its own.
   process.env['OCLIF_COLUMNS'] ??= process.env['COLUMNS'] ?? ''
+  // main.ts has checked the Node version.
+  process.env['OCLIF_DISABLE_ENGINE_WARNING'] ??= 'true'
   const { Config, flush, Help, settings } = await import('@oclif/core')
   const { readCall } = await import('./read-call.ts')
   // oclif would map dist/ back to source with ts-node; Node runs our source itself.
   settings.enableAutoTranspile = false
   const folder = fileURLToPath(new URL('../commands', import.meta.url))
+  const own = commandFiles(argv, folder)
   const commands = {
     ...{ strategy: 'pattern', target: relative(root, folder) },
-    globPatterns: [commandFiles(argv, folder)],
+    globPatterns: [own ?? `**/*${extname(import.meta.url)}`],
   }
-  const pjson = { ...manifest, oclif: { ...manifest.oclif, commands } }
+  const plugins = own === undefined ? manifest.oclif['plugins'] : []
+  const pjson = { ...manifest, oclif: { ...manifest.oclif, commands, plugins } }
   const config = await Config.load({ root, pjson } as unknown as Parameters<typeof Config.load>[0])
   const call = readCall(argv, config.commandIDs)
   if (call.asks === 'list') {
@@ -79,14 +90,14 @@ async function answer(argv: readonly string[], root: string, manifest: Manifest)
   await flush()
 }
 
-/** oclif loads all that it finds, and all commands take a second: so it finds the one that is asked for, if there is one. */
-function commandFiles(argv: readonly string[], folder: string): string {
+/** A glob for the requested command, if it is one of ours. oclif imports every command that it finds. */
+function commandFiles(argv: readonly string[], folder: string): string | undefined {
   const type = extname(import.meta.url)
   const [name = ''] = argv.filter((word) => word !== 'help')
   const [own = ''] = ownWordsFor(name)
   const isOurs =
     /^[a-z-]+$/.test(own) && [own, own + type].some((file) => existsSync(join(folder, file)))
-  return isOurs ? `${own}{,/**/*}${type}` : `**/*${type}`
+  return isOurs ? `${own}{,/**/*}${type}` : undefined
 }
 
 async function reportFailure(error: unknown): Promise<void> {

@@ -48,7 +48,7 @@ export default class Doctor extends BaseCommand {
       const { examineHosts } = await import('../../cluster/hosts/examine-hosts.ts')
       const hosts = await examineHosts(choice, interruption.signal)
       this.print(hostsReport(hosts, layout))
-      const ok = hosts.values().every(canRun)
+      const ok = [...hosts.values()].every(canRun)
       if (!ok) process.exitCode = 1
       return { ok, hosts: Object.fromEntries(hosts) }
     }

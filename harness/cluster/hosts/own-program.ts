@@ -13,12 +13,13 @@ import { UserError } from '../../machine/errors.ts'
 /** Of what is not needed to run. */
 const LEFT_OUT = ['*.map', '*.d.ts', '*.d.mts', '*.d.cts', 'dist/test']
 
-/** Of members of memberlist, which are built where they are wanted. */
-const GO_SOURCE = 'harness/cluster/implementations/memberlist.go'
+/** Sources of the member programs, which are built where they run. */
+const MEMBER_SOURCES = 'harness/cluster/implementations'
 
 type Manifest = {
   readonly version?: string
   readonly dependencies?: Readonly<Record<string, string>>
+  readonly devDependencies?: Readonly<Record<string, string>>
   readonly optionalDependencies?: Readonly<Record<string, string>>
 }
 
@@ -34,17 +35,33 @@ export function ownProgram(): PackedProgram & { readonly runner: string } {
   const root = dirname(findPackageJSON(import.meta.url) ?? '')
   const runner = fileURLToPath(new URL(`./runner${extname(import.meta.url)}`, import.meta.url))
   const isCompiled = relative(root, runner).startsWith(`dist${sep}`)
-  const code = isCompiled ? ['dist', GO_SOURCE] : ['agent', 'analysis', 'harness']
-  return { ...programIn(root, code), runner: relative(root, runner) }
+  const program = isCompiled
+    ? programIn(root, ['dist', MEMBER_SOURCES])
+    : programIn(root, ['agent', 'analysis', 'harness'], bundledPackages(root))
+  return { ...program, runner: relative(root, runner) }
 }
 
-/** `code`: the folders in `root` that have it. */
-export function programIn(root: string, code: readonly string[]): PackedProgram {
+/** The build bundles the agent's OpenTelemetry packages; uncompiled source needs the originals. */
+function bundledPackages(root: string): string[] {
+  const names = Object.keys(readManifest(root).devDependencies ?? {})
+  return names.filter((name) => name.startsWith('@opentelemetry/'))
+}
+
+function readManifest(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
+}
+
+/** `code`: the folders of `root` to pack. `extra`: packages to pack besides its dependencies. */
+export function programIn(
+  root: string,
+  code: readonly string[],
+  extra: readonly string[] = [],
+): PackedProgram {
   const files = ['package.json', ...code]
-  const packages = packagesOf(root)
+  const packages = packagesOf(root, extra)
   const hash = createHash('sha256').update(process.version + process.arch)
   for (const [folder, version] of packages) hash.update(`${basename(folder)}@${version} `)
-  const sources = globSync(`{${files.join()}}{,/**/*.{js,ts,go}}`, { cwd: root })
+  const sources = globSync(`{${files.join()}}{,/**/*.{js,mjs,ts,go}}`, { cwd: root })
   for (const file of sources.filter((file) => extname(file) !== '').sort()) {
     hash.update(file).update(readFileSync(join(root, file)))
   }
@@ -70,14 +87,14 @@ export function programIn(root: string, code: readonly string[]): PackedProgram 
 }
 
 /** The folders of all packages that it needs when it runs, and their versions. */
-function packagesOf(root: string): ReadonlyMap<string, string> {
+function packagesOf(root: string, extra: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   const visit = (folder: string) => {
-    const manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest
+    const manifest = readManifest(folder)
     if (folder !== root) found.set(folder, manifest.version ?? '')
     const place = realpathSync(folder)
     const names = { ...manifest.dependencies, ...manifest.optionalDependencies }
-    for (const name of Object.keys(names)) {
+    for (const name of [...Object.keys(names), ...(folder === root ? extra : [])]) {
       const dependency = folderOf(name, place)
       if (dependency !== undefined && !found.has(dependency)) visit(dependency)
     }

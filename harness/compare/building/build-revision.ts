@@ -66,6 +66,9 @@ const INSTALL_SCRIPTS = [
   'postprepare',
 ]
 
+/** swimbench's own `prepare` script does nothing under `npm ci`. */
+const OWN_PREPARE = 'node packaging/prepare.js'
+
 /** Installs packages with `npm ci`, or copies them from a build with the same digest. Returns that digest. */
 async function install(
   steps: BuildSteps,
@@ -116,7 +119,8 @@ function isCopyable(manifest: string): boolean {
       readonly scripts?: Readonly<Record<string, unknown>>
       readonly workspaces?: unknown
     }
-    return workspaces === undefined && INSTALL_SCRIPTS.every((script) => !(script in scripts))
+    const isInert = (script: string) => !(script in scripts) || scripts[script] === OWN_PREPARE
+    return workspaces === undefined && INSTALL_SCRIPTS.every(isInert)
   } catch {
     return false
   }

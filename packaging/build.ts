@@ -1,0 +1,23 @@
+/** `npm run build`: compiles the source into dist/. With `--benchmarks`, also test/benchmarks. */
+import { execFileSync } from 'node:child_process'
+import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { bundlePackages } from './bundle-packages.ts'
+import { withFallbacks } from './with-fallbacks.ts'
+
+const projects = ['.', 'analysis/browser']
+if (process.argv.includes('--benchmarks')) projects.push('test/benchmarks')
+
+rmSync('dist', { recursive: true, force: true })
+for (const project of projects) {
+  // `npm run typecheck` checks the types.
+  const args = ['node_modules/typescript/bin/tsc', '--noCheck', '--project', project]
+  execFileSync(process.execPath, args, { stdio: 'inherit' })
+}
+
+const modules = globSync('dist/{agent,analysis,harness,test}/**/*.js').map((path) => ({
+  path,
+  code: readFileSync(path, 'utf8'),
+}))
+for (const { path, code } of modules) writeFileSync(path, withFallbacks(code, path))
+await bundlePackages(modules.map(({ code }) => code))
+chmodSync('dist/harness/cli/main.js', 0o755)

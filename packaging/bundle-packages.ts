@@ -1,0 +1,150 @@
+/**
+ * Bundles the parts of some packages that swimbench imports into dist/node_modules, where Node finds
+ * them before any installed copy. OpenTelemetry and echarts are bundled for their size and are not
+ * installed with swimbench. oclif and zod are bundled because their many files are slow to load.
+ */
+import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
+import { join } from 'node:path'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
+
+const OUT = 'dist/node_modules'
+const BUNDLED = /^(?:@opentelemetry\/|@oclif\/core$|zod$)/
+/** A bundle of its own, so that only the gRPC exporter pays for loading it. */
+const GRPC = '@grpc/grpc-js'
+const ECHARTS = ['echarts/dist/echarts.min.js', 'echarts/dist/echarts.esm.min.mjs']
+const REQUIRE = 'const require=process.getBuiltinModule("module").createRequire(import.meta.url);'
+/** oclif and zod store state on globalThis, which belongs to the library's host program. */
+const PRIVATE_GLOBALS = 'const globalThis=Object.create(global);'
+
+const IMPORT = /^import (?:\{([^}]*)\}|.*) from ['"]([^'"]+)['"]|\bimport\(['"]([^'"]+)['"]\)/gm
+const PACKAGE_NAME = /^(?:@[^/]+\/)?[^/]+/
+
+const OPTIONS = {
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  mainFields: ['module', 'main'],
+  // Identifiers stay readable in flame graphs.
+  minifyWhitespace: true,
+  legalComments: 'none',
+  metafile: true,
+  logLevel: 'error',
+} as const satisfies BuildOptions
+
+/** Names imported from each specifier; `*` stands for all of them. */
+type Imports = ReadonlyMap<string, ReadonlySet<string>>
+
+/** `modules`: the code of every compiled module. */
+export async function bundlePackages(modules: readonly string[]): Promise<void> {
+  const imports = bundledImports(modules)
+  const scopes = Map.groupBy(imports.keys(), (specifier) => specifier.split('/')[0])
+  const results = await Promise.all([
+    build({ ...OPTIONS, entryPoints: [GRPC], outfile: join(OUT, GRPC, 'index.js') }),
+    ...[...scopes].map(([scope, specifiers]) =>
+      build({
+        ...OPTIONS,
+        entryPoints: specifiers.map((name) => ({ in: name, out: `${name}/index` })),
+        outdir: OUT,
+        outExtension: { '.js': '.mjs' },
+        format: 'esm',
+        splitting: true,
+        chunkNames: `${scope}/chunks/[hash]`,
+        external: [GRPC],
+        banner: { js: scope === '@opentelemetry' ? REQUIRE : REQUIRE + PRIVATE_GLOBALS },
+        define: { __dirname: 'import.meta.dirname' },
+        plugins: [entryModules(imports), requireBuiltins],
+      }),
+    ),
+  ])
+  for (const [name, specifiers] of Map.groupBy(imports.keys(), packageName)) {
+    const paths = specifiers.map((specifier) => specifier.replace(name, '.'))
+    writeManifest(name, Object.fromEntries(paths.map((path) => [path, `${path}/index.mjs`])))
+  }
+  writeManifest(GRPC, { '.': './index.js' })
+  for (const file of ECHARTS) cpSync(join('node_modules', file), join(OUT, file))
+  writeManifest('echarts', { './dist/*': './dist/*' })
+  writeLicenses(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+}
+
+function bundledImports(modules: readonly string[]): Imports {
+  const imports = new Map<string, Set<string>>()
+  for (const [, list = '*', from, dynamic] of modules.join('\n').matchAll(IMPORT)) {
+    const specifier = from ?? dynamic ?? ''
+    if (!BUNDLED.test(specifier)) continue
+    const names = list.split(',').flatMap((entry) => /\S+/.exec(entry)?.[0] ?? [])
+    imports.set(specifier, new Set([...(imports.get(specifier) ?? []), ...names]))
+  }
+  return imports
+}
+
+/** Each entry point exports only the imported names, so that the rest is tree-shaken. */
+function entryModules(imports: Imports): Plugin {
+  const namespace = 'entry'
+  return {
+    name: namespace,
+    setup({ onResolve, onLoad }) {
+      onResolve({ filter: BUNDLED }, ({ kind, path }) =>
+        kind === 'entry-point' ? { path, namespace } : undefined,
+      )
+      onLoad({ filter: /./, namespace }, async ({ path }) => {
+        const used = [...(imports.get(path) ?? [])]
+        const names = used.includes('*') ? await namedExports(path) : used
+        return { contents: `export { ${names.join()} } from '${path}'`, resolveDir: '.' }
+      })
+    },
+  }
+}
+
+async function namedExports(specifier: string): Promise<string[]> {
+  const interop = ['default', '__esModule', 'module.exports']
+  return Object.keys(await import(specifier)).filter((name) => !interop.includes(name))
+}
+
+/** Importing a built-in module evaluates its lazy exports: node:http then loads undici into every agent. */
+const requireBuiltins: Plugin = {
+  name: 'builtin',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^[a-z]/ }, ({ kind, path }) =>
+      isBuiltin(path) && kind === 'import-statement'
+        ? { path, namespace: 'builtin', sideEffects: false }
+        : undefined,
+    )
+    onLoad({ filter: /@opentelemetry.*\.m?js$/, namespace: 'file' }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(/\bimport\(['"]([\w:]+)['"]\)/g, (call, name) =>
+        isBuiltin(name) ? `Promise.resolve(require('${name}'))` : call,
+      ),
+    }))
+    onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}')`,
+    }))
+  },
+}
+
+function packageName(specifier: string): string {
+  return PACKAGE_NAME.exec(specifier)?.[0] ?? specifier
+}
+
+function readManifest(folder: string): { name: string; version: string; license: string } {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+}
+
+function writeManifest(name: string, exports: Readonly<Record<string, string>>): void {
+  const { version, license } = readManifest(join('node_modules', name))
+  writeFileSync(
+    join(OUT, name, 'package.json'),
+    JSON.stringify({ name, version, license, exports }),
+  )
+}
+
+function writeLicenses(inputs: readonly string[]): void {
+  const bundled = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [])
+  const folders = new Set([...bundled, 'node_modules/echarts', 'node_modules/zrender'].sort())
+  const sections = [...folders].map((folder) => {
+    const { name, version, license } = readManifest(folder)
+    const files = globSync(`${folder}/{LICENSE,LICENSE.*,license,license.*,licenses/*,NOTICE*}`)
+    const texts = files.map((file) => readFileSync(file, 'utf8'))
+    return [`==== ${name} ${version} (${license})`, ...texts].join('\n\n')
+  })
+  writeFileSync('dist/THIRD-PARTY-LICENSES.txt', sections.join('\n\n'))
+}

@@ -1,0 +1,13 @@
+/** `findPackageJSON(import.meta.url)` for Node 20. */
+import { existsSync } from 'node:fs'
+import nodeModule from 'node:module'
+import { fileURLToPath } from 'node:url'
+
+function nearestManifest(from: string | URL): string | undefined {
+  const manifest = new URL('package.json', from)
+  if (existsSync(manifest)) return fileURLToPath(manifest)
+  const above = new URL('../package.json', from)
+  return above.href === manifest.href ? undefined : nearestManifest(above)
+}
+
+export const findPackageJSON: typeof nearestManifest = nodeModule.findPackageJSON ?? nearestManifest

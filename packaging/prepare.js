@@ -1,0 +1,20 @@
+/**
+ * npm's `prepare` script: builds the package when it is installed from a git URL or a folder.
+ * Plain JavaScript, because the pinned Node may not be installed yet.
+ */
+import { execFileSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+
+/** Under `npm install --global`, npm would inherit the global prefix and skip devDependencies. */
+function npm(...args) {
+  const local = ['--global=false', '--location=project', `--prefix=${process.cwd()}`]
+  execFileSync(process.execPath, [process.env.npm_execpath, ...args, ...local], {
+    stdio: 'inherit',
+  })
+}
+
+// setup.sh and `swimbench compare` run `npm ci`, then build in a step of their own.
+if (process.env.npm_command !== 'ci' && !existsSync('dist/harness/cli/main.js')) {
+  if (!existsSync('node_modules/esbuild')) npm('ci', '--include=dev', '--no-audit', '--no-fund')
+  npm('run', 'build')
+}
