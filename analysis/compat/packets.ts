@@ -2,7 +2,7 @@
 export {
   type MemberlistDatagram,
   readMemberlistDatagram,
-  type Unseal,
 } from '../readers/memberlist/datagram.ts'
+export type { Unseal } from '../readers/memberlist/envelope.ts'
 export type { MemberlistMessage } from '../readers/memberlist/message.ts'
 export { isPacketFile, PacketFileParser } from '../readers/packet-file/packet-file.ts'

@@ -1,62 +1,37 @@
-/**
- * Unwraps a datagram of memberlist, or the first packet of a stream, and reads the messages in it. Never throws; takes time in proportion to the
- * datagram's size, and to what it unpacks to at most, whatever is in it.
- */
+/** Reads the messages in a memberlist datagram. Never throws, and takes time linear in the decompressed size. */
+import { uint32 } from '../packets/bytes.ts'
 import { crc32 } from './crc32.ts'
-import { readFields } from './fields.ts'
-import { unpackLzw } from './lzw.ts'
+import { decompress, decrypt, labelOf, type Unseal, withoutLabel } from './envelope.ts'
 import { type MemberlistMessage, readMessage, TYPES } from './message.ts'
 
 export type MemberlistDatagram = {
   readonly messages: readonly MemberlistMessage[]
-  /** Why there may have been more in it: the first thing that could not be read. */
+  /** Why the first unreadable part could not be read. */
   readonly problem?: string
 }
 
-/**
- * Opens what is sealed with AES-GCM: 12 bytes of nonce, the text, 16 bytes of tag. `authenticated` is not in it, but
- * part of what the tag is for. Undefined when the key is another.
- */
-export type Unseal = (sealed: Uint8Array, authenticated: Uint8Array) => Uint8Array | undefined
-
 /** As large as memberlist's own buffer for datagrams. */
 const UNPACKED_BYTES_MAX = 65_536
-/** Version, nonce and tag. */
-const SEAL_BYTES = 29
-const LZW = 0
 
 export function readMemberlistDatagram(bytes: Uint8Array, unseal?: Unseal): MemberlistDatagram {
-  const { label, inner } = withoutLabel(bytes)
-  const opened = unsealed(inner, label, unseal) ?? inner
-  if (opened[0] !== TYPES.checked) return readParts(opened)
-  const view = new DataView(opened.buffer, opened.byteOffset, opened.byteLength)
-  const checked = opened.subarray(5)
-  return opened.length > 5 && view.getUint32(1) === crc32(checked)
+  const body = withoutLabel(bytes)
+  return readPlaintext(decrypt(body, labelOf(bytes), unseal) ?? body)
+}
+
+/** Reads a datagram whose label and encryption have been removed. */
+export function readPlaintext(bytes: Uint8Array): MemberlistDatagram {
+  if (bytes[0] !== TYPES.checked) return readParts(bytes)
+  const checked = bytes.subarray(5)
+  return bytes.length > 5 && uint32(bytes, 1) === crc32(checked)
     ? readParts(checked)
     : { messages: [], problem: 'wrong checksum' }
-}
-
-function withoutLabel(bytes: Uint8Array): { label: Uint8Array; inner: Uint8Array } {
-  const end = bytes[0] === TYPES.labelled ? 2 + (bytes[1] ?? 0) : 0
-  return { label: bytes.subarray(2, Math.max(2, end)), inner: bytes.subarray(end) }
-}
-
-function unsealed(bytes: Uint8Array, label: Uint8Array, unseal?: Unseal): Uint8Array | undefined {
-  // In a stream, type and length come first, and are authenticated.
-  const head = bytes[0] === TYPES.sealed ? bytes.subarray(0, 5) : bytes.subarray(0, 0)
-  const sealed = bytes.subarray(head.length)
-  const [version = 0] = sealed
-  if (unseal === undefined || version > 1 || sealed.length < SEAL_BYTES) return undefined
-  const text = unseal(sealed.subarray(1), Uint8Array.of(...head, ...label))
-  // The old version fills the text up to whole blocks; the last byte says by how much.
-  return version === 1 ? text : text?.subarray(0, text.length - (text.at(-1) ?? 0))
 }
 
 function readParts(datagram: Uint8Array): MemberlistDatagram {
   const messages: MemberlistMessage[] = []
   const problems: string[] = []
   let room = UNPACKED_BYTES_MAX
-  // The next part is the last one here. Not by recursion: parts may be in parts in parts.
+  // A stack instead of recursion, because the nesting depth is up to the sender.
   const parts = [datagram]
   for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
     if (part[0] === TYPES.compound) {
@@ -64,7 +39,7 @@ function readParts(datagram: Uint8Array): MemberlistDatagram {
       if (!isWhole) problems.push('cut off')
       for (const each of inner.reverse()) parts.push(each)
     } else if (part[0] === TYPES.compressed) {
-      const unpacked = unpack(part, room)
+      const unpacked = decompress(part, room)
       room -= unpacked?.length ?? 0
       if (unpacked === undefined) problems.push('wrongly compressed')
       else parts.push(unpacked)
@@ -75,10 +50,10 @@ function readParts(datagram: Uint8Array): MemberlistDatagram {
     }
   }
   const problem = problems[0] ?? (messages.length === 0 ? 'empty' : undefined)
-  return { messages, ...(problem !== undefined && { problem }) }
+  return problem === undefined ? { messages } : { messages, problem }
 }
 
-/** A byte says how many there are; then come their lengths, then they themselves. */
+/** A compound message is a count, that many lengths, and the parts. */
 function partsOf(bytes: Uint8Array): { inner: Uint8Array[]; isWhole: boolean } {
   const count = bytes[1] ?? 0
   const inner: Uint8Array[] = []
@@ -91,11 +66,4 @@ function partsOf(bytes: Uint8Array): { inner: Uint8Array[]; isWhole: boolean } {
     start = end
   }
   return { inner, isWhole: bytes.length > 1 }
-}
-
-function unpack(part: Uint8Array, room: number): Uint8Array | undefined {
-  const fields = readFields(part, 1)
-  const packed = fields?.get('Buf')
-  if (fields?.get('Algo') !== LZW || !(packed instanceof Uint8Array)) return undefined
-  return unpackLzw(packed, room)
 }

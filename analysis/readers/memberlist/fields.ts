@@ -1,132 +1,166 @@
 /**
- * Reads the body of a memberlist message: fields by name, in the old form of MessagePack, where text and bytes are the
- * same. A library would have been @msgpack/msgpack with `rawStrings`; but it gives nothing of a map whose end is
- * missing, and captures cut datagrams.
+ * Reads the MessagePack map that is the body of a memberlist message. memberlist uses the old specification, in which
+ * text and bytes are one type. @msgpack/msgpack can read that, but returns nothing for a map that a capture cut short.
  */
+import { addressAt } from '../packets/address.ts'
+import { hashBytes, textAt, uint8 } from '../packets/bytes.ts'
 
-/** Lists and maps are passed over, and are null. */
-export type Field = Uint8Array | number | boolean | null
+const NAMES = [
+  ...[
+    'Addr',
+    'Algo',
+    'Buf',
+    'Error',
+    'From',
+    'Incarnation',
+    'Join',
+    'Meta',
+    'Name',
+    'Node',
+    'Nodes',
+  ],
+  ...[
+    'Port',
+    'SeqNo',
+    'SourceAddr',
+    'SourceNode',
+    'SourcePort',
+    'State',
+    'Target',
+    'UserMsgLen',
+    'Vsn',
+  ],
+  // A tag of Consul.
+  'dc',
+] as const
 
-/** Those that are there before the bytes end or make no sense; undefined when no map begins at `start`. */
-export function readFields(bytes: Uint8Array, start: number): Map<string, Field> | undefined {
-  const reader = new ValueReader(bytes, start)
-  const size = reader.mapSize()
-  if (size === undefined) return undefined
-  const fields = new Map<string, Field>()
-  for (let left = size; left > 0; left--) {
-    const name = reader.value()
-    const value = reader.value()
-    if (!(name instanceof Uint8Array) || value === undefined) break
-    fields.set(textOf(name), value)
-  }
-  return fields
-}
+/** The slot of each field that is read. */
+export const FIELD = Object.fromEntries(NAMES.map((name, slot) => [name, slot])) as Readonly<
+  Record<(typeof NAMES)[number], number>
+>
+const SLOT_BY_HASH: ReadonlyMap<number, number> = new Map(
+  NAMES.map((name, slot) => [hashBytes(new TextEncoder().encode(name), 0, name.length), slot]),
+)
 
-const decoder = new TextDecoder()
+type Token = 'count' | 'bytes' | 'map' | 'list' | 'other' | 'invalid'
 
-export function textOf(bytes: Uint8Array): string {
-  return decoder.decode(bytes)
-}
+/** One instance is reused for many maps, so that reading allocates nothing. */
+export class Fields {
+  /** The offset after the map; undefined if it was cut short or invalid. */
+  end: number | undefined
+  #bytes: Uint8Array = new Uint8Array(0)
+  #at = 0
+  /** The value or length of the last token. */
+  #value = 0
+  /** Bit sets of the slots that hold a non-negative integer, and bytes. */
+  #counts = 0
+  #ranges = 0
+  readonly #values = new Float64Array(NAMES.length)
+  readonly #ends = new Int32Array(NAMES.length)
 
-type Getter =
-  | `get${'Float32' | 'Float64' | 'BigUint64' | 'BigInt64'}`
-  | `get${'Uint' | 'Int'}${8 | 16 | 32}`
-
-/** By the byte that a value begins with: how long the number is, and what it is. */
-const NUMBERS: Readonly<Record<number, readonly [sizeBytes: number, Getter]>> = {
-  202: [4, 'getFloat32'],
-  203: [8, 'getFloat64'],
-  204: [1, 'getUint8'],
-  205: [2, 'getUint16'],
-  206: [4, 'getUint32'],
-  207: [8, 'getBigUint64'],
-  208: [1, 'getInt8'],
-  209: [2, 'getInt16'],
-  210: [4, 'getInt32'],
-  211: [8, 'getBigInt64'],
-}
-/** How long the length of bytes is; text of old and new writers, and bytes of new ones. */
-const BYTES: Readonly<Record<number, 1 | 2 | 4>> = {
-  196: 1,
-  197: 2,
-  198: 4,
-  217: 1,
-  218: 2,
-  219: 4,
-}
-/** Lists and maps: how long their length is, and how many values each entry has. */
-const NESTED: Readonly<Record<number, readonly [lengthBytes: 2 | 4, values: 1 | 2]>> = {
-  220: [2, 1],
-  221: [4, 1],
-  222: [2, 2],
-  223: [4, 2],
-}
-const LENGTHS = { 1: 'getUint8', 2: 'getUint16', 4: 'getUint32' } as const
-
-class ValueReader {
-  readonly #bytes: Uint8Array
-  readonly #view: DataView
-  #at: number
-  /** Values of lists and maps that have been begun. */
-  #inside = 0
-
-  constructor(bytes: Uint8Array, at: number) {
+  /** Reads as many fields as are intact. Returns false if no map starts there. */
+  read(bytes: Uint8Array, start: number): boolean {
     this.#bytes = bytes
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-    this.#at = at
+    this.#at = start
+    this.#counts = 0
+    this.#ranges = 0
+    this.end = undefined
+    if (this.#next() !== 'map') return false
+    for (let left = this.#value; left > 0; left--) {
+      if (this.#next() !== 'bytes') return true
+      const slot = SLOT_BY_HASH.get(hashBytes(bytes, this.#at - this.#value, this.#at))
+      const token = this.#next()
+      if (!this.#skipContents(token)) return true
+      if (slot === undefined) continue
+      const bit = 1 << slot
+      this.#counts = token === 'count' ? this.#counts | bit : this.#counts & ~bit
+      this.#ranges = token === 'bytes' ? this.#ranges | bit : this.#ranges & ~bit
+      this.#values[slot] = this.#value
+      this.#ends[slot] = this.#at
+    }
+    this.end = this.#at
+    return true
   }
 
-  mapSize(): number | undefined {
-    const head = this.#bytes[this.#at++] ?? 0
-    if (0x80 <= head && head <= 0x8f) return head & 0x0f
-    return head === 0xde ? this.#length(2) : undefined
+  /** A non-negative integer. A boolean reads as 0 or 1. */
+  count(slot: number): number | undefined {
+    return this.#counts & (1 << slot) ? this.#values[slot] : undefined
   }
 
-  /** Undefined at the end, and for what memberlist never writes. */
-  value(): Field | undefined {
-    const value = this.#next()
-    // Not by recursion: anybody can send lists in lists in lists.
-    for (; this.#inside > 0; this.#inside--) if (this.#next() === undefined) return undefined
-    return value
+  bytes(slot: number): Uint8Array | undefined {
+    const start = this.#start(slot)
+    return start < 0 ? undefined : this.#bytes.subarray(start, this.#ends[slot])
   }
 
-  #next(): Field | undefined {
-    const head = this.#bytes[this.#at++]
-    if (head === undefined) return undefined
-    if (head <= 0x7f) return head
-    if (head <= 0x8f) return this.#nested(2 * (head & 0x0f))
-    if (head <= 0x9f) return this.#nested(head & 0x0f)
-    if (head <= 0xbf) return this.#take(head & 0x1f)
-    if (0xe0 <= head) return head - 0x100
-    if (head === 0xc0) return null
-    if (head === 0xc2 || head === 0xc3) return head === 0xc3
-    const number = NUMBERS[head]
-    if (number !== undefined) return this.#number(...number)
-    const lengthBytes = BYTES[head]
-    if (lengthBytes !== undefined) return this.#take(this.#length(lengthBytes))
-    const nested = NESTED[head]
-    return nested && this.#nested(this.#length(nested[0]), nested[1])
+  text(slot: number): string | undefined {
+    const start = this.#start(slot)
+    return start < 0 ? undefined : textAt(this.#bytes, start, this.#ends[slot] as number)
   }
 
-  #nested(entries: number | undefined, values = 1): null | undefined {
-    if (entries === undefined) return undefined
-    this.#inside += entries * values
-    return null
+  address(hostSlot: number, portSlot: number): string | undefined {
+    const start = this.#start(hostSlot)
+    const length = this.#values[hostSlot]
+    const port = this.count(portSlot)
+    if (start < 0 || port === undefined || (length !== 4 && length !== 16)) return undefined
+    return addressAt(this.#bytes, start, length, port)
   }
 
-  #length(sizeBytes: 1 | 2 | 4): number | undefined {
-    return this.#number(sizeBytes, LENGTHS[sizeBytes])
+  #start(slot: number): number {
+    if ((this.#ranges & (1 << slot)) === 0) return -1
+    return ((this.#ends[slot] as number) - (this.#values[slot] as number)) | 0
   }
 
-  #number(sizeBytes: number, getter: Getter): number | undefined {
-    const at = this.#at
-    this.#at += sizeBytes
-    return this.#at <= this.#bytes.length ? Number(this.#view[getter](at)) : undefined
+  /** Iterative, because the nesting depth is up to the sender. */
+  #skipContents(first: Token): boolean {
+    let left = 0
+    for (let token = first; token !== 'invalid'; token = this.#next()) {
+      if (token === 'map') left += 2 * this.#value
+      if (token === 'list') left += this.#value
+      if (left-- === 0) return true
+    }
+    return false
   }
 
-  #take(sizeBytes: number | undefined): Uint8Array | undefined {
-    if (sizeBytes === undefined || this.#bytes.length < this.#at + sizeBytes) return undefined
-    this.#at += sizeBytes
-    return this.#bytes.subarray(this.#at - sizeBytes, this.#at)
+  #next(): Token {
+    if (this.#at >= this.#bytes.length) return 'invalid'
+    const token = this.#header(uint8(this.#bytes, this.#at++))
+    const end = token === 'bytes' ? this.#at + this.#value : this.#at
+    if (end > this.#bytes.length) return 'invalid'
+    this.#at = end | 0
+    return token
+  }
+
+  #header(head: number): Token {
+    if (head <= 0x7f) return this.#fixed('count', head)
+    if (head <= 0x9f) return this.#fixed(head <= 0x8f ? 'map' : 'list', head & 0x0f)
+    if (head <= 0xbf) return this.#fixed('bytes', head & 0x1f)
+    if (head === 0xc0 || head >= 0xe0) return 'other'
+    if (head >= 0xdc) return this.#sized(head >= 0xde ? 'map' : 'list', 2 << (head & 1))
+    if (head >= 0xd9) return this.#sized('bytes', 1 << (head - 0xd9))
+    return head >= 0xca ? this.#number(head) : this.#booleanOrBinary(head)
+  }
+
+  #number(head: number): Token {
+    if (head > 0xd3) return 'invalid'
+    const isFloat = head <= 0xcb
+    const isNegative = head >= 0xd0 && uint8(this.#bytes, this.#at) >= 0x80
+    return this.#sized(isFloat || isNegative ? 'other' : 'count', 1 << (head & 3))
+  }
+
+  #booleanOrBinary(head: number): Token {
+    if (head === 0xc2 || head === 0xc3) return this.#fixed('count', head & 1)
+    return head >= 0xc4 && head <= 0xc6 ? this.#sized('bytes', 1 << (head & 3)) : 'invalid'
+  }
+
+  #fixed(token: Token, value: number): Token {
+    this.#value = value
+    return token
+  }
+
+  #sized(token: Token, sizeBytes: number): Token {
+    let value = 0
+    for (let left = sizeBytes; left > 0; left--)
+      value = value * 256 + uint8(this.#bytes, this.#at++)
+    return this.#fixed(value > Number.MAX_SAFE_INTEGER ? 'other' : token, value)
   }
 }

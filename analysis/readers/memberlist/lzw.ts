@@ -1,59 +1,69 @@
-/** Unpacks what memberlist has compressed: LZW with the lowest bits first, as Go's compress/lzw writes it for bytes. */
+/** Decompresses memberlist's LZW: least significant bits first, 8-bit literals, as in Go's compress/lzw. */
 
-/** Codes below are bytes themselves. */
+/** Lower codes are literals. */
 const CLEAR = 256
 const END = 257
 const WIDTH_MIN = 9
 const WIDTH_MAX = 12
+const SLAB_BYTES = 65_536
 
-/** Undefined when it is damaged, or longer than `sizeMax` unpacked. */
+/** Each code stands for a range of the output so far. */
+const starts = new Int32Array(1 << WIDTH_MAX)
+const lengths = new Int32Array(1 << WIDTH_MAX)
+/** Results are cut from a shared buffer: allocating one for each datagram costs more than decompressing it. */
+let slab = new Uint8Array(0)
+
+/** Undefined if the input is damaged or expands to more than `sizeMax` bytes. */
 export function unpackLzw(packed: Uint8Array, sizeMax: number): Uint8Array | undefined {
-  const bytes: number[] = []
-  // Each code stands for bytes that have been unpacked before: where they begin, and how many they are.
-  const codes = Math.min(1 << WIDTH_MAX, END + 1 + packed.length)
-  const starts = new Uint32Array(codes)
-  const lengths = new Uint32Array(codes)
-  let width = WIDTH_MIN
-  let newest = END
-  /** What the last code stood for; its length is 0 when there was none. */
-  let last = { start: 0, length: 0 }
-  let bits = 0
-  let bitCount = 0
-  for (const byte of packed) {
-    bits |= byte << bitCount
+  for (;;) {
+    const room = Math.min(slab.length, sizeMax)
+    const size = unpackInto(packed, slab, room)
+    if (size === undefined || size > sizeMax) return undefined
+    if (size <= room) {
+      const unpacked = slab.subarray(0, size)
+      slab = slab.subarray(size)
+      return unpacked
+    }
+    slab = new Uint8Array(Math.max(SLAB_BYTES, Math.min(sizeMax, 4 * size)))
+  }
+}
+
+/** Returns the output's size, or a number above `room` as soon as it does not fit. */
+function unpackInto(packed: Uint8Array, output: Uint8Array, room: number): number | undefined {
+  let [size, width, newest, lastLength, bits, bitCount] = [0, WIDTH_MIN, END, 0, 0, 0]
+  for (let index = 0; index < packed.length; index++) {
+    bits |= (packed[index] as number) << bitCount
     bitCount += 8
     if (bitCount < width) continue
     const code = bits & ((1 << width) - 1)
     bits >>>= width
     bitCount -= width
-    if (code === END) return Uint8Array.from(bytes)
+    if (code === END) return size
     if (code === CLEAR) {
       width = WIDTH_MIN
       newest = END
-      last = { start: 0, length: 0 }
+      lastLength = 0
       continue
     }
-    // The newest code is the last one's bytes and one more: the first of this code, even if that is the newest itself.
-    if (last.length > 0) {
-      starts[newest] = last.start
-      lengths[newest] = last.length + 1
+    if (code > newest) return undefined
+    // The newest code is the previous code's bytes plus the first byte of this one.
+    if (lastLength > 0) {
+      starts[newest] = size - lastLength
+      lengths[newest] = lastLength + 1
     }
-    const start = bytes.length
-    const length = code < CLEAR ? 1 : newest < code ? 0 : (lengths[code] as number)
-    if (length === 0 || sizeMax < start + length) return undefined
-    if (code < CLEAR) bytes.push(code)
+    lastLength = code < CLEAR ? 1 : (lengths[code] as number)
+    if (size + lastLength > room) return size + lastLength
+    if (code < CLEAR) output[size++] = code
     else {
       const from = starts[code] as number
-      for (let at = from; at < from + length; at++) bytes.push(bytes[at] as number)
+      for (let at = from; at < from + lastLength; at++) output[size++] = output[at] as number
     }
-    last = { start, length }
-    newest++
-    if (newest < 1 << width) continue
+    if (++newest < 1 << width) continue
     if (width < WIDTH_MAX) width++
     else {
-      // No codes are left, and no more are made.
+      // The table is full.
       newest--
-      last = { start: 0, length: 0 }
+      lastLength = 0
     }
   }
   return undefined

@@ -1,14 +1,14 @@
-/** What members of hashicorp/memberlist say to each other (Serf, Consul, Nomad and others): one message as a value. */
-import { type Field, readFields, textOf } from './fields.ts'
+/** Reads one message of hashicorp/memberlist, the gossip library of Serf, Consul, Nomad and others. */
+import { FIELD, Fields } from './fields.ts'
 
-/** Members call each other by name; addresses are `10.0.0.1:7946`. */
+/** Members refer to each other by name. Addresses look like `10.0.0.1:7946`. */
 export type MemberlistMessage =
   | {
       readonly kind: 'ping'
       readonly sequence: number
-      /** Whom it is for. */
+      /** The target. */
       readonly name: string
-      /** Who asks; old versions do not say so. */
+      /** The sender, since memberlist 0.2.0. */
       readonly source?: { readonly name: string; readonly address: string }
     }
   | { readonly kind: 'ping-req'; readonly sequence: number; readonly target: string }
@@ -19,17 +19,17 @@ export type MemberlistMessage =
       readonly incarnation: number
       readonly address: string
     }
-  /** A member that leaves says of itself that it is dead. */
+  /** A graceful leave is a `dead` message from the member itself. */
   | {
       readonly kind: 'suspect' | 'dead'
       readonly name: string
       readonly incarnation: number
       readonly by: string
     }
-  /** What the program around memberlist has to say, such as Serf's events. */
+  /** Application data, such as Serf's events. */
   | { readonly kind: 'user' }
 
-/** As the first byte of a message; those of streams alone are not read. */
+/** The first byte of a message. */
 export const TYPES = {
   ping: 0,
   pingReq: 1,
@@ -37,103 +37,69 @@ export const TYPES = {
   suspect: 3,
   alive: 4,
   dead: 5,
+  pushPull: 6,
   compound: 7,
   user: 8,
   compressed: 9,
   sealed: 10,
   nack: 11,
   checked: 12,
+  error: 13,
   labelled: 244,
 } as const
 
-/** A reason, in few different words, when it cannot be read. */
+const fields = new Fields()
+
+/** Returns a short reason if the message cannot be read. */
 export function readMessage(bytes: Uint8Array): MemberlistMessage | string {
-  const [type = -1] = bytes
+  const type = bytes[0] ?? -1
   if (type === TYPES.user) return { kind: 'user' }
   const read = READERS[type]
   if (read === undefined) return type < 0 ? 'empty' : `type ${type}`
-  const fields = readFields(bytes, 1)
-  const message = fields && read(new Known(fields))
+  const message = fields.read(bytes, 1) ? read(fields) : undefined
   if (message !== undefined) return message
   // Encrypted datagrams begin with 0 or 1 as well.
   return type <= TYPES.pingReq ? 'unreadable, or encrypted' : 'unreadable'
 }
 
-/** Looks at fields as what they should be; undefined when they are missing or something else. */
-class Known {
-  readonly #fields: ReadonlyMap<string, Field>
-
-  constructor(fields: ReadonlyMap<string, Field>) {
-    this.#fields = fields
-  }
-
-  number(name: string): number | undefined {
-    const value = this.#fields.get(name)
-    return typeof value === 'number' && Number.isSafeInteger(value) && 0 <= value
-      ? value
-      : undefined
-  }
-
-  text(name: string): string | undefined {
-    const value = this.#fields.get(name)
-    return value instanceof Uint8Array ? textOf(value) : undefined
-  }
-
-  address(host: string, port: string): string | undefined {
-    const bytes = this.#fields.get(host)
-    const number = this.number(port)
-    const name = bytes instanceof Uint8Array ? hostOf(bytes) : undefined
-    return name === undefined || number === undefined ? undefined : `${name}:${number}`
-  }
-}
-
-const READERS: Readonly<Record<number, (from: Known) => MemberlistMessage | undefined>> = {
+const READERS: Readonly<Record<number, (from: Fields) => MemberlistMessage | undefined>> = {
   [TYPES.ping]: (from) => {
-    const sequence = from.number('SeqNo')
+    const sequence = from.count(FIELD.SeqNo)
     if (sequence === undefined) return undefined
-    const name = from.text('SourceNode')
-    const address = from.address('SourceAddr', 'SourcePort')
-    const source = name !== undefined && address !== undefined && { source: { name, address } }
-    return { kind: 'ping', sequence, name: from.text('Node') ?? '', ...source }
+    const name = from.text(FIELD.SourceNode)
+    const address = from.address(FIELD.SourceAddr, FIELD.SourcePort)
+    const target = from.text(FIELD.Node) ?? ''
+    return name === undefined || address === undefined
+      ? { kind: 'ping', sequence, name: target }
+      : { kind: 'ping', sequence, name: target, source: { name, address } }
   },
   [TYPES.pingReq]: (from) => {
-    const sequence = from.number('SeqNo')
-    const target = from.address('Target', 'Port')
+    const sequence = from.count(FIELD.SeqNo)
+    const target = from.address(FIELD.Target, FIELD.Port)
     if (sequence === undefined || target === undefined) return undefined
     return { kind: 'ping-req', sequence, target }
   },
   [TYPES.ack]: (from) => answer('ack', from),
   [TYPES.nack]: (from) => answer('nack', from),
-  [TYPES.suspect]: (from) => accusation('suspect', from),
-  [TYPES.dead]: (from) => accusation('dead', from),
+  [TYPES.suspect]: (from) => failure('suspect', from),
+  [TYPES.dead]: (from) => failure('dead', from),
   [TYPES.alive]: (from) => {
-    const name = from.text('Node')
-    const incarnation = from.number('Incarnation')
-    const address = from.address('Addr', 'Port')
+    const name = from.text(FIELD.Node)
+    const incarnation = from.count(FIELD.Incarnation)
+    const address = from.address(FIELD.Addr, FIELD.Port)
     if (name === undefined || incarnation === undefined || address === undefined) return undefined
     return { kind: 'alive', name, incarnation, address }
   },
 }
 
-function answer(kind: 'ack' | 'nack', from: Known): MemberlistMessage | undefined {
-  const sequence = from.number('SeqNo')
+function answer(kind: 'ack' | 'nack', from: Fields): MemberlistMessage | undefined {
+  const sequence = from.count(FIELD.SeqNo)
   return sequence === undefined ? undefined : { kind, sequence }
 }
 
-function accusation(kind: 'suspect' | 'dead', from: Known): MemberlistMessage | undefined {
-  const name = from.text('Node')
-  const incarnation = from.number('Incarnation')
+function failure(kind: 'suspect' | 'dead', from: Fields): MemberlistMessage | undefined {
+  const name = from.text(FIELD.Node)
+  const incarnation = from.count(FIELD.Incarnation)
   if (name === undefined || incarnation === undefined) return undefined
-  return { kind, name, incarnation, by: from.text('From') ?? '' }
-}
-
-/** Of an IPv4 address, which may be written as IPv6, or of an IPv6 one as URLs have it; undefined for neither. */
-function hostOf(bytes: Uint8Array): string | undefined {
-  if (bytes.length === 4) return bytes.join('.')
-  if (bytes.length !== 16) return undefined
-  const isMapped = bytes.every((byte, at) => at >= 12 || byte === (at < 10 ? 0 : 0xff))
-  if (isMapped) return bytes.subarray(12).join('.')
-  const view = new DataView(bytes.buffer, bytes.byteOffset)
-  const groups = Array.from({ length: 8 }, (_, group) => view.getUint16(2 * group).toString(16))
-  return new URL(`http://[${groups.join(':')}]`).hostname
+  return { kind, name, incarnation, by: from.text(FIELD.From) ?? '' }
 }

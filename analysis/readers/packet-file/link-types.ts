@@ -1,42 +1,42 @@
-/** What interfaces put before an IP packet (https://www.tcpdump.org/linktypes.html). */
+/** Strips link-layer headers (https://www.tcpdump.org/linktypes.html). */
+import { uint8, uint16 } from '../packets/bytes.ts'
 
-const [ETHERNET, LOOPBACK, RAW, COOKED, COOKED_2] = [1, 0, 101, 113, 276]
-const OPENBSD_LOOPBACK = 108
-/** Raw IP by the names that some systems gave it before it had one. */
-const RAW_TOO = [12, 14, 228, 229]
+const ETHERNET = 1
+const [IPV4, IPV6] = [0x0800, 0x86dd]
+const VLAN_TAGS = [0x8100, 0x88a8, 0x9100]
 
-const [IPV4, IPV6, VLAN, VLAN_STACKED] = [0x0800, 0x86dd, 0x8100, 0x88a8]
+/** By link type: the offset of the IP header, or undefined if the frame carries something else. */
+const IP_OFFSETS = new Map<number, (frame: Uint8Array) => number | undefined>([
+  [ETHERNET, (frame) => afterTags(frame, 12, 14)],
+  // Linux cooked capture, versions 1 and 2: `tcpdump -i any`.
+  [113, (frame) => afterTags(frame, 14, 16)],
+  [276, (frame) => afterTags(frame, 0, 20)],
+  // BSD and OpenBSD loopback.
+  ...[0, 108].map((linkType) => [linkType, () => 4] as const),
+  // Raw IP.
+  ...[12, 14, 101, 228, 229].map((linkType) => [linkType, () => 0] as const),
+])
 
-/** From its header on; undefined for all else, and for interfaces that nobody runs members on. */
+export function isKnownLinkType(linkType: number): boolean {
+  return IP_OFFSETS.has(linkType)
+}
+
 export function ipPacketIn(frame: Uint8Array, linkType: number): Uint8Array | undefined {
-  const at = startIn(frame, linkType)
-  const version = at === undefined ? 0 : (frame[at] ?? 0) >> 4
-  return at !== undefined && (version === 4 || version === 6) ? frame.subarray(at) : undefined
+  const at = IP_OFFSETS.get(linkType)?.(frame)
+  if (at === undefined) return undefined
+  const version = uint8(frame, at) >> 4
+  return version === 4 || version === 6 ? frame.subarray(at) : undefined
 }
 
-function startIn(frame: Uint8Array, linkType: number): number | undefined {
-  if (linkType === RAW || RAW_TOO.includes(linkType)) return 0
-  if (linkType === LOOPBACK || linkType === OPENBSD_LOOPBACK) return 4
-  if (linkType === COOKED) return behind(frame, 14)
-  if (linkType === COOKED_2) return isIp(typeAt(frame, 0)) ? 20 : undefined
-  return linkType === ETHERNET ? behind(frame, 12) : undefined
+export function ipPacketInEthernet(frame: Uint8Array): Uint8Array | undefined {
+  return ipPacketIn(frame, ETHERNET)
 }
 
-/** Behind the type at `at`, and whatever networks in networks stand before it. */
-function behind(frame: Uint8Array, at: number): number | undefined {
-  let place = at
-  while (isVlan(typeAt(frame, place))) place += 4
-  return isIp(typeAt(frame, place)) ? place + 2 : undefined
-}
-
-function isVlan(type: number): boolean {
-  return type === VLAN || type === VLAN_STACKED
-}
-
-function isIp(type: number): boolean {
-  return type === IPV4 || type === IPV6
-}
-
-function typeAt(frame: Uint8Array, at: number): number {
-  return ((frame[at] ?? 0) << 8) | (frame[at + 1] ?? 0)
+function afterTags(frame: Uint8Array, typeAt: number, headerBytes: number): number | undefined {
+  let type = uint16(frame, typeAt)
+  for (let at = headerBytes; ; at += 4) {
+    if (type === IPV4 || type === IPV6) return at
+    if (!VLAN_TAGS.includes(type)) return undefined
+    type = uint16(frame, at + 2)
+  }
 }

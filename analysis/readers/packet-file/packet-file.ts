@@ -1,8 +1,6 @@
-/**
- * Reads captures of networks, pcap and pcapng, from any interface that tcpdump and Wireshark know by name: yields IP
- * packets. Never throws; what is damaged ends the capture, and what is no IP packet is counted.
- */
-import { ipPacketIn } from './link-types.ts'
+/** Reads the IP packets in a pcap or pcapng file. Never throws: damage ends the capture, and other frames are counted. */
+import { concatenate } from '../packets/bytes.ts'
+import { ipPacketIn, isKnownLinkType } from './link-types.ts'
 
 export type CapturedPacket = {
   /** Seconds since 1970. */
@@ -18,11 +16,12 @@ const BLOCK_BYTES_MAX = 2 ** 24
 const [PCAPNG, PCAP_MICROSECONDS, PCAP_NANOSECONDS] = [0x0a0d0d0a, 0xa1b2c3d4, 0xa1b23c4d]
 const BYTE_ORDER = 0x1a2b3c4d
 const [INTERFACE, SIMPLE_PACKET, PACKET] = [1, 3, 6]
-const RESOLUTION_OPTION = 9
+/** `if_tsresol` and `if_tsoffset`. */
+const [RESOLUTION_OPTION, OFFSET_OPTION] = [9, 14]
 /** Of a packet in a pcap file. */
 const PACKET_HEADER_BYTES = 16
 
-type Interface = { readonly linkType: number; readonly perSecond: number }
+type Interface = { readonly linkType: number; readonly perSecond: number; readonly offsetS: number }
 
 /** Whether a file that begins like this is a capture of a network. */
 export function isPacketFile(head: Uint8Array): boolean {
@@ -33,6 +32,10 @@ export function isPacketFile(head: Uint8Array): boolean {
 }
 
 export class PacketFileParser {
+  /** Frames skipped, by unsupported link type. */
+  readonly unknownLinkTypes = new Map<number, number>()
+  /** The length of the last frame that the snap length cut short. */
+  snapLength: number | undefined
   readonly #onPacket: (packet: CapturedPacket) => void
   #rest = new Uint8Array(0)
   #kind: 'pcap' | 'pcapng' | undefined
@@ -47,9 +50,19 @@ export class PacketFileParser {
     this.#onPacket = onPacket
   }
 
+  /** Frames so far. During `onPacket` this is the packet's number, as in Wireshark. */
+  get frames(): number {
+    return this.#packets + this.#others
+  }
+
+  /** Damage made the rest of the file unreadable. */
+  get hasFailed(): boolean {
+    return this.#damage !== undefined
+  }
+
   push(piece: Uint8Array): void {
     if (this.#damage !== undefined) return
-    const bytes = this.#rest.length === 0 ? piece : joined(this.#rest, piece)
+    const bytes = this.#rest.length === 0 ? piece : concatenate([this.#rest, piece])
     const view = viewOf(bytes)
     let at = 0
     for (let size = 1; size > 0 && this.#damage === undefined; at += size) {
@@ -87,10 +100,10 @@ export class PacketFileParser {
     this.#isLittle = [PCAP_MICROSECONDS, PCAP_NANOSECONDS].includes(view.getUint32(0, true))
     const magic = view.getUint32(0, this.#isLittle)
     if (![PCAP_MICROSECONDS, PCAP_NANOSECONDS].includes(magic))
-      return this.#give('it is no capture')
+      return this.#fail('it is not a pcap or pcapng file')
     this.#kind = 'pcap'
     const linkType = view.getUint32(20, this.#isLittle) & 0xffff
-    this.#interfaces = [{ linkType, perSecond: magic === PCAP_NANOSECONDS ? 1e9 : 1e6 }]
+    this.#interfaces = [{ linkType, perSecond: magic === PCAP_NANOSECONDS ? 1e9 : 1e6, offsetS: 0 }]
     return 24
   }
 
@@ -99,12 +112,13 @@ export class PacketFileParser {
     const start = at + PACKET_HEADER_BYTES
     if (bytes.length < start) return 0
     const size = view.getUint32(at + 8, this.#isLittle)
-    if (size > BLOCK_BYTES_MAX) return this.#give('a packet is larger than any')
+    if (size > BLOCK_BYTES_MAX) return this.#fail('a packet exceeds the limit of 16 MiB')
     if (bytes.length < start + size) return 0
-    const [first] = this.#interfaces as [Interface]
+    if (size < view.getUint32(at + 12, this.#isLittle)) this.snapLength = size
+    const first = this.#interfaces[0] as Interface
     const seconds = view.getUint32(at, this.#isLittle)
     const fraction = view.getUint32(at + 4, this.#isLittle)
-    this.#tell(first, seconds + fraction / first.perSecond, bytes.subarray(start, start + size))
+    this.#emit(first, seconds + fraction / first.perSecond, bytes.subarray(start, start + size))
     return PACKET_HEADER_BYTES + size
   }
 
@@ -117,7 +131,7 @@ export class PacketFileParser {
     const type = view.getUint32(0, this.#isLittle)
     const size = view.getUint32(4, this.#isLittle)
     if (size < 12 || size % 4 !== 0 || size > BLOCK_BYTES_MAX)
-      return this.#give('a block has an impossible size')
+      return this.#fail('a block has an impossible size')
     if (bytes.length < size) return 0
     const body = viewOf(bytes.subarray(8, size - 4))
     if (type === INTERFACE && body.byteLength >= 8) this.#interfaces.push(this.#interface(body))
@@ -139,11 +153,13 @@ export class PacketFileParser {
     const perSecond = BigInt(from.perSecond)
     const atS = Number(ticks / perSecond) + Number(ticks % perSecond) / from.perSecond
     const size = Math.min(word(12), body.byteLength - 20)
-    this.#tell(from, atS, new Uint8Array(body.buffer, body.byteOffset + 20, size))
+    if (size < word(16)) this.snapLength = size
+    this.#emit(from, atS + from.offsetS, new Uint8Array(body.buffer, body.byteOffset + 20, size))
   }
 
   #interface(body: DataView): Interface {
     let perSecond = 1e6
+    let offsetS = 0
     for (let at = 8; at + 4 <= body.byteLength; ) {
       const [code, size] = [
         body.getUint16(at, this.#isLittle),
@@ -154,14 +170,20 @@ export class PacketFileParser {
         const value = body.getUint8(at + 4)
         perSecond = value & 0x80 ? 2 ** Math.min(value & 0x7f, 62) : 10 ** Math.min(value, 18)
       }
+      if (code === OFFSET_OPTION && at + 12 <= body.byteLength) {
+        offsetS = Number(body.getBigInt64(at + 4, this.#isLittle))
+      }
       at += 4 + Math.ceil(size / 4) * 4
     }
-    return { linkType: body.getUint16(0, this.#isLittle), perSecond }
+    return { linkType: body.getUint16(0, this.#isLittle), perSecond, offsetS }
   }
 
-  #tell({ linkType }: Interface, atS: number, frame: Uint8Array): void {
+  #emit({ linkType }: Interface, atS: number, frame: Uint8Array): void {
     const bytes = ipPacketIn(frame, linkType)
-    if (bytes === undefined || atS > LATEST_S) {
+    if (bytes === undefined || atS < 0 || atS > LATEST_S) {
+      if (!isKnownLinkType(linkType)) {
+        this.unknownLinkTypes.set(linkType, (this.unknownLinkTypes.get(linkType) ?? 0) + 1)
+      }
       this.#others += 1
       return
     }
@@ -169,17 +191,10 @@ export class PacketFileParser {
     this.#onPacket({ atS, bytes })
   }
 
-  #give(damage: string): 0 {
+  #fail(damage: string): 0 {
     this.#damage = damage
     return 0
   }
-}
-
-function joined(one: Uint8Array, other: Uint8Array): Uint8Array<ArrayBuffer> {
-  const both = new Uint8Array(one.length + other.length)
-  both.set(one)
-  both.set(other, one.length)
-  return both
 }
 
 function viewOf(bytes: Uint8Array): DataView {

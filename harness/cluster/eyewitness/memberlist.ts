@@ -1,9 +1,7 @@
 /** What members of hashicorp/memberlist say, whichever program they are in. */
 
-import {
-  readMemberlistDatagram,
-  type Unseal,
-} from '../../../analysis/readers/memberlist/datagram.ts'
+import { readMemberlistDatagram } from '../../../analysis/readers/memberlist/datagram.ts'
+import type { Unseal } from '../../../analysis/readers/memberlist/envelope.ts'
 import type { MemberlistMessage } from '../../../analysis/readers/memberlist/message.ts'
 import type { PortPacket } from '../../network/ip-packet.ts'
 import type { Language, Statement } from './language.ts'

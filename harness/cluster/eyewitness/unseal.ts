@@ -1,6 +1,6 @@
 /** Opens what members of memberlist have encrypted, for whoever has a key of their cluster. */
 import { type CipherGCMTypes, createDecipheriv } from 'node:crypto'
-import type { Unseal } from '../../../analysis/readers/memberlist/datagram.ts'
+import type { Unseal } from '../../../analysis/readers/memberlist/envelope.ts'
 
 const NONCE_BYTES = 12
 const TAG_BYTES = 16

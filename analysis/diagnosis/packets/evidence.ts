@@ -1,0 +1,12 @@
+/** An observation before its time and packet reference are filled in. */
+import type { Sighting } from '../../readers/packets/packet.ts'
+import type { Observation } from '../model/observation.ts'
+
+type Unplaced<Each> = Each extends unknown ? Omit<Each, 'atS' | 'ref'> : never
+export type Evidence = Unplaced<Observation>
+
+/** Takes ownership of `evidence`. */
+export type EvidenceSink = (evidence: Evidence, sighting: Sighting) => void
+
+/** Every table of members keeps at least this many of the most recently seen. */
+export const MEMBERS_MAX = 8192

@@ -1,0 +1,160 @@
+/** The newest state of each member across the cluster. Reports an update once, however often it is gossiped. */
+import type { Decoder, MemberStatus, Update } from '../../readers/decoders/decoder.ts'
+import type { Sighting } from '../../readers/packets/packet.ts'
+import { RecentMap } from '../../readers/packets/recent-map.ts'
+import { type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
+
+/** The packet that carried a message from one member to another. */
+export type Delivery = {
+  readonly from: string
+  readonly to: string
+  readonly decoder: Decoder
+  readonly seen: Sighting
+}
+
+type Failure = {
+  /** The members that reported it, and whether the report only confirmed a suspicion that others had raised. */
+  readonly reporters: Map<string, boolean>
+  /** By address: the reporter from whom that member first learned of it. */
+  readonly learnedFrom: Map<string, string>
+}
+
+type Member = {
+  /** Its name while the address is unknown. */
+  address: string
+  status: MemberStatus
+  /** -1 while unknown. */
+  incarnation: number
+  changedNs: number
+  seenNs: number
+  /** Set while it is suspect or dead. */
+  failure: Failure | undefined
+  /** The number and time of its last ping. */
+  sequence: number
+  pingedNs: number
+  /** Until then, failures are gossip about the process before a restart. */
+  staleUntilNs: number
+}
+
+/** Pings are not reordered by more than this. */
+const REORDER_NS = 1e9
+const STALE_GOSSIP_NS = 3e9
+
+/** Members are keyed by name if the protocol has names, because an address can be reused. */
+export class MemberTable {
+  readonly #report: EvidenceSink
+  readonly #members = new RecentMap<string, Member>(MEMBERS_MAX)
+
+  constructor(report: EvidenceSink) {
+    this.#report = report
+  }
+
+  /** By address, the status of the members that were seen or mentioned since then. */
+  statuses(sinceNs: number): Map<string, MemberStatus> {
+    const members = this.#members.entries().map(([, member]) => member)
+    const recent = members.filter(({ seenNs }) => seenNs >= sinceNs)
+    recent.sort((one, other) => one.seenNs - other.seenNs)
+    return new Map(recent.map(({ address, status }) => [address, status]))
+  }
+
+  see(key: string, address: string, nowNs: number): Member {
+    const member =
+      this.#members.get(key) ??
+      this.#members.set(key, {
+        address,
+        status: 'alive',
+        incarnation: -1,
+        changedNs: nowNs,
+        seenNs: nowNs,
+        failure: undefined,
+        sequence: 0,
+        pingedNs: nowNs,
+        staleUntilNs: -Infinity,
+      })
+    member.address = address
+    member.seenNs = nowNs
+    return member
+  }
+
+  /** Takes the number of a ping that the member sent. A number that does not grow reveals a restart. */
+  countPing(key: string, address: string, sequence: number, seen: Sighting): void {
+    const { sentNs } = seen
+    const isSameAddress = this.#members.get(key)?.address === address
+    const member = this.see(key, address, sentNs)
+    if (sequence <= member.sequence) {
+      if (sentNs - member.pingedNs < REORDER_NS) return
+      if (isSameAddress || member.status !== 'alive') this.#restart(key, member, seen)
+    }
+    member.sequence = sequence
+    member.pingedNs = sentNs
+  }
+
+  update(update: Update, delivery: Delivery): void {
+    const { from: sender, decoder, seen } = delivery
+    const { status, incarnation } = update
+    const subject = update.name ?? update.member
+    const member = this.see(subject, update.member, seen.sentNs)
+    const isFailure = status === 'suspect' || status === 'dead'
+    if (isFailure && seen.sentNs < member.staleUntilNs) return
+    const ageS = (seen.sentNs - member.changedNs) / 1e9
+    if (member.incarnation < 0 || decoder.supersedes(update, member, ageS)) {
+      const isRestart = status === 'alive' && incarnation < member.incarnation
+      member.status = status
+      member.incarnation = incarnation
+      member.changedNs = seen.sentNs
+      member.failure = isFailure ? { reporters: new Map(), learnedFrom: new Map() } : undefined
+      if (isRestart) member.sequence = 0
+      if (!isFailure) {
+        this.#report(
+          { kind: 'membership', observer: sender, subject, state: status, incarnation, isRestart },
+          seen,
+        )
+      }
+    }
+    if (member.failure && status === member.status && incarnation === member.incarnation) {
+      this.#reportFailure(member.failure, update, delivery)
+    }
+  }
+
+  #reportFailure(
+    { reporters, learnedFrom }: Failure,
+    update: Update,
+    { from, to, seen }: Delivery,
+  ): void {
+    if (reporters.size + learnedFrom.size >= MEMBERS_MAX) return
+    const { status, incarnation } = update
+    const subject = update.name ?? update.member
+    const observer = update.byName || update.by || from
+    if (status === 'dead') {
+      if (reporters.has(observer)) return
+      reporters.set(observer, false)
+      this.#report(
+        { kind: 'membership', observer, subject, state: status, incarnation, isTimeout: true },
+        seen,
+      )
+      return
+    }
+    for (const address of [from, to])
+      if (!learnedFrom.has(address)) learnedFrom.set(address, observer)
+    const isConfirmation = learnedFrom.get(from) !== observer
+    // A confirmation is reported again as a suspicion if it is the first that some member hears.
+    const wasConfirmation = reporters.get(observer)
+    if (wasConfirmation === false || wasConfirmation === isConfirmation) return
+    reporters.set(observer, isConfirmation)
+    const suspicion = { kind: 'suspicion', observer, subject, incarnation, isConfirmation } as const
+    this.#report(suspicion, seen)
+  }
+
+  #restart(subject: string, member: Member, seen: Sighting): void {
+    if (member.status !== 'alive') {
+      member.status = 'alive'
+      member.incarnation = -1
+      member.failure = undefined
+      member.staleUntilNs = seen.sentNs + STALE_GOSSIP_NS
+    }
+    this.#report(
+      { kind: 'membership', observer: member.address, subject, state: 'alive', isRestart: true },
+      seen,
+    )
+  }
+}

@@ -1,0 +1,95 @@
+/** Tracks which name is at which address, and finds duplicate names and reused addresses. */
+import type { MemberState } from '../../readers/memberlist/stream.ts'
+import type { Sighting } from '../../readers/packets/packet.ts'
+import { RecentMap } from '../../readers/packets/recent-map.ts'
+import { type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
+import type { Ping } from './ping.ts'
+
+type Name = {
+  address: string
+  reportedNs: number
+  /** The last two addresses whose own packets used the name. */
+  user: string | undefined
+  previousUser: string | undefined
+}
+type Occupant = { readonly name: string; readonly sinceNs: number; lastNs: number }
+
+/** Identities are repeated for a diagnosis that keeps only recent observations. */
+const REPEAT_NS = 120e9
+/** A name that returns to its old address later than this has moved twice. */
+const CONFLICT_NS = 30e9
+
+export class NameTracker {
+  readonly #report: EvidenceSink
+  readonly #names = new RecentMap<string, Name>(MEMBERS_MAX)
+  readonly #occupants = new RecentMap<string, Occupant>(MEMBERS_MAX)
+
+  constructor(report: EvidenceSink) {
+    this.#report = report
+  }
+
+  /** `observer` states that the name is at this address. */
+  mention(observer: string, name: string, address: string, seen: Sighting): Name {
+    const entry =
+      this.#names.get(name) ??
+      this.#names.set(name, {
+        address,
+        reportedNs: -Infinity,
+        user: undefined,
+        previousUser: undefined,
+      })
+    if (entry.address !== address || seen.sentNs - entry.reportedNs > REPEAT_NS) {
+      entry.address = address
+      entry.reportedNs = seen.sentNs
+      this.#report({ kind: 'identity', observer, subject: name, address }, seen)
+    }
+    return entry
+  }
+
+  /** The member at this address uses the name itself. One change of address is a move; alternation is a conflict. */
+  use(name: string, address: string, seen: Sighting): void {
+    const { sentNs } = seen
+    const entry = this.mention(address, name, address, seen)
+    const occupant = this.#occupants.get(address)
+    if (entry.user !== address) {
+      const isRecent = sentNs - (occupant?.lastNs ?? -Infinity) < CONFLICT_NS
+      if (entry.user !== undefined && entry.previousUser === address && isRecent) {
+        this.#conflict(address, name, [address, entry.user], seen)
+      }
+      entry.previousUser = entry.user
+      entry.user = address
+    }
+    if (occupant?.name === name) occupant.lastNs = sentNs
+    else this.#occupants.set(address, { name, sinceNs: sentNs, lastNs: sentNs })
+  }
+
+  /** Compares the two member lists of a state sync. */
+  compare(
+    server: string,
+    own: readonly MemberState[],
+    offered: readonly MemberState[],
+    seen: Sighting,
+  ): void {
+    const established = new Map(own.map((member) => [member.name, member]))
+    for (const { name, address, status } of offered) {
+      const other = established.get(name)
+      if (status === 'alive' && other?.status === 'alive' && other.address !== address) {
+        this.#conflict(server, name, [other.address, address], seen)
+      }
+    }
+  }
+
+  /** Reports an unanswered ping if its target used another name both before and after it. */
+  checkTarget({ target, targetName, transit, ack }: Ping): void {
+    if (ack !== undefined || !targetName) return
+    const occupant = this.#occupants.get(target)
+    if (occupant === undefined || occupant.name === targetName) return
+    if (occupant.sinceNs < transit.sentNs && transit.sentNs < occupant.lastNs) {
+      this.#report({ kind: 'misdirected', observer: target, subject: targetName }, transit)
+    }
+  }
+
+  #conflict(observer: string, name: string, addresses: string[], seen: Sighting): void {
+    this.#report({ kind: 'name-conflict', observer, subject: name, addresses }, seen)
+  }
+}

@@ -1,0 +1,115 @@
+/** Captured frames in, observations out: removes copies, runs the packet observer, and accounts for every frame. */
+import { plural } from '../../figures/format.ts'
+import type { Decoder } from '../../readers/decoders/decoder.ts'
+import type { Frame } from '../../readers/packets/capture-reader.ts'
+import { Deduplicator } from '../../readers/packets/deduplicator.ts'
+import { BACKWARD_JUMP_S, type FrameSink } from '../../readers/packets/merge-captures.ts'
+import type { Sighting } from '../../readers/packets/packet.ts'
+import type { CoverageWarning, SourceCoverage } from '../model/coverage.ts'
+import type { Observation, ObservationSink } from '../model/observation.ts'
+import { captureWarnings, gapWarning, type NamedSummary } from './capture-warnings.ts'
+import type { Evidence } from './evidence.ts'
+import { type ObserverListener, PacketObserver } from './packet-observer.ts'
+
+export type PipelineOptions = {
+  readonly decoders: readonly Decoder[]
+  readonly hasKeys: boolean
+  readonly observe: ObservationSink
+  /** Ports that are known to carry gossip. */
+  readonly ports?: readonly number[]
+  readonly listener?: ObserverListener
+}
+
+export class PacketPipeline implements FrameSink {
+  readonly observer: PacketObserver
+  /** The time of the first frame. Nanoseconds count from it, because a double cannot hold them since 1970. */
+  fromS: number | undefined
+  #lastS = -Infinity
+  readonly #names: readonly string[]
+  readonly #options: PipelineOptions
+  readonly #gaps: CoverageWarning[] = []
+  readonly #copies = new Deduplicator((packet, seen) => this.observer.add(packet, seen))
+
+  /** `names` are those of the captures, by index. */
+  constructor(names: readonly string[], options: PipelineOptions) {
+    const { decoders, listener, ports } = options
+    this.#names = names
+    this.#options = options
+    const onEvidence = (evidence: Evidence, seen: Sighting) => this.#observe(evidence, seen)
+    this.observer = new PacketObserver(decoders, { ...listener, onEvidence }, ports)
+  }
+
+  add({ packet, number }: Frame, atS: number, capture: number): void {
+    this.fromS ??= atS
+    if (atS < this.#lastS - BACKWARD_JUMP_S) {
+      this.observer.counts.add('out-of-order', 1)
+      return
+    }
+    this.#lastS = Math.max(this.#lastS, atS)
+    if (!this.#copies.add(packet, this.nanosecondsAt(atS), capture, number))
+      this.observer.counts.add('duplicate', 1)
+  }
+
+  gap(fromS: number, toS: number): void {
+    this.flush()
+    this.#gaps.push(gapWarning(fromS, toS))
+  }
+
+  /** For a live capture: no more frames from before this time will come. */
+  advance(atS: number): void {
+    this.observer.advance(this.#copies.advance(this.nanosecondsAt(atS)), false)
+  }
+
+  /** Reports everything that is still held back. */
+  flush(): void {
+    const lastNs = this.nanosecondsAt(this.#lastS)
+    this.#copies.advance(Infinity)
+    this.observer.probes.closeAnswered(lastNs)
+    this.observer.advance(lastNs, true)
+  }
+
+  secondsAt(atNs: number): number {
+    return (this.fromS ?? 0) + atNs / 1e9
+  }
+
+  nanosecondsAt(atS: number): number {
+    return Math.round((atS - (this.fromS ?? 0)) * 1e9)
+  }
+
+  coverage(captures: readonly NamedSummary[]): SourceCoverage {
+    const { counts, probes } = this.observer
+    const { understood, ...rest } = counts.packets
+    const skipped: Record<string, number> = {}
+    for (const byReason of [rest, ...captures.map((capture) => capture.skipped)]) {
+      for (const [reason, count] of Object.entries(byReason)) {
+        if (count > 0) skipped[reason] = (skipped[reason] ?? 0) + count
+      }
+    }
+    const totals = {
+      understood,
+      skipped,
+      hasKeys: this.#options.hasKeys,
+      isOneSided: probes.isOneSided,
+    }
+    return {
+      source: captures.length === 1 ? (this.#names[0] ?? '') : plural(captures.length, 'capture'),
+      unit: 'packets',
+      read: captures.reduce((sum, { frames }) => sum + frames, 0),
+      understood,
+      skipped,
+      products: [...counts.products],
+      unrecognized: [],
+      warnings: [...captureWarnings(captures, totals), ...this.#gaps],
+      fromS: this.fromS,
+      toS: this.fromS === undefined ? undefined : this.#lastS,
+    }
+  }
+
+  #observe(evidence: Evidence, { sentNs, capture, frame }: Sighting): void {
+    // Completed in place: a copy for every probe is expensive.
+    const observation = evidence as Evidence & { atS: number; ref: Observation['ref'] }
+    observation.atS = this.secondsAt(sentNs)
+    observation.ref = { source: this.#names[capture] ?? '', packet: frame }
+    this.#options.observe(observation)
+  }
+}

@@ -1,0 +1,79 @@
+/** A ping and all packets that belong to it. */
+import type { Sighting, Transit } from '../../readers/packets/packet.ts'
+import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
+
+export type Ping = {
+  readonly prober: string
+  readonly target: string
+  readonly targetName: string | undefined
+  readonly sequence: number
+  /** The first packet of the probe that was captured. `transit` belongs to it. */
+  readonly seenAs: 'ping' | 'ping-req' | 'tcp-ping'
+  readonly transit: Sighting
+  /** Counts the prober's probe cycles; null if the ping is relayed or was not captured. */
+  cycle: number | null
+  /** Set for a ping on behalf of another member. */
+  request: RelayAttempt | undefined
+  /** The target's direct ack, however late. */
+  ack: Transit | undefined
+  readonly relays: RelayAttempt[]
+  /** When the prober gave up on the direct ack and turned to relays or TCP. */
+  fallbackNs: number | undefined
+  hasTcpAck: boolean
+  /** The target sent a datagram that could not be decoded and may have been the ack. */
+  hasUnreadableReply: boolean
+  /** The first ack within the cycle, on any path. */
+  answer: { readonly atNs: number; readonly by: 'target' | 'relay' | 'stream' } | undefined
+  /** When the cycle was closed, usually by the prober's next ping. */
+  closedNs: number | undefined
+}
+
+export type RelayAttempt = {
+  readonly relay: string
+  readonly target: string
+  readonly transit: Transit
+  /** The relay's ping to the target. */
+  ping: Ping | undefined
+  answer: { readonly kind: 'ack' | 'nack'; readonly transit: Transit } | undefined
+}
+
+/** The outcome as a run's probe table has it. */
+export function cycleOutcome({ answer }: Ping): 'acked' | 'acked-indirect' | 'timed-out' {
+  if (answer === undefined) return 'timed-out'
+  return answer.by === 'target' ? 'acked' : 'acked-indirect'
+}
+
+const UNANSWERED_MAX = 10_000
+
+/** The most recent cycles without an ack, or whose prober had already asked relays when it read the direct ack. */
+export class UnansweredLog {
+  readonly pings: Ping[] = []
+
+  add(ping: Ping): void {
+    const { answer, relays } = ping
+    if (answer !== undefined && (answer.by !== 'target' || relays.length === 0)) return
+    if (this.pings.push(ping) > UNANSWERED_MAX) this.pings.splice(0, UNANSWERED_MAX / 2)
+  }
+}
+
+/** The stored form, including acks that came after the cycle. */
+export function unansweredPing(ping: Ping, secondsAt: (atNs: number) => number): UnansweredPing {
+  const hop = ({ sentNs, arrivesNs }: Transit): Hop => ({
+    sentAtS: secondsAt(sentNs),
+    arrivedAtS: arrivesNs === null ? null : secondsAt(arrivesNs),
+  })
+  const hopOrNull = (transit: Transit | undefined) => (transit === undefined ? null : hop(transit))
+  return {
+    agent: ping.prober,
+    target: ping.target,
+    ping: hop(ping.transit),
+    answer: hopOrNull(ping.ack),
+    relays: ping.relays.map(({ relay, transit, ping: relayed, answer }) => ({
+      relay,
+      request: hop(transit),
+      ping: hopOrNull(relayed?.transit),
+      answer: hopOrNull(relayed?.ack),
+      word: answer === undefined ? null : { kind: answer.kind, ...hop(answer.transit) },
+    })),
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Judges a settled ping. A capture sees packets at one point: an ack in it may have been lost further on, and relays
+ * are visible only near the prober. The prober's own reaction, its fallback, therefore outranks a captured ack.
+ */
+import type { Evidence } from './evidence.ts'
+import type { Ping } from './ping.ts'
+
+type Outcome = Extract<Evidence, { kind: 'probe' }>['outcome']
+
+/** The longest default probe timeout: that of memberlist's WAN profile. */
+const PROBE_TIMEOUT_S_MAX = 3
+
+/** Undefined if the capture cannot show how the probe ended. */
+export function probeEvidence(ping: Ping, isOneSided: boolean): Evidence | undefined {
+  const { prober: observer, target: subject, transit, ack, request } = ping
+  if (ping.seenAs === 'ping-req') return { kind: 'ping-req', observer, subject }
+  const nackNs = request?.answer?.kind === 'nack' ? request.answer.transit.sentNs : undefined
+  const timeoutNs = ping.fallbackNs ?? nackNs
+  const ackNs = ack?.arrivesNs ?? undefined
+  if (ackNs === undefined && timeoutNs === undefined && (isOneSided || ping.hasUnreadableReply))
+    return undefined
+  const isAckMissed = ackNs === undefined || (timeoutNs !== undefined && ackNs < timeoutNs)
+  const rttS = isAckMissed ? undefined : (ackNs - transit.sentNs) / 1e9
+  const isAcked = timeoutNs === undefined && rttS !== undefined && rttS < PROBE_TIMEOUT_S_MAX
+  const outcome = isAcked ? 'acked' : fallbackOutcome(ping, rttS !== undefined)
+  return { kind: 'probe', observer, subject, outcome, rttS, isRelayed: request !== undefined }
+}
+
+function fallbackOutcome(ping: Ping, hasLateAck: boolean): Outcome {
+  const { relays, closedNs = Infinity, answer } = ping
+  if (hasLateAck && answer?.by === 'target') return 'no-direct-ack'
+  const hasIndirectAck = relays.some(
+    ({ answer }) => answer?.kind === 'ack' && (answer.transit.arrivesNs ?? Infinity) < closedNs,
+  )
+  if (hasIndirectAck) return 'indirect'
+  if (ping.hasTcpAck) return hasLateAck ? 'no-direct-ack' : 'tcp-only'
+  return relays.length > 0 || ping.request !== undefined ? 'failed' : 'no-direct-ack'
+}

@@ -1,0 +1,34 @@
+/** Socket addresses as text: `10.0.0.1:7946`, `[fd00::1]:7946`. */
+import { cachedText, uint8, uint16 } from './bytes.ts'
+
+/** The port, then the host. */
+const scratch = new Uint8Array(18)
+const format = cachedText((bytes) => `${formatHost(bytes.subarray(2))}:${uint16(bytes, 0)}`)
+
+export function addressAt(bytes: Uint8Array, at: number, hostBytes: 4 | 16, port: number): string {
+  scratch[0] = port >> 8
+  scratch[1] = port
+  for (let index = 0; index < hostBytes; index++) scratch[2 + index] = uint8(bytes, at + index)
+  return format(scratch, 0, 2 + hostBytes)
+}
+
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'))
+}
+
+export function portOf(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1))
+}
+
+export function isAddress(text: string): boolean {
+  return /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\]):\d+$/.test(text)
+}
+
+/** An IPv4-mapped IPv6 address is written as IPv4. */
+function formatHost(bytes: Uint8Array): string {
+  if (bytes.length === 4) return bytes.join('.')
+  const isMapped = bytes.every((byte, at) => at >= 12 || byte === (at < 10 ? 0 : 0xff))
+  if (isMapped) return bytes.subarray(12).join('.')
+  const groups = Array.from({ length: 8 }, (_, group) => uint16(bytes, 2 * group).toString(16))
+  return new URL(`http://[${groups.join(':')}]`).hostname
+}

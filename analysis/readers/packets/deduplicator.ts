@@ -1,0 +1,116 @@
+/**
+ * Merges the copies of a packet: before and after routing, bridging, tunnelling or NAT, and in the captures of both
+ * ends. Each packet is held back until no more copies are expected.
+ */
+import { hasAt, hashBytes, mix } from './bytes.ts'
+import type { Packet, Sighting } from './packet.ts'
+import { Queue } from './queue.ts'
+
+type Held = {
+  packet: Packet
+  inside: Sighting['inside']
+  readonly sentNs: number
+  arrivesNs: number
+  readonly capture: number
+  readonly frame: number
+  readonly key: number
+  /** The previous packet with the same key. */
+  older: Held | undefined
+}
+
+/** Longer than a one-way trip between two capture points. */
+const HOLD_NS = 500e6
+/** Shorter than a gossip interval or a TCP retransmission timeout, after which the same bytes are really sent again. */
+const SAME_CAPTURE_NS = 20e6
+const HELD_MAX = 50_000
+const CANDIDATES_MAX = 16
+
+/** Hashes the fields that routers and NAT leave unchanged into a non-negative 30-bit integer. */
+export function fingerprint(packet: Packet): number {
+  const { payload, ipId, sequence, acknowledged, flags } = packet
+  const hash = mix(mix(hashBytes(payload, 0, payload.length), ipId), flags)
+  return mix(mix(hash, sequence), acknowledged) >>> 2
+}
+
+/** Whether an IP ID or random TCP sequence number distinguishes the packet from others with the same payload. */
+export function hasIdentifier({ ipId, sequence, acknowledged }: Packet): boolean {
+  return ipId !== 0 || sequence > 0xffff || acknowledged > 0xffff
+}
+
+export class Deduplicator {
+  readonly #emit: (packet: Packet, sighting: Sighting) => void
+  readonly #queue = new Queue<Held>()
+  readonly #newest = new Map<number, Held>()
+
+  constructor(emit: (packet: Packet, sighting: Sighting) => void) {
+    this.#emit = emit
+  }
+
+  /** Takes packets in time order. Returns false for a copy. */
+  add(packet: Packet, atNs: number, capture: number, frame: number): boolean {
+    this.advance(atNs)
+    const key = fingerprint(packet)
+    const older = this.#newest.get(key)
+    let candidate = older
+    for (let tried = 0; candidate !== undefined && tried < CANDIDATES_MAX; tried++) {
+      if (isCopy(candidate, packet, atNs, capture)) {
+        merge(candidate, packet, atNs)
+        return false
+      }
+      candidate = candidate.older
+    }
+    const held: Held = {
+      packet,
+      inside: undefined,
+      sentNs: atNs,
+      arrivesNs: atNs,
+      capture,
+      frame,
+      key,
+      older,
+    }
+    this.#newest.set(key, held)
+    this.#queue.push(held)
+    return true
+  }
+
+  /** Emits the packets that have waited long enough. Returns the time up to which all have been emitted. */
+  advance(nowNs: number): number {
+    for (let held = this.#queue.first; held !== undefined; held = this.#queue.first) {
+      if (Math.abs(nowNs - held.sentNs) <= HOLD_NS && this.#queue.length < HELD_MAX) break
+      this.#queue.dropFirst()
+      if (this.#newest.get(held.key) === held) this.#newest.delete(held.key)
+      held.older = undefined
+      const { packet, sentNs, arrivesNs, capture, frame, inside } = held
+      this.#emit(packet, { sentNs, arrivesNs, capture, frame, inside })
+    }
+    return nowNs - HOLD_NS
+  }
+}
+
+function isCopy(held: Held, packet: Packet, atNs: number, capture: number): boolean {
+  const first = held.packet
+  // Gossip sends one payload to several peers, so only an identifier shows that an address was translated.
+  const isSameFlow = first.from === packet.from && first.to === packet.to
+  if (!isSameFlow && !hasIdentifier(packet)) return false
+  const windowNs = capture !== held.capture || packet.ipId !== 0 ? HOLD_NS : SAME_CAPTURE_NS
+  return (
+    Math.abs(atNs - held.sentNs) <= windowNs &&
+    first.ipId === packet.ipId &&
+    first.sequence === packet.sequence &&
+    first.icmp === packet.icmp &&
+    first.length === packet.length &&
+    hasAt(first.payload, 0, packet.payload)
+  )
+}
+
+/** The public addresses are the source after translation and the destination before it. */
+function merge(held: Held, copy: Packet, atNs: number): void {
+  const { packet } = held
+  held.arrivesNs = Math.max(held.arrivesNs, atNs)
+  if (packet.from === copy.from && packet.to === copy.to) return
+  // An ICMP error travels against the direction of the packet that it quotes.
+  const [before, after] = copy.icmp === undefined ? [packet, copy] : [copy, packet]
+  held.inside = { from: held.inside?.from ?? before.from, to: after.to }
+  held.packet = { ...packet, from: after.from, to: before.to }
+}

@@ -1,0 +1,144 @@
+/**
+ * Merges captures into one stream in time order. A first pass finds each capture's time span and clock offset. The
+ * second keeps open only the captures that overlap.
+ */
+import { type Capture, CaptureReader, type CaptureSummary, type Frame } from './capture-reader.ts'
+import { ClockSample, clockOffsets } from './clock-offsets.ts'
+
+/** A range of frames in time order. A file has several if captures were concatenated. */
+export type Section = {
+  readonly capture: number
+  readonly firstFrame: number
+  lastFrame: number
+  readonly fromS: number
+  /** The seconds by which its clock is ahead. */
+  offsetS: number
+}
+
+export interface FrameSink {
+  add(frame: Frame, atS: number, capture: number): void
+  /** No capture covers this time. */
+  gap(fromS: number, toS: number): void
+}
+
+/** Frames from different interfaces or queues are out of order by less than this. */
+export const BACKWARD_JUMP_S = 1
+const SECTIONS_PER_CAPTURE_MAX = 32
+const GAP_S = 10
+
+export async function mergeCaptures(
+  captures: readonly Capture[],
+  sink: FrameSink,
+): Promise<{ readonly summaries: CaptureSummary[]; readonly sections: Section[] }> {
+  const { summaries, sections } = await survey(captures)
+  const waiting = sections
+    .map((section) => new Cursor(captures[section.capture] as Capture, section))
+    .sort((one, other) => other.atS - one.atS)
+  let lastS = Number.NaN
+  try {
+    // The cursor with the earliest frame is the last.
+    for (let cursor = waiting.pop(); cursor !== undefined; cursor = waiting.pop()) {
+      if (cursor.atS - lastS > GAP_S && !cursor.isOpen && !waiting.some(({ isOpen }) => isOpen)) {
+        sink.gap(lastS, cursor.atS)
+      }
+      lastS = cursor.atS
+      if (!cursor.emitOne(sink) && !(await cursor.refill())) continue
+      const { atS } = cursor
+      waiting.splice(waiting.findLastIndex((other) => other.atS >= atS) + 1, 0, cursor)
+    }
+  } finally {
+    for (const cursor of waiting) await cursor.close()
+  }
+  return { summaries, sections }
+}
+
+async function survey(captures: readonly Capture[]): ReturnType<typeof mergeCaptures> {
+  const summaries: CaptureSummary[] = []
+  const sections: (Section & { readonly sample: ClockSample })[] = []
+  for (const [capture, source] of captures.entries()) {
+    const reader = new CaptureReader()
+    const limit = sections.length + SECTIONS_PER_CAPTURE_MAX
+    let section: (typeof sections)[number] | undefined
+    let lastS = 0
+    for await (const chunk of source.open()) {
+      for (const frame of reader.push(chunk)) {
+        const { atS, number } = frame
+        if (!section || (atS < lastS - BACKWARD_JUMP_S && sections.length < limit)) {
+          section = {
+            capture,
+            firstFrame: number,
+            lastFrame: number,
+            fromS: atS,
+            offsetS: 0,
+            sample: new ClockSample(),
+          }
+          sections.push(section)
+        }
+        section.lastFrame = number
+        section.sample.add(frame)
+        lastS = atS
+      }
+    }
+    summaries.push(reader.summary())
+  }
+  const offsets = clockOffsets(sections.map(({ sample }) => sample))
+  return {
+    summaries,
+    sections: sections.map(({ sample: _, ...section }, index) => ({
+      ...section,
+      offsetS: offsets[index] ?? 0,
+    })),
+  }
+}
+
+class Cursor {
+  isOpen = false
+  readonly #section: Section
+  readonly #batches: AsyncGenerator<Frame[], void>
+  #batch: Frame[] = []
+  #next = 0
+
+  constructor(capture: Capture, section: Section) {
+    this.#section = section
+    this.#batches = batchesOf(capture, section)
+  }
+
+  /** The corrected time of the next frame. */
+  get atS(): number {
+    return (this.#batch[this.#next]?.atS ?? this.#section.fromS) - this.#section.offsetS
+  }
+
+  /** Returns whether another frame is ready. */
+  emitOne(sink: FrameSink): boolean {
+    const frame = this.#batch[this.#next]
+    if (frame !== undefined) sink.add(frame, this.atS, this.#section.capture)
+    return ++this.#next < this.#batch.length
+  }
+
+  /** Returns false at the end of the section. */
+  async refill(): Promise<boolean> {
+    const next = await this.#batches.next()
+    this.#batch = next.done ? [] : next.value
+    this.#next = 0
+    this.isOpen = !next.done
+    return this.isOpen
+  }
+
+  async close(): Promise<void> {
+    await this.#batches.return()
+  }
+}
+
+async function* batchesOf(
+  capture: Capture,
+  { firstFrame, lastFrame }: Section,
+): AsyncGenerator<Frame[], void> {
+  const reader = new CaptureReader()
+  for await (const chunk of capture.open()) {
+    const frames = reader
+      .push(chunk)
+      .filter(({ number }) => firstFrame <= number && number <= lastFrame)
+    if (frames.length > 0) yield frames
+    if (frames.at(-1)?.number === lastFrame) return
+  }
+}
