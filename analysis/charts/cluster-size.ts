@@ -24,15 +24,15 @@ export function clusterSizeChart(
   const last = sizes.at(-1)
   const told = last === undefined ? sizes : [...sizes, { ...last, atS: durationS }]
   const series = [
-    sizeLine('who sees most', 'third', told, ({ most }) => most),
+    sizeLine('largest view', 'third', told, ({ most }) => most),
     sizeLine('median', 'first', told, ({ median }) => median),
-    sizeLine('who sees fewest', 'dead', told, ({ least }) => least),
+    sizeLine('smallest view', 'dead', told, ({ least }) => least),
   ]
   const range = { fromS: 0, toS: durationS }
   return {
     id: 'cluster-size',
-    title: 'The cluster’s size as its members see it',
-    summary: `Of ${plural(members.length, 'member')}, somebody saw only ${least}, itself included.${faultSummary(faults)}`,
+    title: 'Cluster size reported by members',
+    summary: `The smallest view had ${least} of ${plural(members.length, 'member')}, including the observer.${faultSummary(faults)}`,
     heightPx: 260,
     option: baseOption({
       legend: legend(series),

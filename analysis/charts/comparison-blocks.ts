@@ -24,8 +24,8 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
     id: `comparison-blocks-${idOf(metric.metric)}`,
     title: `${metric.title}, change by block`,
     summary:
-      `In ${higher} of ${plural(blocks.length, 'block')} the candidate is higher; over all of them ` +
-      `${changeText(metric, change)}, 95 % interval ${changeIntervalText(metric, interval)} (the band). ` +
+      `In ${higher} of ${plural(blocks.length, 'block')} the candidate is higher. Overall change: ` +
+      `${changeText(metric, change)} (95 % interval: ${changeIntervalText(metric, interval)}). ` +
       'Dashed lines are the margin.',
     heightPx: 280,
     option: baseOption({

@@ -39,10 +39,10 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
   const wide = rows.filter(({ interval }) => interval.some((end) => Math.abs(end) > extent)).length
   return {
     id: 'comparison-changes',
-    title: 'What changed',
+    title: 'Change by metric',
     summary:
-      `Candidate against base with 95 % intervals; in the band, a change is smaller than the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}.` +
-      (wide === 0 ? '' : ' What reaches the edge goes on beyond it.'),
+      `Candidate relative to base, with 95 % intervals. The shaded band is the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}.` +
+      (wide === 0 ? '' : ' Bars that reach the edge are truncated.'),
     heightPx: rows.length * ROW_PX + 60,
     option: baseOption({
       legend: { show: false },

@@ -49,10 +49,10 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
   const [base, candidate] = curves
   return {
     id: 'comparison-cumulative',
-    title: 'Round trips of both, up to p99',
+    title: 'RTT distribution up to p99',
     summary:
       `${plural(base.of.totalCount, 'round trip')} of the base and ${plural(candidate.of.totalCount, 'round trip')} of the candidate, all runs together. ` +
-      'The curve that lies further left is faster, as far as the machine was the same for both.',
+      'The curve further left is faster, provided that machine load was the same.',
     heightPx: 280,
     option: baseOption({
       legend: legend(series),
@@ -84,9 +84,9 @@ function tailChart(curves: readonly [Curve, Curve]): Chart {
   )
   return {
     id: 'comparison-tail',
-    title: 'Tails of both, by percentile',
+    title: 'Tail latency by percentile',
     summary:
-      'Each step to the right is ten times rarer. Single slow round trips make the right end: it differs also between identical builds.',
+      'Each step to the right is ten times rarer. The right end rests on a few samples and varies even between identical builds.',
     heightPx: 280,
     option: baseOption({
       legend: legend(series),

@@ -49,13 +49,13 @@ export function runsChart(
   const { min: _, ...fromAnywhere } = linearAxis(format)
   return {
     id: `comparison-runs-${idOf(metric.metric)}`,
-    title: `${metric.title}, run by run`,
+    title: `${metric.title} by run`,
     summary:
       `${plural(base.length, 'run')} of base around ${metricText(metric.unit, metric.baseLevel)}, ` +
       `${plural(candidate.length, 'run')} of candidate around ${metricText(metric.unit, metric.candidateLevel)}. ` +
       (isTimed(sides)
-        ? 'Runs stand in the order in which they were measured; both sides moving together is the machine.'
-        : 'When they were measured is not known: runs stand side by side.'),
+        ? 'Runs are in measurement order. When both sides move together, the cause is the machine.'
+        : 'The measurement order is unknown, so runs are shown side by side.'),
     heightPx: 280,
     option: baseOption({
       legend: legend(series),

@@ -42,9 +42,9 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
       title: 'Change by quantile',
       summary:
         (hasBands
-          ? `At ${outside.length} of ${points.length} quantiles the 95 % band leaves zero out${whereText(outside)}. `
+          ? `At ${outside.length} of ${points.length} quantiles the 95 % band excludes zero${whereText(outside)}. `
           : 'Too few runs for bands. ') +
-        `Bands come from drawing ${paired ? 'blocks' : 'runs'} again and again (${runs.base} + ${runs.candidate} runs), each quantile by itself: of twenty of identical builds, one leaves its band.${isCut ? ' What reaches the edge goes on beyond it.' : ''}`,
+        `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isCut ? ' Bands that reach the edge are truncated.' : ''}`,
       heightPx: 280,
       option: baseOption({
         legend: legend(hasBands ? series.slice(1) : series.slice(2)),

@@ -198,8 +198,8 @@ function summarize({ order, points }: History, { spreads, steps, unit }: History
       ? `${plural(medians.length, 'run')}, ${extent}`
       : `The runs of ${plural(medians.length, 'point')} and their medians, ${extent}`
   const found = steps.length === 0 ? 'no change point' : plural(steps.length, 'change point')
-  const hollow = points.some(({ dirty }) => dirty) ? ' Hollow: of a working tree with changes.' : ''
-  return `${what}; ${found}.${hollow} The axis begins where the data does.`
+  const hollow = points.some(({ dirty }) => dirty) ? ' Hollow points had uncommitted changes.' : ''
+  return `${what}; ${found}.${hollow} The axis may not start at zero.`
 }
 
 function pointTable({ order, points }: History, series: HistorySeries): Chart['table'] {

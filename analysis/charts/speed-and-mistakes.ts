@@ -33,8 +33,8 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
   const unseen = places.filter(({ isUnseen }) => isUnseen).length
   return {
     id: 'speed-and-mistakes',
-    title: 'How fast, and how often wrong',
-    summary: `Lower left is better. Across: from the kill of a member until all who are left have declared it dead. Up: healthy members that somebody declared dead, in 1,000 member-hours. Bars are 95 % intervals over runs${unseen === 0 ? '' : `; a dot at the bottom: no mistake was seen, and the bar ends at how many there may be at most`}.`,
+    title: 'Detection time and false positives',
+    summary: `Lower left is better. Full detection time runs from a crash until every survivor has declared the member dead. False positives are healthy members declared dead. Bars are 95 % intervals over runs${unseen === 0 ? '' : '; a dot at the bottom had no false positives, and its bar shows the upper bound'}.`,
     heightPx: 420,
     option: baseOption({
       grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
@@ -43,7 +43,7 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
       xAxis: {
         ...linearAxis('duration-short'),
         max: round(axisEnd(longestS)),
-        name: 'until all know of a crash',
+        name: 'full detection time',
         nameLocation: 'middle',
         nameGap: 26,
       },
@@ -52,7 +52,7 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
         type: 'log',
         min,
         max: 10 ** Math.ceil(most),
-        name: 'healthy declared dead, in 1,000 member-hours',
+        name: 'false positives per 1,000 member-hours',
         nameLocation: 'end',
         nameTextStyle: { align: 'left', color: color('muted') },
         axisLabel: { color: color('muted'), formatter: fn(min < 1 ? 'number' : 'count') },
@@ -60,7 +60,7 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
       series,
     }),
     table: {
-      columns: ['', 'crashes', 'missed', 'known to all', '95 %', 'healthy declared dead', '95 %'],
+      columns: ['', 'crashes', 'missed', 'full detection', '95 %', 'healthy declared dead', '95 %'],
       rows: places.map(({ point, delay, mistakes, isUnseen }) => [
         point.name,
         plural(point.crashes, 'crash', 'crashes'),

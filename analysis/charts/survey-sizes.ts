@@ -41,16 +41,16 @@ export function surveySizesChart(points: readonly MeasuredPoint[]): Chart | unde
 function ofOne({ point, nodes, sizes, lowest }: Told): Chart {
   const runs = plural(point.records.length, 'run')
   const series = [
-    sizeLine('who sees most', 'third', sizes, ({ most }) => most),
+    sizeLine('largest view', 'third', sizes, ({ most }) => most),
     sizeLine('median', 'first', sizes, ({ median }) => median),
-    sizeLine('who sees fewest', 'second', sizes, ({ least }) => least),
-    sizeLine('fewest in any run', 'dead', sizes, (size) => size.lowest),
+    sizeLine('smallest view', 'second', sizes, ({ least }) => least),
+    sizeLine('minimum of all runs', 'dead', sizes, (size) => size.lowest),
   ]
   return chartOf(series, sizes, {
-    summary: `Means over ${runs}. In one, somebody saw only ${lowest} of ${plural(nodes, 'member')}, itself included.`,
+    summary: `Means over ${runs}. The smallest view in any run had ${lowest} of ${plural(nodes, 'member')}, including the observer.`,
     yAxis: sizeAxis(lowest, nodes),
     table: {
-      columns: ['at', 'most', 'median', 'fewest', 'fewest in any run'],
+      columns: ['at', 'most', 'median', 'fewest', 'minimum of all runs'],
       rows: changesOf(sizes).map(({ atS, most, median, least, lowest: worst }) => [
         atS.toFixed(1),
         ...[most, median, least, worst].map(formatNumber),
@@ -73,10 +73,10 @@ function ofSeveral(told: readonly Told[], points: number): Chart {
   const others = points - told.length
   const [longest] = told.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
   return chartOf(series, longest?.sizes ?? [], {
-    summary: `What whoever sees fewest members sees of the cluster, in the mean over runs.${others === 0 ? '' : ` The other ${plural(others, 'point')} disagreed less, or never.`}`,
+    summary: `Smallest cluster size that any member reports, averaged over runs.${others === 0 ? '' : ` Not shown: ${plural(others, 'point')} with less disagreement.`}`,
     yAxis: { ...linearAxis('percent'), min: round(axisStart(lowest, 1)), max: 1 },
     table: {
-      columns: ['', 'least, in the mean over runs', 'fewest members that anybody saw in any run'],
+      columns: ['', 'smallest view, mean over runs', 'smallest view in any run'],
       rows: told.map((one) => [
         one.point.name,
         formatPercent(Math.min(...one.sizes.map(shareOf(one)))),
@@ -93,7 +93,7 @@ function chartOf(
 ): Chart {
   return {
     id: 'cluster-size',
-    title: 'The cluster’s size as its members see it',
+    title: 'Cluster size reported by members',
     summary,
     heightPx: 260,
     option: baseOption({

@@ -20,9 +20,11 @@ const HEAD_PX = 62
 const NAMED_MAX = 12
 /** Lines between cells would hide smaller ones. */
 const LINED_MAX = 60
+/** More column labels than this fit only at an angle. */
+const LEVEL_LABELS_MAX = 8
 
 type Shown = { readonly name: string; readonly hue: ColorName; readonly mark: CellMark }
-const UNKNOWN: Shown = { name: 'not known', hue: 'faint', mark: 'none' }
+const UNKNOWN: Shown = { name: 'unknown', hue: 'faint', mark: 'none' }
 const GONE: Shown = { name: 'left', hue: 'left', mark: 'dash' }
 const SHOWN: Readonly<Record<Exclude<MemberStatus, 'alive'>, Shown>> = {
   suspect: { name: 'suspect', hue: 'suspect', mark: 'question' },
@@ -76,8 +78,8 @@ export function viewMatrix({ members, views }: Standing): Chart {
   }
   return {
     id: 'view-matrix',
-    title: 'Who thinks what of whom',
-    summary: 'A row for who thinks, a column for of whom. Click a name, or a doubt.',
+    title: 'Membership views',
+    summary: 'Rows are observers, columns are peers. Click a member or a marked cell.',
     heightPx: Math.round(HEAD_PX + rowPx * members.length),
     option: baseOption({
       legend: legend(series),
@@ -86,12 +88,16 @@ export function viewMatrix({ members, views }: Standing): Chart {
         ...{ show: true, borderWidth: 0, backgroundColor: color('alive') },
       },
       tooltip: { trigger: 'item', formatter: '{b}' },
-      xAxis: { ...axis, position: 'top' },
+      xAxis: {
+        ...axis,
+        position: 'top',
+        axisLabel: { ...axis.axisLabel, rotate: members.length > LEVEL_LABELS_MAX ? 45 : 0 },
+      },
       yAxis: { ...axis, inverse: true },
       series: [...series, { ...cells('', 'background', empty), silent: true }],
     }),
     table: {
-      columns: ['member', 'is', 'to'],
+      columns: ['member', 'state', 'observers'],
       rows: [...Map.groupBy(doubts, ({ of, shown }) => `${names[of]} ${shown.name}`).values()].map(
         (own) => [
           names[own[0]?.of ?? 0] ?? '',

@@ -25,12 +25,12 @@ export type RunsFigure = {
 
 /** In the order in which they matter. */
 export const RUNS_FIGURES = {
-  firstSuspicion: stage('first suspicion of a crash', 'noticed', 'firstSuspectS'),
-  firstVerdict: stage('first verdict', 'verdict', 'firstDeadS'),
-  lastVerdict: stage('last member’s verdict', 'known to all', 'allDeadS'),
+  firstSuspicion: stage('first suspicion of a crash', 'first suspicion', 'firstSuspectS'),
+  firstVerdict: stage('first detection', 'first detection', 'firstDeadS'),
+  lastVerdict: stage('full detection time', 'full detection', 'allDeadS'),
   healing: (records: readonly RunRecord[]) => {
     const times = records.flatMap((record) => healingsOf(record.faults)?.agreedAfterS?.mean ?? [])
-    return meanOf('until all agree again', 'agreed again', 'seconds', estimateMeanDuration(times))
+    return meanOf('time to reconverge', 'reconverged', 'seconds', estimateMeanDuration(times))
   },
   falseSuspicions: rate(
     'false suspicions',
@@ -41,12 +41,17 @@ export const RUNS_FIGURES = {
   falseDeaths: rate('healthy declared dead', 'declared dead', healthyDeaths),
   newsAge: (records: readonly RunRecord[]) => {
     const ages = records.flatMap(({ witnessed }) => witnessed?.newsAge.dead.p50 ?? [])
-    return meanOf('age of a death’s news', 'news age', 'seconds', estimateMeanDuration(ages))
+    return meanOf(
+      'failure dissemination time',
+      'dissemination',
+      'seconds',
+      estimateMeanDuration(ages),
+    )
   },
-  messages: each('messages a member sends a second', 'messages/s', 'count', ({ messages }) => {
+  messages: each('messages per member per second', 'messages/s', 'count', ({ messages }) => {
     return messages?.sentPerMemberPerSecond
   }),
-  bytes: each('sent by a member, a second', 'sent/s', 'bytes', ({ messages }) => {
+  bytes: each('bytes per member per second', 'sent/s', 'bytes', ({ messages }) => {
     return messages?.bytesPerMemberPerSecond
   }),
 } as const satisfies Readonly<
@@ -136,7 +141,7 @@ function rate(
     const theory = first && expectedIn(first.record)
     const expected = first && theory !== undefined && (theory / first.hours) * MEMBER_HOURS
     return {
-      name: `${what} in 1,000 member-hours`,
+      name: `${what} per 1,000 member-hours`,
       short,
       unit: 'count',
       mean: estimate.perHour * MEMBER_HOURS,

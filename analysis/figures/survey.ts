@@ -71,19 +71,19 @@ export function soonest(
   )
   if (first === undefined || others.length === 0) return undefined
   const isClear = others.every(({ lastVerdict }) => isBelow(first.lastVerdict, lastVerdict))
-  if (!isClear) return { isBetter: false, text: 'Nobody is sooner than all others beyond doubt' }
+  if (!isClear) return { isBetter: false, text: 'No configuration is significantly fastest' }
   const { name, figures, missed } = first.point
-  const sooner = `${name} has crashes known to all soonest`
+  const sooner = `${name} has the shortest full detection time`
   if (missed > 0) return { isBetter: false, text: `${sooner}, and missed ${missed}` }
   const rarer = others.filter(({ point }) => isWrongMoreOften(figures, point.figures))
   if (rarer.length === 0) {
-    return { isBetter: true, text: `${sooner}, and is not wrong more often` }
+    return { isBetter: true, text: `${sooner}, and no more false positives than the others` }
   }
   const rarerNames =
     rarer.length === others.length
       ? 'all others'
       : rarer.map(({ point }) => `“${point.name}”`).join(' and ')
-  return { isBetter: false, text: `${sooner}, and is wrong more often than ${rarerNames}` }
+  return { isBetter: false, text: `${sooner}, but more false positives than ${rarerNames}` }
 }
 
 function isBelow({ interval }: RunsFigure, other: RunsFigure): boolean {

@@ -40,7 +40,7 @@ export function bisectionDocument(bisection: Bisection): Document {
       id,
       plural(commits.length, 'commit'),
       `margin ${percent(margin)}`,
-      `${alternatives(looks)} blocks a commit`,
+      `${alternatives(looks)} blocks per commit`,
       `seed ${seed}`,
     ],
     blocks: presentOf([
@@ -49,7 +49,7 @@ export function bisectionDocument(bisection: Bisection): Document {
       asideOf(
         steps.length === 0
           ? ''
-          : 'Changes are against GOOD. Their intervals are wider than 95 %, so that all verdicts together are right with 95 %.',
+          : 'Changes are relative to GOOD. Each interval is wider than 95 %, so that all verdicts together have 95 % confidence.',
       ),
     ]),
   }
@@ -85,15 +85,15 @@ function verdictText(bisection: Bisection): string {
   const whole = `From ${before} to ${after} it changed by ${between}.`
   switch (outcome) {
     case 'found':
-      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that moved ${metric}. ${whole}${sure}`
+      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that changed ${metric}. ${whole}${sure}`
     case 'range':
-      return `${metric} moved in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: those between could not be decided. ${whole}${sure}`
+      return `${metric} changed in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: the measurements could not narrow it further. ${whole}${sure}`
     case 'no-difference':
-      return `${before} and ${after} are the same in ${metric}: ${between} lies within ±${percent(margin)}. There is no commit to find.`
+      return `${before} and ${after} have the same ${metric}: ${between} is within ±${percent(margin)}. There is no commit to find.`
     case 'undecided':
-      return `Whether ${before} and ${after} differ in ${metric} by more than ${percent(margin)} could not be told: ${between}. More blocks tell more: --blocks ${2 * (looks.at(-1) ?? 0)}.`
+      return `It is unclear whether ${before} and ${after} differ in ${metric} by more than ${percent(margin)}: ${between}. Try --blocks ${2 * (looks.at(-1) ?? 0)}.`
     case 'interrupted':
-      return `It is not over; to go on: --resume ${bisection.id}`
+      return `To continue, repeat the command with --resume ${bisection.id}`
   }
 }
 

@@ -61,7 +61,7 @@ export function overheadDocument(overhead: Overhead): Document {
   const isTraced = arms.some(({ name }) => TRACERS.includes(name))
   return {
     command: 'overhead',
-    title: 'What instruments cost',
+    title: 'Instrumentation overhead',
     ...(outcome === 'interrupted' && {
       verdict: { tone: 'attention', text: 'Interrupted: fewer rounds than asked for.' },
     }),
@@ -69,9 +69,9 @@ export function overheadDocument(overhead: Overhead): Document {
     blocks: presentOf([
       ...OVERHEAD_METRICS.map((metric) => figurePart(overhead, metric)),
       asideOf(
-        'Ratios are geometric means over rounds, with 95 % intervals; one whose interval holds 1 is no difference that was seen.',
+        'Ratios are geometric means over rounds, with 95 % intervals; an interval containing 1 means no significant difference.',
       ),
-      asideOf(isTraced ? 'CPU is that of the agents: what a tool uses itself comes on top.' : ''),
+      asideOf(isTraced ? 'CPU covers the agents only, not the tracing tool.' : ''),
       warningsOf([
         ...skipped.map(({ label, reason, advice }) => ({
           message: `${label} was left out: ${reason}`,

@@ -42,7 +42,7 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
   const { runs, captures, comparisons, surveys } = recorded
   const counts = presentOf([
     runs.length === 0 ? undefined : plural(runs.length, 'run'),
-    surveys.length === 0 ? undefined : plural(surveys.length, 'survey'),
+    surveys.length === 0 ? undefined : plural(surveys.length, 'sweep'),
     comparisons.length === 0 ? undefined : plural(comparisons.length, 'comparison'),
     captures.length === 0 ? undefined : plural(captures.length, 'capture'),
   ])
@@ -55,14 +55,14 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
         ? undefined
         : {
             kind: 'text',
-            text: ['Make one: ', { text: 'swimbench run --duration 30s', look: 'code' }],
+            text: ['Record a run: ', { text: 'swimbench run --duration 30s', look: 'code' }],
           },
       part('answer', 'runs', 'Runs', [
         listOf('Runs', RUN_COLUMNS, newestFirst(runs, ofRecord).map(runRow)),
       ]),
-      part('answer', 'surveys', 'Surveys', [
+      part('answer', 'surveys', 'Sweeps', [
         listOf(
-          'Surveys',
+          'Sweeps',
           SURVEY_COLUMNS,
           newestFirst(surveys, ({ startedAt }) => startedAt).map(surveyRow),
         ),
@@ -125,10 +125,10 @@ function detectionCell({ detection, falsePositives }: RunRecord): Cell {
 }
 
 const SURVEY_COLUMNS: readonly Column[] = [
-  { name: 'survey', ...text, rank: 0 },
+  { name: 'sweep', ...text, rank: 0 },
   { name: 'when', ...text, rank: 2 },
   { name: 'runs', ...text, rank: 0 },
-  { name: 'begun as', ...text, rank: 1, mayBeCut: true },
+  { name: 'command', ...text, rank: 1, mayBeCut: true },
 ]
 
 function surveyRow(survey: Recorded['surveys'][number]): Cell[] {
@@ -165,7 +165,7 @@ function comparisonRow({ id, record, page, startedAt }: Recorded['comparisons'][
 const CAPTURE_COLUMNS: readonly Column[] = [
   { name: 'capture', ...text, rank: 0 },
   { name: 'when', ...text, rank: 5 },
-  { name: 'of', ...text, rank: 1 },
+  { name: 'target', ...text, rank: 1 },
   { name: 'tool', ...text, rank: 4 },
   { name: 'duration', ...number, rank: 3 },
   { name: 'outcome', ...text, rank: 2 },

@@ -66,13 +66,13 @@ export function surveyDocument(survey: {
     about: [`seeds from ${seed}`, survey.id],
     blocks: presentOf([
       ...(advice?.blocks ?? []),
-      ...(advice ? [part('detail', 'figures', 'All figures', figures)] : figures),
+      ...(advice ? [part('detail', 'figures', 'All metrics', figures)] : figures),
       unfinished(records.length, survey),
       thresholdTable(records),
       warningsOf(doubtsOf(records)),
       ...chartParts(points, advice === undefined),
     ]),
-    note: `Written by swimbench ${environment.swimbench}. Means over runs${isSimulated ? ', on virtual time' : ''}; rates are in 1,000 member-hours.`,
+    note: `Written by swimbench ${environment.swimbench}. Means over runs${isSimulated ? ', on virtual time' : ''}; rates are per 1,000 member-hours.`,
   }
 }
 
@@ -85,7 +85,7 @@ export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] 
 function figuresOf(points: readonly MeasuredPoint[], planned: number): (Block | undefined)[] {
   const [first] = points as [MeasuredPoint, ...MeasuredPoint[]]
   if (planned === 1) return [figureTable(first)]
-  const caption = 'Suspected, declared dead: healthy members, in 1,000 member-hours'
+  const caption = 'Suspected and declared dead are false positives per 1,000 member-hours'
   return [pointTable(points), textOf(caption)]
 }
 
@@ -94,7 +94,7 @@ function unfinished(
   { planned, command, id }: Parameters<typeof surveyDocument>[0],
 ): Block | undefined {
   if (planned === undefined || planned <= runs) return undefined
-  const message = `interrupted: ${runs} of ${plural(planned, 'run')} are finished. To go on: swimbench ${command} --resume ${id}`
+  const message = `interrupted: ${runs} of ${plural(planned, 'run')} are finished. To continue: swimbench ${command} --resume ${id}`
   return warningsOf([{ message, advice: null }])
 }
 
@@ -110,7 +110,7 @@ function figureTable({ figures }: MeasuredPoint): Table | undefined {
   })
   const columns = ['', 'mean', '95 % interval', 'theory']
   return tableOf(
-    'Figures of all runs',
+    'Metrics over all runs',
     { columns, rows },
     { texts: [0, 2, 3], ranks: [0, 0, 1, 2] },
   )
@@ -126,7 +126,7 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
   return {
     kind: 'table',
-    label: 'Figures of all points',
+    label: 'Metrics by configuration',
     columns: [
       {
         name: '',
@@ -206,6 +206,6 @@ function doubtsOf(records: readonly RunRecord[]) {
     if (first === undefined || FIGURES_THEMSELVES.has(code)) return []
     const runs = new Set(same.map(({ id }) => id)).size
     const { message, advice } = first
-    return { message: runs === 1 ? message : `${message} (and so in ${runs} runs)`, advice }
+    return { message: runs === 1 ? message : `${message} (in ${runs} runs)`, advice }
   })
 }

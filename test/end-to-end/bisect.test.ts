@@ -42,11 +42,14 @@ describe('swimbench bisect', () => {
     assert.match(first.stderr, new RegExp(`to go on: --resume ${id}`))
     const { code, stdout, stderr } = await bisect([...args, '--resume', 'latest', '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(stderr, /^1 commit, of which 1 will be measured if all goes well/m)
+    assert.match(stderr, /^Bisecting 1 commit/m)
     assert.match(stderr, /^block +first +base p50 +cand\. p50 +change/m)
     assert.match(stderr, /^6\/6 +/m)
     assert.match(stdout, /^rtt\.p50 from HEAD~1 \(\w{8}\) to main \(\w{8}\)\nFound\. /)
-    assert.match(stdout, /^Found\. \w{8} “change 2: .*” is the commit that moved rtt\.p50\. From/m)
+    assert.match(
+      stdout,
+      /^Found\. \w{8} “change 2: .*” is the commit that changed rtt\.p50\. From/m,
+    )
     assert.match(stdout, / · 1 commit · /)
     assert.match(stdout, /Confidence [>\d]/)
   })
@@ -58,6 +61,6 @@ describe('swimbench bisect', () => {
     assert.match(swapped.stderr, /swimbench bisect HEAD~1 main/)
     const unknown = await bisect(['nothing', 'main'])
     assert.equal(unknown.code, 2)
-    assert.match(unknown.stderr, /git knows no commit "nothing"/)
+    assert.match(unknown.stderr, /unknown commit "nothing"/)
   })
 })

@@ -13,11 +13,11 @@ describe('swimbench overhead', () => {
     assert.equal(code, 0, stderr)
     assert.match(
       stdout,
-      /^What instruments cost\n2 agents · a probe every 50 ms · 1 round of 500 ms/,
+      /^Instrumentation overhead\n2 agents · a probe every 50 ms · 1 round of 500 ms/,
     )
     assert.match(stdout, /^RTT p50\n +typical +× spans off/m)
     assert.match(stdout, /^ {2}spans on +[\d.]+ [µm]s +[\d.]+ +too few rounds$/m)
-    assert.match(stdout, /nothing can be concluded from\s+fewer than 3/)
+    assert.match(stdout, /at\s+least\s+3/)
     assert.match(stderr, /^2 runs, about \d+(?:\.\d+)? s; seed 5\n/)
     assert.match(stderr, /^round 1 of 1, spans \w+: RTT p50 [\d.]+ [µm]s; about .* left$/m)
     assert.doesNotMatch(stderr, /measuring/)

@@ -186,7 +186,7 @@ describe('swimbench compare --measure', () => {
 
     const again = await cli([...args, '--no-measure', '--full'], options)
     assert.equal(again.code, 0, again.stderr)
-    assert.match(again.stderr, /^Measured before, as \S+; --measure measures anew\.$/m)
+    assert.match(again.stderr, /^Reusing the measurement \S+; use --measure to measure again\.$/m)
     assert.match(again.stdout, /2\s+interleaved blocks of 2 planned/)
   })
 })

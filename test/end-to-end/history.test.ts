@@ -48,10 +48,10 @@ describe('swimbench history', () => {
     assert.match(stdout, /^ {4}Or the commit before it, after [0-9a-f]{8}\.$/m)
     assert.match(
       stdout,
-      /Look closer: swimbench bisect [0-9a-f]{8} [0-9a-f]{8} --metric rtt\.p50$/m,
+      /To investigate: swimbench bisect [0-9a-f]{8} [0-9a-f]{8} --metric rtt\.p50$/m,
     )
     assert.match(stdout, /1 run of 1 commit: agents 7 instead of 3/)
-    assert.match(stderr, /1 run left out: not run to the end/)
+    assert.match(stderr, /1 run excluded: interrupted or failed/)
     assert.match(stderr, /cut-off: it has no record/)
   })
 
@@ -95,7 +95,7 @@ describe('swimbench history', () => {
   for (const [args, code, message] of [
     [['--metric', 'rtt.p5'], 2, /there is no metric rtt\.p5\n.*Did you mean rtt\.p50\?/],
     [['--since', 'nothing'], 2, /neither a number, nor a date, nor a commit/],
-    [['--since', '2100-01-01'], 1, /no run is that recent/],
+    [['--since', '2100-01-01'], 1, /no runs match --since/],
     [['--scenario', 'crash'], 1, /there are no complete runs of scenario crash/],
     [['--out', 'elsewhere'], 1, /there are no complete runs in elsewhere/],
     [['other'], 2, /other is not label=file/],

@@ -44,7 +44,7 @@ test('a member is killed on the page, which shows the verdict, and then becomes 
     await page.locator('#news a').first().click()
     await page.locator('#about', { hasText: `accused ${victim}` }).waitFor()
     await page.locator('#about a', { hasText: victim }).click()
-    await page.locator('#about', { hasText: 'What it costs' }).waitFor()
+    await page.locator('#about', { hasText: 'Resource use' }).waitFor()
     const scenario = await page.evaluate(() => fetch('scenario.ts').then((file) => file.text()))
     await writeFile(saved, scenario)
     assert.equal(await statusFor(address, { host: 'rebound.example' }), 404)

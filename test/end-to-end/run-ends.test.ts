@@ -106,7 +106,10 @@ test('a run whose captures are deleted meanwhile has its record, which says what
   assert.equal(record.outcome, 'complete')
   assert.ok(record.rtt.count > 10)
   const missing = record.warnings.filter(({ code }) => code === 'part-missing')
-  assert.match(missing[0]?.message ?? '', /^spans of the slowest cycles could not be made: ENOENT/)
+  assert.match(
+    missing[0]?.message ?? '',
+    /^spans of the slowest cycles could not be produced: ENOENT/,
+  )
   const folder = join(options.resultsDir, record.id)
   assert.ok(existsSync(join(folder, 'report.html')))
   const { notes: _, ...written } = record

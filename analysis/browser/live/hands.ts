@@ -52,7 +52,7 @@ async function send(deed: Readonly<Record<string, unknown>>): Promise<void> {
     const answer = await fetch('deed', { method: 'POST', body: JSON.stringify(deed) })
     problem.textContent = answer.ok ? '' : await answer.text()
   } catch {
-    problem.textContent = 'swimbench does not answer any more'
+    problem.textContent = 'swimbench is no longer responding'
   }
 }
 

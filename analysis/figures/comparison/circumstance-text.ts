@@ -7,7 +7,7 @@ type Value = Circumstances[string]
 /** Where a key does not say it well by itself. */
 const NAMES: Readonly<Record<string, string>> = {
   nodes: 'agents',
-  requestedDurationS: 'duration asked for',
+  requestedDurationS: 'requested duration',
   warmupS: 'warm-up',
   realtime: 'real-time priority',
   host: 'machine',

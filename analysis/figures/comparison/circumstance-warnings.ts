@@ -35,7 +35,7 @@ function differing(base: Side, candidate: Side, isInTurns: boolean): Warning[] {
       new Set([...here, ...there]).size > 1,
       OF_MACHINE.includes(key) ? 'different-machines' : `different-${kebabCase(key)}`,
       `${circumstanceName(key)} differs: ${base.label} has ${listed(here)}, ${candidate.label} has ${listed(there)}`,
-      'The change may come from that: compare runs that differ in nothing but the build.',
+      'This may explain the change. Compare runs that differ only in the build.',
     )
   })
 }
@@ -58,7 +58,7 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
   return when(
     dirty.length > 0,
     'dirty-tree',
-    `${plural(dirty.length, 'run')} of ${label} came from a working tree with changes that are in no commit (${named(dirty)})`,
-    'Nobody can measure that again: commit first.',
+    `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${named(dirty)})`,
+    'Commit first, so that the result can be reproduced.',
   )
 }

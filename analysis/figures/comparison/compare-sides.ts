@@ -130,9 +130,9 @@ function metricComparison(
 }
 
 function missing(baseRuns: number, candidateRuns: number): string {
-  if (baseRuns === 0) return 'no run of the base has it'
-  if (candidateRuns === 0) return 'no run of the candidate has it'
-  return 'no block has it on both sides'
+  if (baseRuns === 0) return 'it was not measured in any base run'
+  if (candidateRuns === 0) return 'it was not measured in any candidate run'
+  return 'no block measured it on both sides'
 }
 
 function worst(metrics: readonly MetricComparison[]): Verdict {

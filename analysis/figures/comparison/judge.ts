@@ -44,10 +44,10 @@ export function judge(effect: Effect, p: number | null, bar: Bar): Judgement {
   const { count, estimate, interval } = effect
   const { margin, alpha } = bar
   if (count < BLOCKS_MIN) {
-    return undecided(effect, bar, `${count} of the ${BLOCKS_MIN} runs of each side that it takes`)
+    return undecided(effect, bar, `only ${count} of the ${BLOCKS_MIN} runs needed per side`)
   }
   if (interval === null || p === null) {
-    return undecided(effect, bar, 'it is not known how many probes stand behind these shares')
+    return undecided(effect, bar, 'the number of probes behind these rates is unknown')
   }
   const [low, high] = interval
   const isReal = low > 0 || high < 0
@@ -57,10 +57,11 @@ export function judge(effect: Effect, p: number | null, bar: Bar): Judgement {
     return decided(worse ? 'regression' : 'improvement')
   }
   if (-margin <= low && high <= margin) return decided('equivalent')
-  if (!isReal) return undecided(effect, bar, 'no change and one that matters are both possible')
+  if (!isReal)
+    return undecided(effect, bar, 'the interval includes both zero and changes beyond the margin')
   if (!matters)
-    return undecided(effect, bar, 'there is a change, but it may be too small to matter')
-  return undecided(effect, bar, 'the change may be chance, among so many metrics or so few blocks')
+    return undecided(effect, bar, 'there is a change, but it may be smaller than the margin')
+  return undecided(effect, bar, 'the change is not significant with this many metrics and blocks')
 }
 
 function decided(verdict: Verdict): Judgement {

@@ -39,14 +39,14 @@ export function usualMetrics(hasCrashes: boolean): readonly string[] {
 
 export const METRICS: readonly Metric[] = [
   ...latencies('rtt', 'RTT', true, (record) => record.rtt),
-  ...latencies('answer', 'time to answer a ping', false, ({ witnessed }) => witnessed?.answerTime),
+  ...latencies('answer', 'ping response time', false, ({ witnessed }) => witnessed?.answerTime),
   ...latencies('lag', 'lag', false, (record) => record.lag),
   cost('cpu.perAgent', 'CPU per agent (cores)', 'number', ({ cpu }) => cpu.perAgent),
   cost('memory.perAgent', 'memory per agent', 'bytes', ({ memory }) => memory.rssBytesPerAgent),
   cost('messages.perAgent', 'messages per agent', 'per-second', ({ messages }) =>
     positive(messages?.sentPerMemberPerSecond),
   ),
-  cost('messages.bytesPerAgent', 'bytes sent per agent and second', 'bytes', ({ messages }) =>
+  cost('messages.bytesPerAgent', 'bytes sent per agent per second', 'bytes', ({ messages }) =>
     positive(messages?.bytesPerMemberPerSecond),
   ),
   {
@@ -59,17 +59,17 @@ export const METRICS: readonly Metric[] = [
   ),
   cost(
     'news.suspect',
-    'age of a suspicion when it is heard, p50',
+    'suspicion dissemination time p50',
     'seconds',
     ({ witnessed }) => witnessed?.newsAge.suspect.p50,
   ),
   cost(
     'news.dead',
-    'age of a verdict when it is heard, p50',
+    'failure dissemination time p50',
     'seconds',
     ({ witnessed }) => witnessed?.newsAge.dead.p50,
   ),
-  cost('detection.all', 'detection by all', 'seconds', (record) =>
+  cost('detection.all', 'full detection', 'seconds', (record) =>
     medianOf(record.detection.map(({ allDeadS }) => allDeadS)),
   ),
   {
@@ -90,7 +90,7 @@ export const METRICS: readonly Metric[] = [
     ),
     marginAbsolute: RARE_EVENT,
   },
-  cost('bareRtt.p50', 'bare round trip p50', 'seconds', bareRttP50S),
+  cost('bareRtt.p50', 'baseline RTT p50', 'seconds', bareRttP50S),
 ]
 
 /**

@@ -34,13 +34,13 @@ export function optionsProblem(options: CompareOptions): string | undefined {
   const { margin, primary, noiseFloor, metrics = METRICS } = options
   if (!(margin > 0 && Number.isFinite(margin))) return 'the margin must be more than 0 %'
   if (primary.length === 0 || primary.length > PRIMARY_MAX) {
-    return `one to ${PRIMARY_MAX} primary metrics decide, not ${primary.length}`
+    return `expected 1 to ${PRIMARY_MAX} primary metrics, got ${primary.length}`
   }
   const unknown = primary.find((id) => !metrics.some((metric) => metric.id === id))
-  if (unknown !== undefined) return `no metric is called ${unknown}`
+  if (unknown !== undefined) return `unknown metric ${unknown}`
   if (new Set(primary).size < primary.length) return 'a primary metric is named twice'
   if (noiseFloor !== undefined && margin < noiseFloor) {
-    return `a margin of ${formatPercent(margin)} is below what this machine can tell: identical builds differed by up to ${formatPercent(noiseFloor)}`
+    return `a margin of ${formatPercent(margin)} is below this machine's noise floor: identical builds differed by up to ${formatPercent(noiseFloor)}`
   }
   return undefined
 }

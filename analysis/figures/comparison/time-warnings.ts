@@ -31,8 +31,8 @@ function notInterleaved({ options }: Compared): Warning[] {
   return when(
     options.design === 'recorded',
     'drift-not-excluded',
-    'the sides were not measured in turn: that the machine was different then is not excluded, and p values do not know of it',
-    'Measure both in turn: of commits, --measure does.',
+    'the runs were not interleaved, so a change in machine load can look like a change in the build',
+    'Use --measure to interleave the runs of two commits.',
   )
 }
 
@@ -57,8 +57,8 @@ function drift({ base, candidate, options }: Compared, metric: MetricComparison)
       'drift',
       `${metric.title} drifted by about ${signedPercent(Math.expm1(riseOf(series)))} from the first ${options.design === 'interleaved' ? 'block' : 'run'} to the last`,
       options.design === 'interleaved'
-        ? 'Blocks cancel most of it out; a quieter machine would need fewer of them.'
-        : 'Runs of different times differ by that alone: measure in turn with --measure.',
+        ? 'Interleaving cancels most of the drift. A quieter machine needs fewer blocks.'
+        : 'Drift alone can explain the difference. Use --measure to interleave the runs.',
     )
   })
 }
@@ -69,8 +69,8 @@ function changingChange(_: Compared, { title, blocks, scale }: MetricComparison)
   return when(
     trend !== undefined && trend.p < P_MAX,
     'change-drifts',
-    `the change of ${title} itself ${(trend?.tau ?? 0) > 0 ? 'grew' : 'shrank'} from block to block: one number does not describe it`,
-    'Look at the blocks one by one; what a build does may depend on how warm the machine is.',
+    `the change in ${title} ${(trend?.tau ?? 0) > 0 ? 'grew' : 'shrank'} from block to block, so a single number does not describe it`,
+    'Check the chart of changes by block. The effect may depend on how long the machine has been under load.',
   )
 }
 
@@ -83,10 +83,10 @@ function bareRttMoved({ base, candidate, options }: Compared): Warning[] {
   return when(
     bareRtts.length > 1 && most / least > BARE_RTT_MOVED_RATIO,
     'bare-rtt-moved',
-    `the machine's bare round trip moved between ${formatDuration(least)} and ${formatDuration(most)} over the runs`,
+    `the baseline RTT varied between ${formatDuration(least)} and ${formatDuration(most)} over the runs`,
     options.normalizeBy === 'bare-rtt'
-      ? 'Each run was divided by its own; a quieter machine is better still.'
-      : 'Something else used the machine: --normalize bare-rtt takes some of it out, a quiet machine all.',
+      ? 'Each run was normalized by its own baseline RTT, but a quiet machine is more reliable.'
+      : 'The machine had other load. Use a quiet machine, or reduce the effect with --normalize bare-rtt.',
   )
 }
 
@@ -97,9 +97,9 @@ function bareRttDiffers({ metrics, options }: Compared): Warning[] {
     bareRtt !== undefined &&
       (bareRtt.verdict === 'regression' || bareRtt.verdict === 'improvement'),
     'bare-rtt-differs',
-    `the machine's bare round trip differs between the sides by ${signedPercent(bareRtt?.change ?? 0)}: the machine changed, not only the build`,
+    `the baseline RTT differs between the sides by ${signedPercent(bareRtt?.change ?? 0)}: the machine changed, not only the build`,
     options.normalizeBy === 'bare-rtt'
-      ? 'Each run was divided by its own.'
+      ? 'Each run was normalized by its own baseline RTT.'
       : 'Compare with --normalize bare-rtt, or measure again with interleaved blocks.',
   )
 }
@@ -110,8 +110,8 @@ function withoutBareRtt({ base, candidate, options }: Compared): Warning[] {
   return when(
     options.normalizeBy === 'bare-rtt' && without > 0,
     'no-bare-rtt',
-    `${without} of ${runs.length} runs have no bare round trip to be divided by and had no part in what was`,
-    'Record them with their bare round trip, or compare without --normalize.',
+    `${without} of ${runs.length} runs have no baseline RTT and were excluded from the normalized metrics`,
+    'Record them again without --no-bare-rtt, or compare without --normalize.',
   )
 }
 

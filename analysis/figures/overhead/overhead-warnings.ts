@@ -21,8 +21,8 @@ function fewRounds(costs: readonly ArmCost[]): Warning[] {
   const had = `${plural(fewest, 'round')} of both arms`
   const message =
     fewest < ROUNDS_MIN
-      ? `some ratios rest on ${had}: nothing can be concluded from fewer than ${ROUNDS_MIN}`
-      : `some ratios rest on ${had}: their intervals are wide`
+      ? `some ratios are based on ${had}: a conclusion needs at least ${ROUNDS_MIN}`
+      : `some ratios are based on ${had}: their intervals are wide`
   return [{ code: 'few-rounds', message, advice: `Measure more: --rounds ${ROUNDS_ADVISED}.` }]
 }
 
@@ -35,8 +35,8 @@ function noTail(costs: readonly ArmCost[]): Warning[] {
   return [
     {
       code: 'no-p99',
-      message: `${without.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, the least had ${formatCount(fewest)}`,
-      advice: 'Make the runs longer (--duration) or the probes denser (--probe-interval).',
+      message: `${without.length} of ${plural(runs.length, 'run')} had too few probes for a p99: it needs ${needed}, and the smallest run had ${formatCount(fewest)}`,
+      advice: 'Use a longer --duration or a shorter --probe-interval.',
     },
   ]
 }
@@ -53,7 +53,7 @@ function timedOut(costs: readonly ArmCost[]): Warning[] {
     {
       code: 'probes-timed-out',
       message: `probes timed out and have no RTT (${lossy.join('; ')})`,
-      advice: 'Their percentiles are too low by that: raise --probe-timeout.',
+      advice: 'This makes the percentiles too low. Raise --probe-timeout.',
     },
   ]
 }

@@ -36,13 +36,13 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
       metricTable(comparison, 'primary'),
       warningsOf(comparison.warnings),
       asideOf(noise),
-      part('detail', 'metrics', 'Other metrics, to explore', [
+      part('detail', 'metrics', 'Exploratory metrics', [
         chartsOf([changesChart(comparison)]),
         others,
         asideOf(
           others === undefined
             ? ''
-            : 'Base and candidate are means over runs, with the change between them. p is adjusted for looking at all primary metrics, q at all others.',
+            : 'Base and candidate are means over runs. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others.',
         ),
       ]),
     ]),
@@ -63,7 +63,7 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
       ...summary.blocks,
       runByRun(findings),
       distributions(findings),
-      part('detail', 'segments', 'Where the round trip goes', segmentChangeBlocks(segments)),
+      part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
       syscalls &&
         part(
           'detail',
@@ -71,7 +71,7 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
           'System calls',
           diffBlocks(syscalls.diff, syscalls.names, syscalls.tools),
         ),
-      part('detail', 'captures', 'Captures of both', [
+      part('detail', 'captures', 'Traces and profiles', [
         captures.length === 0 ? undefined : { kind: 'links', links: captures },
       ]),
     ]),
@@ -84,11 +84,11 @@ function runByRun({ comparison, sides }: ComparisonFindings): Part | undefined {
     runsChart(metric, sides, comparison.options),
     blocksChart(metric),
   ])
-  return part('detail', 'runs', 'Run by run', [chartsOf(charts)])
+  return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
 }
 
 function distributions({ rtts, shift }: ComparisonFindings): Part | undefined {
-  return part('detail', 'distributions', 'Distribution of round trips', [
+  return part('detail', 'distributions', 'RTT distribution', [
     shift && chartsOf(shiftCharts(shift)),
     rtts && chartsOf(distributionCharts(rtts)),
   ])

@@ -24,7 +24,7 @@ export function verdictSentences({ metrics, verdict }: Comparison): string[] {
   const primary = metrics.filter(({ role }) => role === 'primary')
   const decisive = primary.filter((metric) => metric.verdict === verdict)
   const others = primary.filter((metric) => metric.verdict !== verdict)
-  if (primary.length === 0) return ['None of the metrics that decide was measured.']
+  if (primary.length === 0) return ['None of the primary metrics was measured.']
   return [...decisive, ...others].map(sentence)
 }
 
@@ -40,14 +40,14 @@ function sentence(metric: MetricComparison): string {
     case 'equivalent':
       return `${metric.title} is the same within the margin: ${changeText(metric, metric.change)} (${interval}).`
     case 'inconclusive': {
-      const why = metric.reason ?? 'the interval reaches over the margin'
+      const why = metric.reason ?? 'the interval extends beyond the margin'
       const more =
         metric.blocksToDecide === null
           ? ''
-          : `; ${plural(metric.blocksToDecide, 'block')} in all would most likely decide`
+          : `; about ${plural(metric.blocksToDecide, 'block')} in total should be enough`
       const doubt = interval === '' ? '' : ` (${interval})`
       const what = metric.change === null ? '' : `${changeText(metric, metric.change)}${doubt}, `
-      return `${metric.title} is undecided: ${what}${why}${more}.`
+      return `${metric.title} is inconclusive: ${what}${why}${more}.`
     }
   }
 }
@@ -56,7 +56,7 @@ function moved({ change, scale, unit }: MetricComparison): string {
   if (change === null) return 'moved'
   const isHigher = change > 0
   if (scale === 'difference') {
-    return `moved by ${changeText({ scale, unit }, change)}`
+    return `changed by ${changeText({ scale, unit }, change)}`
   }
   if (change >= 9) return `is ${sizeText(change)} as high`
   return `is ${sizeText(change)} ${isHigher ? 'higher' : 'lower'}`

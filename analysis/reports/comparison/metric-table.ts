@@ -7,7 +7,7 @@ import { VERDICT_TONES } from './comparison-verdict.ts'
 
 /**
  * In each row the change is what lies between base and candidate: these are means over the runs compared, and no
- * medians of each side by itself, which may point the other way. Metrics that neither side has are left out, unless they decide. `chance` is the adjusted p of those that
+ * medians of each side by itself, which may point the other way. Metrics that neither side has are left out, unless they decide. `p or q` is the adjusted p of those that
  * decide and the q of the others.
  */
 export function metricTable(
@@ -19,7 +19,7 @@ export function metricTable(
       metric.role === role && (role === 'primary' || metric.base.runs + metric.candidate.runs > 0),
   )
   return tableOf(
-    role === 'primary' ? 'Metrics that decide' : 'Other metrics',
+    role === 'primary' ? 'Primary metrics' : 'Other metrics',
     {
       columns: [
         'metric',
@@ -28,7 +28,7 @@ export function metricTable(
         'change',
         '95 % interval',
         'verdict',
-        'chance',
+        'p or q',
         'runs',
       ],
       rows: known.map(cellsOf),

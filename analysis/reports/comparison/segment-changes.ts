@@ -35,10 +35,7 @@ export function segmentChangeBlocks(changes: SegmentChanges | undefined): (Block
   ])
   const columns = ['segment', 'base', 'candidate', 'difference']
   const ranks = [0, 1, 1, 0]
-  return [
-    textOf(mostMoved(changes)),
-    tableOf('Segments on both sides', { columns, rows }, { ranks }),
-  ]
+  return [textOf(mostMoved(changes)), tableOf('RTT segments', { columns, rows }, { ranks })]
 }
 
 /** The segment that moved most, in words; nothing where none did. */
@@ -48,7 +45,7 @@ function mostMoved(changes: SegmentChanges): string {
   )
   const most = moved.toSorted((one, other) => Math.abs(other.byS) - Math.abs(one.byS))[0]
   if (most === undefined || most.byS === 0) return ''
-  return `what moved most is “${most.label}”: ${signed(most.byS)} in the means over runs of each run’s p50`
+  return `the largest change is in “${most.label}”: ${signed(most.byS)} (mean of each run’s p50)`
 }
 
 function differenceText(baseS: number | null, candidateS: number | null): string {

@@ -63,17 +63,17 @@ export function historyDocument(given: History): Document {
       part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [pointTable(history)]),
       order === 'given'
         ? undefined
-        : part('reference', 'common', 'What all these runs have in common', [
+        : part('reference', 'common', 'Settings shared by these runs', [
             { kind: 'facts', facts: factsOf(circumstances) },
           ]),
-      part('detail', 'others', 'Not comparable with these', [
+      part('detail', 'others', 'Excluded runs with other settings', [
         others.length === 0
           ? undefined
           : { kind: 'list', items: others.slice(0, OTHERS_SHOWN).map(otherItem) },
         asideOf(moreOthersText(others.length - OTHERS_SHOWN)),
       ]),
     ]),
-    note: 'The run is the unit: a point is the median of a commit’s runs. Change points by E-divisive; the interval of a change takes its place for granted.',
+    note: 'Each point is the median of a commit’s runs. Change points are found with E-divisive. The interval of a change assumes that its position is correct.',
   }
 }
 
@@ -91,8 +91,8 @@ function verdictOf({ series }: History): Verdict {
   if (steps.length === 0) {
     const isSearched = series.some(({ considered }) => considered >= POINTS_MIN)
     return isSearched
-      ? { tone: 'good', text: all.length === 0 ? 'No change point.' : 'No change that matters.' }
-      : { tone: 'attention', text: 'Too short for change points.' }
+      ? { tone: 'good', text: all.length === 0 ? 'No change point.' : 'No relevant change.' }
+      : { tone: 'attention', text: 'Too few points to detect changes.' }
   }
   const told = [
     [worse, 'worse'],
@@ -116,7 +116,7 @@ function slightText({ points, series }: History): string {
         return `${id} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
       }),
   )
-  return told.length === 0 ? '' : `Too slight to matter: ${told.join(', ')}.`
+  return told.length === 0 ? '' : `Too small to matter: ${told.join(', ')}.`
 }
 
 function stepItem(history: History, series: HistorySeries, step: HistoryStep): ListItem {
@@ -131,8 +131,8 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
     notes: presentOf([
       point?.subject ?? undefined,
       `${asSentence(culpritText(history, step))}.`,
-      step.alongside.length === 0 ? undefined : `Moved with it: ${step.alongside.join(', ')}.`,
-      bisect === undefined ? undefined : ['Look closer: ', { text: bisect, look: 'code' }],
+      step.alongside.length === 0 ? undefined : `Also changed: ${step.alongside.join(', ')}.`,
+      bisect === undefined ? undefined : ['To investigate: ', { text: bisect, look: 'code' }],
     ]),
   }
 }
@@ -147,7 +147,7 @@ function factsBlock(series: readonly HistorySeries[]): Block | undefined {
   const facts = series.map(({ title, unit, spreads }): Fact => {
     const known = spreads.find(({ median }) => median !== null)
     const text = known && metricText(unit, known.median)
-    return [title, text ?? 'no run has it: too few samples, or not measured']
+    return [title, text ?? 'no data: too few samples, or not measured']
   })
   return { kind: 'facts', facts }
 }
@@ -218,5 +218,5 @@ function otherItem(group: History['others'][number]): ListItem {
 function moreOthersText(count: number): string {
   if (count <= 0) return ''
   const [kinds, differ] = count === 1 ? ['kind', 'differs'] : ['kinds', 'differ']
-  return `${count} more ${kinds} of run ${differ} in as much or more; --like RUN shows those that are like it.`
+  return `${count} more ${kinds} of run ${differ} at least as much. Use --like RUN to select one.`
 }

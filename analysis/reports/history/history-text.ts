@@ -57,7 +57,7 @@ export function bisectText(
 export function differenceText({ differences }: OtherGroup): string {
   const texts = differences.map(({ key, here, there }) => {
     const name = circumstanceName(key)
-    if (there === null) return `${name} not told`
+    if (there === null) return `${name} unknown`
     const text = `${name} ${circumstanceText(key, there)}`
     return here === null ? text : `${text} instead of ${circumstanceText(key, here)}`
   })

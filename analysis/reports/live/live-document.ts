@@ -49,10 +49,10 @@ export function liveDocument(
     blocks: presentOf<Block>([
       { kind: 'numbers', numbers: numbersOf(state, suspicions.length) },
       part('answer', 'views', 'Now', [hasMatrix ? chartsOf([viewMatrix(state)]) : counts]),
-      part('answer', 'news', 'What happens', [
+      part('answer', 'news', 'Events', [
         tableOf(
-          'Running suspicions',
-          { columns: ['suspected', 'by', 'for', 'time left'], rows: suspicions },
+          'Active suspicions',
+          { columns: ['suspect', 'reporters', 'duration', 'time left'], rows: suspicions },
           { texts: [0, 1] },
         ),
         crashesOf(state),
@@ -67,7 +67,7 @@ export function liveDocument(
         ]),
       ]),
       hasMatrix ? part('answer', 'members', 'Members', [counts]) : undefined,
-      part('answer', 'thresholds', 'Thresholds as they stand', [thresholdTable(state, false)]),
+      part('answer', 'thresholds', 'Thresholds so far', [thresholdTable(state, false)]),
     ]),
   }
 }
@@ -79,9 +79,9 @@ function conditionsOf({ members, faults, durationS }: LiveState): string[] {
   const last = outages.filter(({ toS, kind }) => toS > durationS && kind !== 'apart')
   const now = new Map(last.map(({ member, kind }) => [member, kind]))
   return members.map(({ address, isRunning }) => {
-    if (!isRunning) return now.get(address) === 'leave' ? 'gone' : 'down'
+    if (!isRunning) return now.get(address) === 'leave' ? 'left' : 'down'
     const kind = now.get(address)
-    return kind === 'pause' ? 'paused' : kind === 'cut' ? 'cut off' : 'running'
+    return kind === 'pause' ? 'paused' : kind === 'cut' ? 'isolated' : 'running'
   })
 }
 
@@ -102,14 +102,14 @@ function verdictOf(
   }
   const doubted = healthy.filter((of) => doubts.has(of))
   if (doubted.length === 0) {
-    if (!isAllSeen) return { tone: 'good', text: 'Nobody is seen to doubt a member that runs.' }
+    if (!isAllSeen) return { tone: 'good', text: 'No false suspicions observed.' }
     const whom = healthy.length === members.length ? '' : ' healthy'
     return { tone: 'good', text: `All ${healthy.length}${whom} members see each other alive.` }
   }
   const names = doubted.slice(0, 3).map((of) => members[of]?.address ?? '')
   const more = doubted.length - names.length
   const whom = more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
-  return { tone: 'attention', text: `Not everybody sees ${whom} alive, though running.` }
+  return { tone: 'attention', text: `Running, but not seen as alive by every member: ${whom}.` }
 }
 
 function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
@@ -122,8 +122,8 @@ function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
   return [
     { label: 'Members', ...plain, value: formatCount(running), note: `of ${members.length}` },
     ...(rttP50S === null ? [] : [rtt]),
-    { label: 'Suspicions', ...plain, value: formatCount(suspicions), note: 'running now' },
-    { label: 'Declared dead', ...plain, value: formatCount(dead), note: 'by anybody' },
+    { label: 'Suspicions', ...plain, value: formatCount(suspicions), note: 'active now' },
+    { label: 'Declared dead', ...plain, value: formatCount(dead), note: 'by at least one member' },
   ]
 }
 
@@ -138,8 +138,8 @@ function crashesOf({ detection, members }: LiveState): Table | undefined {
       { text: short(member), leadsTo: evidencePath(member) },
       ...[firstSuspectS, firstDeadS, allDeadS].map(after),
     ])
-  const columns = ['crashed', 'suspected after', 'dead after', 'to all after']
-  return tableOf('How crashes were noticed', { columns, rows })
+  const columns = ['crashed', 'suspected after', 'declared dead after', 'full detection']
+  return tableOf('Crash detection times', { columns, rows })
 }
 
 /** What was done, and what members make of it, newest first. */
@@ -147,7 +147,7 @@ function newsList(state: LiveState, notes: readonly LiveNote[]): Block {
   const short = shortNames(state.members.map(({ address }) => address))
   const done = notes.map(({ atS, text }) => ({ atS, text: text.split(' ').map(short).join(' ') }))
   const all = [...done, ...newsOf(state)].sort((one, other) => other.atS - one.atS)
-  if (all.length === 0) return { kind: 'text', text: 'Nothing so far.' }
+  if (all.length === 0) return { kind: 'text', text: 'No events yet.' }
   const items = all.slice(0, NEWS_MAX).map(({ atS, text }) => ({
     text: [{ text: `${formatDuration(atS)}  `, look: 'quiet' as const }, text],
   }))
@@ -177,8 +177,15 @@ function countsOf(state: LiveState, conditions: readonly string[]): Table | unde
       condition,
       ...counts.map((count) => (count === 0 ? ABSENT : formatCount(count))),
     ])
-  const columns = ['member', 'is', 'alive to', 'suspect to', 'dead to', 'left to']
-  const table = tableOf('What others think', { columns, rows: cells }, { texts: [0, 1] })
+  const columns = [
+    'member',
+    'actual state',
+    'seen alive by',
+    'suspected by',
+    'declared dead by',
+    'seen as left by',
+  ]
+  const table = tableOf('Member states', { columns, rows: cells }, { texts: [0, 1] })
   const left = rows.length - cells.length
-  return table && left > 0 ? { ...table, more: `and ${plural(left, 'member')} more` } : table
+  return table && left > 0 ? { ...table, more: `and ${plural(left, 'member')} not shown` } : table
 }

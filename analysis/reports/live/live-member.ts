@@ -27,9 +27,9 @@ export function memberDocument(
     ...(told.verdict && { verdict: told.verdict }),
     about: [`the last ${formatDuration(durationS)}`],
     blocks: presentOf<Block>([
-      agent && part('answer', 'cost', 'What it costs', [{ kind: 'facts', facts: costOf(agent) }]),
+      agent && part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: costOf(agent) }]),
       ...told.blocks,
-      part('answer', 'peers', 'Its peers, as it sees them', [peerTable(story, member)]),
+      part('answer', 'peers', 'This member’s view of its peers', [peerTable(story, member)]),
     ]),
   }
 }
@@ -42,14 +42,14 @@ export function evidenceDocument(
 ): Document {
   const explanation = explain({ ...story, unanswered })
   const steps = howItCame(explanation, (one) => one.member === member, durationS)
-  const nobody = { kind: 'text', text: 'Nobody has accused it.' } as const
+  const nobody = { kind: 'text', text: 'No member has suspected it.' } as const
   return {
     command: 'explain',
-    title: `Why is ${member} doubted?`,
+    title: `Why is ${member} suspected?`,
     about: [],
     blocks: [
       steps ?? nobody,
-      { kind: 'links', links: [{ label: `All about ${member}`, path: aboutPath(member) }] },
+      { kind: 'links', links: [{ label: `Details for ${member}`, path: aboutPath(member) }] },
     ],
   }
 }
@@ -69,7 +69,7 @@ function costOf({
     ['Memory', rssBytes === null ? null : formatBytes(rssBytes)],
     ['Sent', messages && `${formatCount(total('count'))} messages, ${formatBytes(total('bytes'))}`],
     ['Probe cycles', probes.sent === null ? null : formatCount(probes.sent)],
-    ['Not answered', probes.timedOut === null ? null : formatCount(probes.timedOut)],
+    ['Timed out', probes.timedOut === null ? null : formatCount(probes.timedOut)],
     ['RTT p50', rtt && formatDuration(rtt.p50)],
     ['Local health', localHealthMax === null ? null : `${localHealthMax} at worst`],
   ]

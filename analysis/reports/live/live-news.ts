@@ -21,7 +21,7 @@ export function newsOf({ story, members }: Pick<LiveState, 'story' | 'members'>)
     if (status === 'alive') {
       // Whoever was never doubted is no news.
       if (!doubted.delete(member)) return []
-      return [{ atS, text: `${short(member)} is alive, ${short(change.agent)} says` }]
+      return [{ atS, text: `${short(change.agent)} sees ${short(member)} alive again` }]
     }
     const key = `${member} ${status} ${incarnation}`
     if (told.has(key)) return []
@@ -37,5 +37,5 @@ function textOf(
 ): string {
   if (status === 'suspect') return `${short(by ?? agent)} suspects ${short(member)}`
   if (status === 'dead') return `${short(agent)} declares ${short(member)} dead`
-  return `${short(member)} has left, ${short(agent)} says`
+  return `${short(agent)} reports that ${short(member)} left`
 }

@@ -66,15 +66,15 @@ const STYLE = `
 const DEEDS = [
   ['crash', 'Kill'],
   ['pause', 'Pause'],
-  ['starve', 'Starve'],
-  ['cut', 'Cut off'],
+  ['starve', 'Slow down'],
+  ['cut', 'Isolate'],
   ['leave', 'Leave'],
 ] as const
 
-const HANDS = html`<form class="hands" id="hands" aria-label="What to do to the cluster">
+const HANDS = html`<form class="hands" id="hands" aria-label="Fault injection">
 <label>Member <select id="member"></select></label>
 ${DEEDS.map(([deed, name]) => html`<button type="button" data-deed="${deed}">${name}</button>\n`)}
-<button type="button" data-deed="split" title="Cut the network in two">Split</button>
+<button type="button" data-deed="split" title="Split the network into two halves">Partition</button>
 <label>Loss <input id="loss" type="number" min="0" max="100" step="1" value="0"> %</label>
 <label>Delay <input id="delay" type="number" min="0" max="5000" step="5" value="0"> ms</label>
 <a href="scenario.ts" download>Save scenario</a>
@@ -100,9 +100,9 @@ export function renderLivePage({ title, hasHands, echarts, script }: LivePagePar
     style: STYLE,
     mayConnect: true,
     body: html`${hasHands ? HANDS : undefined}
-<div id="live"><p>The cluster is being started.</p></div>
-<aside id="about" aria-label="More about it" tabindex="-1" hidden><button type="button">Close</button><div></div></aside>
-<p class="lost" id="lost" role="status" hidden>Nothing comes from swimbench any more.</p>`,
+<div id="live"><p>The cluster is starting.</p></div>
+<aside id="about" aria-label="Member details" tabindex="-1" hidden><button type="button">Close</button><div></div></aside>
+<p class="lost" id="lost" role="status" hidden>The connection to swimbench was lost.</p>`,
     withoutScript: 'This page needs JavaScript.',
     scripts: html`<script>${elementText(echarts)}</script>
 <script>${elementText(script)}</script>`,

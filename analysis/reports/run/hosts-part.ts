@@ -29,17 +29,17 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
       Map.groupBy(record.perAgent, ({ agent }) => hostOf(agent)),
     ),
     textOf(
-      `times of different hosts are comparable within ${formatDuration(boundS)}; round trips are measured on one clock`,
+      `timestamps from different hosts agree within ${formatDuration(boundS)}; each RTT is measured on a single clock`,
     ),
     rtts !== undefined && rtts.size > 0
-      ? square('host-round-trips', 'Round trips between hosts, p50', 'from \\ to', (from, to) => {
+      ? square('host-round-trips', 'RTT p50 between hosts', 'from \\ to', (from, to) => {
           const p50 = rtts.get(from)?.get(to)?.p50
           return typeof p50 === 'number' ? formatDuration(p50) : '–'
         })
       : undefined,
     accusations.length === 0
       ? undefined
-      : square('host-accusations', 'Healthy members accused, by host', 'by \\ of', (from, to) => {
+      : square('host-accusations', 'False positives by host', 'reporter \\ suspect', (from, to) => {
           const count = accused.get(`${from} ${to}`)?.length ?? 0
           return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
         }),

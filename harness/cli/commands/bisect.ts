@@ -7,18 +7,18 @@ import { ReportCommand } from '../command-line/report-command.ts'
 import { bisectFlags, bisectRequestFrom } from '../flags/bisect-flags.ts'
 
 export default class Bisect extends ReportCommand {
-  static override summary = 'Find the commit that moved a metric.'
+  static override summary = 'Find the commit that changed a metric.'
   static override description =
-    'Measures BAD against GOOD first, then the commits between them, halving the way: each is built in a worktree of its own and run against GOOD in interleaved blocks, few at first, more while they do not decide. A commit counts as bad when it surely lies beyond the middle of the way from GOOD to BAD, in either direction. Verdicts are right with 95 % confidence all together. A commit that does not build is walked around. Exit code 3 when nothing could be concluded.'
+    'Measures BAD against GOOD, then does a binary search over the commits between them. Each commit is built in its own worktree and run against GOOD in interleaved blocks, with more blocks added until the result is significant. A commit is bad if its metric is significantly closer to BAD than to GOOD. All verdicts together have 95 % confidence. Commits that do not build are skipped. Exits with 3 if the result is inconclusive.'
   static override usage = 'bisect GOOD BAD [FLAGS]'
   static override examples = [
     '<%= config.bin %> bisect v1.2 HEAD',
     {
-      description: 'The tail instead of the middle, which takes longer runs',
+      description: 'Bisect tail latency, which needs longer runs',
       command: '<%= config.bin %> bisect HEAD~20 HEAD --metric rtt.p99 --duration 30s',
     },
     {
-      description: 'Go on with what Ctrl-C ended',
+      description: 'Continue after Ctrl-C',
       command: '<%= config.bin %> bisect v1.2 HEAD --resume latest',
     },
   ]
@@ -37,7 +37,7 @@ export default class Bisect extends ReportCommand {
     const { bisectProgress, silentBisect } = await import('../terminal/bisect-progress.ts')
     const display = flags.quiet ? silentBisect : bisectProgress(process.stderr)
     using interruption = listenForInterruption(() =>
-      display.note('Stopping; what is measured is kept. Ctrl-C again ends at once.'),
+      display.note('Stopping and saving results. Press Ctrl-C again to quit immediately.'),
     )
     const request = await bisectRequestFrom(args, flags, interruption.signal, display)
     const { bisect } = await import('../../compare/bisect/bisect.ts')

@@ -30,14 +30,14 @@ type Asked = {
 }
 
 export default class Report extends ReportCommand {
-  static override summary = 'Show a run again, several on one page, or list them all.'
+  static override summary = 'List saved results, or show their reports.'
   static override description =
-    'Without a name it lists what is there. One run or capture is rendered again and printed. Several runs, and logs of swim-rs, come together on one page: percentiles, RTT over time, its distribution, rolling jitter, and who saw whom. Logs that lie in one folder are taken for the members of one cluster.'
+    'Without arguments, lists saved runs, comparisons, sweeps and captures. With one id, prints that report. Several runs or swim-rs logs are combined on one page: percentiles, RTT over time, RTT distribution, rolling jitter and membership views. Logs in the same folder are treated as one cluster.'
   static override usage = 'report [RUN...] [FLAGS]'
   static override examples = [
     '<%= config.bin %> report',
     {
-      description: 'What was measured so far, as a page with links to all reports',
+      description: 'An index page with links to all reports',
       command: '<%= config.bin %> report --html measured.html',
     },
     {
@@ -49,7 +49,7 @@ export default class Report extends ReportCommand {
       command: '<%= config.bin %> report reference-steady reference-crash',
     },
     {
-      description: 'The last run as tables for DuckDB, pandas and their like',
+      description: 'The last run as tables for DuckDB or pandas',
       command: '<%= config.bin %> report latest --format parquet',
     },
     {
@@ -65,7 +65,7 @@ export default class Report extends ReportCommand {
   static override args = {
     run: Args.string({
       description:
-        'An id, its beginning, "latest", or the path of a folder of results, its record.json or capture.json; or a log of swim-rs.',
+        'The id or id prefix of a run, capture, comparison, bisection or sweep; its folder or JSON file; "latest" for the last run or capture; or a swim-rs log.',
       multiple: true,
       ignoreStdin: true,
     }),
@@ -73,16 +73,15 @@ export default class Report extends ReportCommand {
   static override flags = {
     open: Flags.boolean({ summary: 'Open the page in the browser.' }),
     html: Flags.string({
-      summary: 'The list, or several runs: write the page there.',
+      summary: 'Write the page to this file (not for a single run or capture).',
       helpValue: '<file>',
     }),
     to: Flags.directory({
-      summary: 'Several runs: folder for the page and its pictures, instead of one in results/.',
+      summary: 'Output folder for the page and charts of several runs (default: in results/).',
       helpValue: '<folder>',
     }),
     format: Flags.option({
-      summary:
-        'Write runs, or all of a survey, as tables for other tools, or as metrics: into tables/ beside each.',
+      summary: 'Export runs, or every run of a sweep, to tables/ in each run folder.',
       options: TABLE_FORMATS,
     })(),
     // Not Flags.url, whose error would print an invalid URL with its password.
@@ -177,7 +176,7 @@ export default class Report extends ReportCommand {
     const { UserError } = await import('../../machine/errors.ts')
     if (names.length === 0) {
       const suggestion = 'Name one or more, as in `swimbench report latest --format csv`.'
-      throw new UserError('no run is named', { suggestion, exitCode: 2 })
+      throw new UserError('no run was specified', { suggestion, exitCode: 2 })
     }
     const done: HandedOver[] = []
     /** Each once: all runs of a survey may have the same. */
@@ -208,8 +207,8 @@ export default class Report extends ReportCommand {
     const stored = await resolveRecorded(name, folders.resultsDir)
     const { id, folder } = 'run' in stored ? stored.run : stored.capture
     if (html !== undefined) {
-      throw new UserError('--html is for the list, and for several runs', {
-        suggestion: `The page of ${id} lies in ${folder}, with what it links to.`,
+      throw new UserError('--html is not available for a single run or capture', {
+        suggestion: `The page of ${id} is in ${folder}, with the files that it links to.`,
         exitCode: 2,
       })
     }

@@ -16,7 +16,7 @@ const BLOCKS_MAX = 24
 export const bisectFlags = {
   metric: Flags.option({
     char: 'm',
-    summary: 'What to look at: the first detection where members crash, else rtt.p50.',
+    summary: 'Metric to bisect (default: rtt.p50, or detection.first if members crash).',
     options: withFormerNames(METRICS.map(({ id }) => id)),
     parse: async (id) => currentName(id),
     helpValue: '<metric>',
@@ -27,7 +27,7 @@ export const bisectFlags = {
     defaultHelp: async () => '5%',
   }),
   blocks: Flags.integer({
-    summary: `At most so many blocks for a commit; it begins with ${BLOCKS_MIN}.`,
+    summary: `Maximum number of blocks per commit. Each commit starts with ${BLOCKS_MIN}.`,
     default: BLOCKS_MAX,
     min: BLOCKS_MIN,
     max: 1000,
@@ -45,7 +45,7 @@ export async function bisectRequestFrom(
   const { crashMs } = await findScenario(flags.scenario)
   const [usual] = usualMetrics(crashMs !== undefined)
   const metric = METRICS.find(({ id }) => id === (flags.metric ?? usual))
-  if (metric === undefined) throw new Errors.CLIError(`there is no metric ${flags.metric}`)
+  if (metric === undefined) throw new Errors.CLIError(`unknown metric ${flags.metric}`)
   return {
     good,
     bad,

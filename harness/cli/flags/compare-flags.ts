@@ -17,14 +17,15 @@ export const compareFlags = {
   measure: Flags.boolean({
     char: 'm',
     summary:
-      'Measure both now, in turns; done by itself when a commit has no runs, unless --no-measure.',
+      'Measure both sides now, interleaved. This is the default when a commit has no recorded runs.',
     allowNo: true,
   }),
   aa: Flags.boolean({
-    summary: 'Measure BASE against itself: what this machine can tell at all, kept for later.',
+    summary:
+      'Measure BASE against itself (A/A test) and save the result as this machine’s noise floor.',
   }),
   blocks: Flags.integer({
-    summary: 'How many blocks to measure, each a run of BASE and one of CANDIDATE.',
+    summary: 'Number of blocks. A block is one run of BASE and one of CANDIDATE.',
     default: 10,
     min: 1,
     max: 1000,
@@ -36,11 +37,12 @@ export const compareFlags = {
     defaultHelp: async () => '5%',
   }),
   primary: Flags.string({
-    summary: 'One to three metrics that decide; rtt.p50,rtt.p99 by default.',
+    summary:
+      'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99, or detection times if members crash).',
     helpValue: '<metrics>',
   }),
   normalize: Flags.option({
-    summary: "Divide what is made of round trips by each run's bare round trip.",
+    summary: "Divide RTT metrics by each run's baseline RTT.",
     options: withFormerNames(['bare-rtt']),
     parse: async () => 'bare-rtt' as const,
   })(),
@@ -51,9 +53,9 @@ export const compareFlags = {
     multipleNonGreedy: true,
   }),
   sweep: sweepFlag,
-  html: to('Write the report there, too.'),
-  markdown: to('Write Markdown for a pull request there; - is stdout.'),
-  csv: to('Write every metric as a row there; - is stdout.'),
+  html: to('Also write the HTML report to this file.'),
+  markdown: to('Write Markdown for a pull request to this file (- for stdout).'),
+  csv: to('Write one CSV row per metric to this file (- for stdout).'),
   open: Flags.boolean({ summary: 'Open the report in the browser.' }),
   ui: uiFlag,
   'ui-at': uiAtFlag,
@@ -73,7 +75,7 @@ export function questionFrom(
 } {
   const { aa, resume, measure } = flags
   if (measure === false && (aa || resume !== undefined)) {
-    throw refused(`--no-measure contradicts ${aa ? '--aa' : '--resume'}`)
+    throw refused(`--no-measure cannot be used with ${aa ? '--aa' : '--resume'}`)
   }
   if (aa) {
     if (args.candidate === undefined) return { ...itself(args.base), measure: 'always' }
@@ -102,7 +104,7 @@ function itself(base = 'HEAD') {
 
 function refused(message: string): UserError {
   return new UserError(message, {
-    suggestion: 'swimbench compare --help shows how it is used.',
+    suggestion: 'See swimbench compare --help.',
     exitCode: 2,
   })
 }

@@ -10,19 +10,20 @@ const DATE = /^\d{4}-\d{2}-\d{2}(?:[T ].*)?$/
 export const historyFlags = {
   metric: Flags.string({
     char: 'm',
-    summary: 'What to follow, such as rtt.p99; may be given more than once.',
+    summary: 'Metric to show, such as rtt.p99. May be repeated.',
     multiple: true,
     multipleNonGreedy: true,
     helpValue: '<metric>',
     defaultHelp: async () => 'rtt.p50 and rtt.p99',
   }),
   since: Flags.string({
-    summary: 'Where to begin: the last so many commits, a date, or a commit.',
+    summary: 'Start of the history: a number of commits, a date, or a commit.',
     helpValue: '<n|date|ref>',
   }),
   scenario: Flags.string({ summary: 'Only runs of this scenario.', helpValue: '<name>' }),
   like: Flags.string({
-    summary: 'Runs comparable with this one, instead of the kind with the most commits.',
+    summary:
+      'Show runs with the same settings as this run (default: the settings that cover the most commits).',
     helpValue: '<run>',
   }),
   html: Flags.file({ summary: 'Write a page with charts to this file.', helpValue: '<file>' }),
@@ -46,11 +47,11 @@ export function historyOptionsFrom(
 function sinceFrom(text: string): SinceRequest {
   if (COMMITS.test(text)) {
     if (Number(text) > 0) return { kind: 'last', commits: Number(text) }
-    throw new UserError('--since 0 leaves nothing', { exitCode: 2 })
+    throw new UserError('--since must be at least 1', { exitCode: 2 })
   }
   if (!DATE.test(text)) return { kind: 'ref', ref: text }
   if (!Number.isNaN(Date.parse(text))) return { kind: 'date', at: text }
-  throw new UserError(`--since ${text} is no date`, {
+  throw new UserError(`--since ${text} is not a valid date`, {
     suggestion: 'Write it as 2026-11-01 or 2026-11-01T18:00Z.',
     exitCode: 2,
   })

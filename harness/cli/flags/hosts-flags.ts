@@ -9,14 +9,14 @@ export const hostsFlags = {
   hosts: Flags.string({
     summary: 'Run members on other hosts: ssh:a,b,c or slurm:16.',
     description:
-      'ssh:a,b reaches them as `ssh a` does. slurm takes the hosts of the allocation that it runs in, slurm:16 asks for as many. Members are dealt out to the hosts in turn.',
+      'ssh:a,b connects as `ssh a` does. slurm uses the current allocation; slurm:16 allocates 16 whole nodes. Members are assigned to hosts round-robin.',
     helpValue: '<hosts>',
     helpGroup: GROUP,
   }),
   launcher: Flags.string({
-    summary: "What else starts a program on a host: 'kubectl exec -i swimbench-{index} --'.",
+    summary: "Custom remote-execution command: 'kubectl exec -i swimbench-{index} --'.",
     description:
-      'With --hosts 3 for {index} 0, 1 and 2, or --hosts a,b for each {host}. It has to keep stdin and stdout.',
+      '--hosts 3 sets {index} to 0, 1 and 2; --hosts a,b sets {host}. The command must forward stdin and stdout.',
     helpValue: '<command>',
     helpGroup: GROUP,
   }),
@@ -40,7 +40,7 @@ export function hostsFrom({
   const asked = named === '' ? undefined : hostsIn(named)
   if (by === 'ssh' && typeof asked === 'object') return { by, hosts: asked }
   if (by === 'slurm' && typeof asked !== 'object') return { by, hosts: asked }
-  throw new UserError(`--hosts ${hosts}: neither names for ssh nor a number for Slurm`, {
+  throw new UserError(`invalid --hosts ${hosts}: expected ssh host names or a Slurm node count`, {
     suggestion: '--hosts ssh:a,b,c, --hosts slurm:16, or --launcher for anything else',
     exitCode: 2,
   })

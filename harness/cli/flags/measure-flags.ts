@@ -17,12 +17,12 @@ const PROBE_INTERVAL_MS = 100
 export const measureFlags = {
   duration: durationFlag({
     char: 'd',
-    summary: 'How long each run measures.',
+    summary: 'Measurement time of each run.',
     default: 10_000,
     defaultHelp: async () => '10s',
   }),
   warmup: durationFlag({
-    summary: 'How long each run goes on before it measures.',
+    summary: 'Warm-up time before each measurement.',
     default: 2000,
     defaultHelp: async () => '2s',
   }),
@@ -35,19 +35,18 @@ export const measureFlags = {
   }),
   'bare-rtt': Flags.boolean({
     aliases: ['floor'],
-    summary:
-      "Measure the machine's bare round trip before and after each run. --no-bare-rtt saves some seconds.",
+    summary: 'Measure the baseline RTT before and after each run. --no-bare-rtt skips it.',
     default: true,
     allowNo: true,
   }),
   transport: transportFlag,
   seed: seedFlag,
   resume: Flags.string({
-    summary: 'Go on with a measurement that was interrupted: its id, or `latest`.',
+    summary: 'Continue an interrupted measurement: its id, or `latest`.',
     helpValue: '<id>',
   }),
   out: outFlag,
-  quiet: Flags.boolean({ char: 'q', summary: 'No progress while it runs.' }),
+  quiet: Flags.boolean({ char: 'q', summary: 'Do not show progress.' }),
   ...scenarioOptionFlags,
   loss: networkFlags.loss,
   delay: networkFlags.delay,

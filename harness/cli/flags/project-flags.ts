@@ -8,14 +8,15 @@ const GROUP = 'project'
 
 export const projectFlags = {
   build: Flags.string({
-    summary: "How a commit of your own project is built: 'cargo build --release'.",
-    description: 'As you would type it where you are; it runs there in a checkout of that commit.',
+    summary: "Command that builds a commit of your project: 'cargo build --release'.",
+    description:
+      'It runs in a checkout of each commit, in the folder that corresponds to the current one.',
     helpValue: '<command>',
     helpGroup: GROUP,
   }),
   start: Flags.string({
     summary:
-      "How a member of it is started: './target/release/mine --bind {address} --join {seeds}'.",
+      "Command that starts one member: './target/release/mine --bind {address} --join {seeds}'.",
     description: 'As for `swimbench run`, in the checkout that was built.',
     helpValue: '<command>',
     helpGroup: GROUP,
@@ -28,7 +29,7 @@ export function projectFrom({
 }: Interfaces.InferredFlags<typeof projectFlags>): ProjectCommands | undefined {
   if (start === undefined) {
     if (build === undefined) return undefined
-    throw new UserError('--build says how a commit is built, and nothing how a member is started', {
+    throw new UserError('--build requires --start', {
       suggestion: "Add --start './target/release/mine --bind {address} --join {seeds}'.",
       exitCode: 2,
     })

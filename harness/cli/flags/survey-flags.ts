@@ -28,14 +28,16 @@ export async function pointsFrom(
 ): Promise<PlannedPoint[]> {
   const foreign = OF_TWO_SIDES.find((name) => flags[name])
   if (foreign !== undefined) {
-    throw new UserError(`--${foreign} is for two sides, without --sweep`, { exitCode: 2 })
+    throw new UserError(`--${foreign} requires exactly two sides and no --sweep`, { exitCode: 2 })
   }
   if (flags.measure === false) {
-    throw new UserError('--no-measure leaves nothing to do here', { exitCode: 2 })
+    throw new UserError('--no-measure cannot be used with --sweep or more than two sides', {
+      exitCode: 2,
+    })
   }
   if (sides.length === 0) {
     throw new UserError('there is nothing to measure: name a commit or an implementation', {
-      suggestion: 'As in: swimbench compare serf memberlist --sweep nodes=8,32',
+      suggestion: 'Example: swimbench compare serf memberlist --sweep nodes=8,32',
       exitCode: 2,
     })
   }

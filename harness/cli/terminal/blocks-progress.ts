@@ -30,11 +30,11 @@ const WORDS: Readonly<Record<string, string>> = {
   'rtt.p50': 'p50',
   'rtt.p99': 'p99',
   'detection.first': 'seen',
-  'detection.all': 'by all',
+  'detection.all': 'full',
 }
 const WIDE_COLUMNS = 112
 const NOTHING_DECIDES =
-  'These members tell no round trips. What all members tell is who is dead: --scenario crash measures that.'
+  'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
 export function blocksProgress(stream: LiveStream): BlocksDisplay {
   const display = progressDisplay(stream)

@@ -38,7 +38,7 @@ function foundIn(told: Parameters<SurveyObserver['ran']>[1]): string {
   if (typeof told === 'string') return `: ${told}`
   const known = told.detection.flatMap(({ allDeadS }) => allDeadS ?? [])
   const longest =
-    known.length === 0 ? '' : `, known to all within ${formatDuration(Math.max(...known))}`
+    known.length === 0 ? '' : `, full detection within ${formatDuration(Math.max(...known))}`
   const deaths = healthyDeaths(told)
   const wrong = deaths === null ? '' : `, ${deaths} healthy declared dead`
   return `: ${known.length} of ${told.detection.length} crashes${longest}${wrong}`

@@ -22,7 +22,7 @@ export function commonAddresses(
       const chosen = addresses.find(({ network }) => network === common) ?? addresses[0]
       if (chosen !== undefined) return [host, chosen.address]
       throw new UserError(`host ${host} has no IPv4 address that other hosts could reach`, {
-        suggestion: 'Name every host once; each needs an address of its own.',
+        suggestion: 'List each host once. Every host needs its own address.',
       })
     }),
   )

@@ -4,7 +4,7 @@ import type { Host } from './host.ts'
 /** A host, and where it is to hear others. */
 export type HostPort = { readonly host: Host; readonly address: string; readonly port: number }
 
-export const UDP_ADVICE = 'Let UDP and TCP through between the hosts'
+export const UDP_ADVICE = 'Allow UDP and TCP between the hosts'
 
 /** Those that get no answer, and in words from whom. */
 export async function deafHosts(
@@ -16,7 +16,7 @@ export async function deafHosts(
     const to = ends[(index + 1) % ends.length] as HostPort
     if (await host.call('reaches', to.address, to.port)) return []
     const target = `${to.address}, port ${to.port}`
-    return [{ host, problem: `gets no answer by UDP from ${to.host.name} (${target})` }]
+    return [{ host, problem: `gets no UDP reply from ${to.host.name} (${target})` }]
   })
   const deaf = (await Promise.all(asked)).flat()
   await Promise.all(ends.map(({ host }) => host.call('closeEcho')))

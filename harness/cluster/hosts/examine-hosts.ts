@@ -23,7 +23,7 @@ export async function examineHosts(
       const found = await host.call('examine')
       reached.push(host)
       return [
-        finding('clock', 'ok', `known to ${Math.ceil(host.clock.boundNs / 1000)} µs`),
+        finding('clock', 'ok', `offset known to within ${Math.ceil(host.clock.boundNs / 1000)} µs`),
         ...found,
       ]
     } catch (error) {

@@ -81,7 +81,8 @@ export class Host implements AsyncDisposable {
   }
 
   get introduction(): Introduction {
-    if (this.#introduction === undefined) throw new Error('it has not introduced itself')
+    if (this.#introduction === undefined)
+      throw new Error('the host has not completed its handshake')
     return this.#introduction
   }
 
@@ -120,7 +121,7 @@ export class Host implements AsyncDisposable {
     const longestFirst = [...this.#names].sort(([one], [other]) => other.length - one.length)
     return longestFirst.reduce(
       (sum, [here, there]) =>
-        sum.replaceAll(new RegExp(`${RegExp.escape(here)}(?![\\w.-])`, 'g'), () => there),
+        sum.replaceAll(new RegExp(`${escapeRegExp(here)}(?![\\w.-])`, 'g'), () => there),
       text,
     )
   }
@@ -196,4 +197,8 @@ export class Host implements AsyncDisposable {
     const words = this.#command.stderrTail.trim().split('\n').at(-1) ?? ''
     return new UserError(`host ${this.name} was lost${words === '' ? '' : `: ${words}`}`)
   }
+}
+
+function escapeRegExp(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 }

@@ -190,7 +190,7 @@ export class Hosts implements AsyncDisposable {
       },
       at: (address) => {
         const host = this.hostOf(address)
-        if (host === undefined) throw new Error(`${address} is on no host`)
+        if (host === undefined) throw new Error(`no host has the address ${address}`)
         return startOnHost(host)
       },
       startsAtOnce: this.startsAtOnce,
@@ -236,7 +236,7 @@ async function hearEachOther(ports: ReadonlyMap<Reached, readonly number[]>): Pr
 function adviseRealNetwork(error: unknown): never {
   if (!(error instanceof UserError)) throw error
   throw new UserError(error.message, {
-    suggestion: `${error.suggestion ?? ''} Or run with --network real, which leaves all packets alone.`,
+    suggestion: `${error.suggestion ?? ''} Or use --network real, which needs no virtual network but cannot inject packet faults.`,
     cause: error,
   })
 }

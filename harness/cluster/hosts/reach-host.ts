@@ -59,8 +59,9 @@ export class HostReacher implements AsyncDisposable {
     await command.stop()
     this.#signal.throwIfAborted()
     const words = command.stderrTail.trim() || said
-    throw new UserError(`host ${name} cannot be reached: ${words || 'it said nothing'}`, {
-      suggestion: 'It has to work by hand, and without a question: see that it does.',
+    throw new UserError(`host ${name} cannot be reached: ${words || 'no output'}`, {
+      suggestion:
+        'Check that you can run a command on this host without a password or host key prompt.',
     })
   }
 
@@ -84,9 +85,9 @@ export class HostReacher implements AsyncDisposable {
     })
     this.#signal.throwIfAborted()
     if (code === 0) return
-    throw new UserError(`swimbench could not be brought to ${host}: ${await command.lastWords()}`, {
+    throw new UserError(`could not install swimbench on ${host}: ${await command.lastWords()}`, {
       suggestion:
-        'It takes sh, tar and gzip there, and 300 MB in ~/.cache, or wherever XDG_CACHE_HOME says.',
+        'The host needs sh, tar, gzip, a C library recent enough for this Node version, and 300 MB free in ~/.cache (or XDG_CACHE_HOME).',
     })
   }
 

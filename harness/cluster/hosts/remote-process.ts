@@ -82,7 +82,9 @@ export class RemoteProcess implements MemberProcess {
     // Nobody wants to know any more.
     if (this.#heard.destroyed || this.exit !== undefined) return undefined
     const text =
-      'line' in told ? this.#onOurClock(told.line) : `${told.leftOut} lines were left out`
+      'line' in told
+        ? this.#onOurClock(told.line)
+        : `${told.leftOut} lines were dropped because the connection to the host was too slow`
     if (text === undefined) return undefined
     const atNs = 'line' in told ? this.#host.clock.toOurs(told.atNs) : 0
     if (this.#heard.push({ text, atNs } satisfies Heard)) return undefined

@@ -30,7 +30,7 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
   for (const step of plan.steps) observer.step(step, plan)
   const most = 1 + Math.ceil(Math.log2(commits.length))
   observer.note(
-    `${plural(commits.length, 'commit')}, of which ${most} will be measured if all goes well, each with ${looks[0]} to ${looks.at(-1)} blocks; seed ${plan.seed}; ${plan.id}`,
+    `Bisecting ${plural(commits.length, 'commit')} in about ${plural(most, 'step')} of ${looks[0]} to ${looks.at(-1)} blocks; seed ${plan.seed}; ${plan.id}`,
   )
   const work = new Bisecting(repository, folder, plan, request)
   try {
@@ -42,7 +42,7 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
     if (!signal.aborted) throw error
   }
   if (work.bisection.outcome === 'interrupted') {
-    observer.note(`Interrupted; to go on: --resume ${plan.id}`)
+    observer.note(`Interrupted. To continue, repeat the command with --resume ${plan.id}`)
   }
   return work.bisection
 }

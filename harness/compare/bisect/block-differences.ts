@@ -27,17 +27,20 @@ export function blockDifferences(blocks: readonly MeasuredBlock[], metric: Metri
 
 function unmeasured({ id, rtt }: RunRecord, metric: Metric): UserError {
   return new UserError(`${metric.id} was not measured in ${id}`, {
-    suggestion: `Percentiles need samples, ${rtt?.count ?? 0} were taken: a longer --duration or a shorter --probe-interval gives more.`,
+    suggestion: `The run has only ${rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
   })
 }
 
 function positiveOf(record: RunRecord, { id, of }: Metric): number {
   const value = of(record) ?? undefined
   if (value === undefined) {
-    throw new UserError(`${record.implementation.name} does not tell ${id}`)
+    throw new UserError(`${record.implementation.name} does not report ${id}`)
   }
   if (value > 0) return value
-  throw new UserError(`${id} was ${value} in ${record.id}: nothing can be a factor of that`, {
-    suggestion: 'Bisect by a metric that is above zero in every run, such as rtt.p50.',
-  })
+  throw new UserError(
+    `${id} was ${value} in ${record.id}, so a relative change cannot be computed`,
+    {
+      suggestion: 'Bisect by a metric that is above zero in every run, such as rtt.p50.',
+    },
+  )
 }

@@ -20,8 +20,8 @@ export async function commitsBetween(
       `${describeRevision(bad)} does not descend from ${describeRevision(good)}`,
       {
         suggestion: isSwapped
-          ? `The older one comes first: swimbench bisect ${bad.name} ${good.name}`
-          : `Begin where they part: swimbench bisect $(git merge-base ${good.name} ${bad.name}) ${bad.name}`,
+          ? `Name the older commit first: swimbench bisect ${bad.name} ${good.name}`
+          : `Start from their merge base: swimbench bisect $(git merge-base ${good.name} ${bad.name}) ${bad.name}`,
         exitCode: 2,
       },
     )

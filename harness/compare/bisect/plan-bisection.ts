@@ -65,8 +65,8 @@ export async function readBisection(folder: string): Promise<Bisection> {
     const { bisection } = parsed
     return { ...bisection, options: renamedOptions(bisection.options) }
   }
-  throw new UserError(`${path} holds no bisection: ${parsed.problem}`, {
-    suggestion: 'Begin anew, without --resume.',
+  throw new UserError(`${path} is not a valid bisection: ${parsed.problem}`, {
+    suggestion: 'Start again without --resume.',
   })
 }
 
@@ -78,8 +78,11 @@ function refuseOther(stored: Bisection, wanted: Bisection): void {
   })
   const differences = differencesBetween(decisive(stored), decisive(wanted))
   if (differences.length === 0) return
-  throw new UserError(`${stored.id} bisects something else: ${differences.join('; ')}`, {
-    suggestion: 'Name the same commits and give the same flags, or begin anew without --resume.',
-    exitCode: 2,
-  })
+  throw new UserError(
+    `${stored.id} was started with different arguments: ${differences.join('; ')}`,
+    {
+      suggestion: 'Use the same commits and flags, or start again without --resume.',
+      exitCode: 2,
+    },
+  )
 }

@@ -16,7 +16,7 @@ export async function attempt(
       note() {},
     })
     if (record.outcome === 'complete') return record
-    return record.warnings[0]?.message ?? `the run was ${record.outcome}`
+    return record.warnings[0]?.message ?? `run outcome: ${record.outcome}`
   } catch (error) {
     if (error instanceof UserError) return error.message
     throw error

@@ -108,7 +108,7 @@ export class BlockSession {
   async #warmUp(): Promise<void> {
     if (this.#isWarm) return
     const { builds, runOptions, signal, observer } = this.#parts
-    observer.note('One run of each build to warm up; its numbers are thrown away.')
+    observer.note('Warming up with one discarded run of each build.')
     for (const side of SIDES) {
       if (signal.aborted) return
       await using scratch = await temporaryFolder()
@@ -197,7 +197,7 @@ export class BlockSession {
       }
       if (signal.aborted) return undefined
       problems.push(`block ${block}, ${side}: ${told}`)
-      const next = number < ATTEMPTS_MAX ? 'once more' : 'the block stays incomplete'
+      const next = number < ATTEMPTS_MAX ? 'retrying' : 'the block stays incomplete'
       observer.note(`Block ${block}, ${side}, failed; ${next}: ${told}`)
     }
     return undefined
@@ -208,8 +208,8 @@ export class BlockSession {
   }
 
   #hopeless({ base, problems }: MeasuredBlock): UserError {
-    const message = `${INCOMPLETE_IN_A_ROW_MAX} blocks in a row came to nothing: ${problems.at(-1) ?? ''}`
-    const suggestion = `What was finished is kept: --resume ${this.#set.id} goes on with it.`
+    const message = `${INCOMPLETE_IN_A_ROW_MAX} blocks in a row failed: ${problems.at(-1) ?? ''}`
+    const suggestion = `Finished blocks are saved. Continue with --resume ${this.#set.id}.`
     // If the base did run, the fault is the candidate's, and a bisection skips that commit.
     if (base === undefined) return new UserError(message, { suggestion })
     return new UnmeasurableError(message, { suggestion })

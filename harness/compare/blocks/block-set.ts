@@ -80,8 +80,8 @@ export async function readBlockSet(folder: string): Promise<BlockSet | undefined
   } catch (error) {
     if (systemCode(error) === 'ENOENT') return undefined
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
-    throw new UserError(`${path} does not hold blocks: ${problem}`, {
-      suggestion: 'Measure anew, without --resume.',
+    throw new UserError(`${path} is not a valid comparison plan: ${problem}`, {
+      suggestion: 'Start again without --resume.',
       cause: error,
     })
   }

@@ -69,7 +69,7 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
   const session = await BlockSession.open(parts)
   note(describePlan(set, runOptions, session.leftMs(set.planned)))
   if (set.planned < BLOCKS_MIN) {
-    note(`That gives figures and no verdict, which takes ${BLOCKS_MIN} blocks.`)
+    note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
   }
   const measured = await session.measureUpTo(set.planned)
   if (measured.outcome === 'interrupted') {
@@ -114,7 +114,7 @@ async function planned(
 export async function storedPlan(argument: string, resultsDir: string): Promise<Plan> {
   const folder = await findMeasurement(argument, resultsDir, BLOCKS_FILE)
   const set = await readBlockSet(folder)
-  if (set === undefined) throw new UserError(`${join(folder, BLOCKS_FILE)} has just vanished`)
+  if (set === undefined) throw new UserError(`${join(folder, BLOCKS_FILE)} no longer exists`)
   return { set, folder }
 }
 
@@ -137,8 +137,9 @@ function refuseOther(
     ),
   ]
   if (differences.length === 0) return
-  throw new UserError(`${set.id} measures something else: ${differences.join('; ')}`, {
-    suggestion: 'Name the same commits and give the same flags, or begin anew without --resume.',
+  throw new UserError(`${set.id} was started with different arguments: ${differences.join('; ')}`, {
+    suggestion:
+      'Use --resume alone to continue with the original arguments, or start again without it.',
     exitCode: 2,
   })
 }

@@ -100,7 +100,7 @@ export async function describeCache(cache: string): Promise<string> {
   const { stdout } = await runCommand('du', ['-sk', cache], { timeoutMs: MEASURING_MS_MAX })
   const kibibytes = Number.parseInt(stdout, 10)
   const size = Number.isNaN(kibibytes) ? '' : ` (${formatBytes(kibibytes * 1024)})`
-  return `Builds are kept in ${cache}${size} until nobody has used them for ${KEPT_DAYS} days.`
+  return `Builds are cached in ${cache}${size} and removed when unused for ${KEPT_DAYS} days.`
 }
 
 /** Programs that hold a lock on a file while another program runs, and their arguments. */

@@ -51,7 +51,7 @@ export class BuildSteps {
         // npm runs scripts with the Node that the agents will run on.
         PATH: [dirname(process.execPath), process.env['PATH']].join(delimiter),
       },
-      ...(file === 'npm' && { install: 'Building commits takes npm, which comes with Node.' }),
+      ...(file === 'npm' && { install: 'Building commits requires npm, which comes with Node.' }),
     })
     const stop = () => void step.stop(STOP_GRACE_MS)
     this.#signal.addEventListener('abort', stop)
@@ -69,7 +69,7 @@ export class BuildSteps {
       const how = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal
       const last = said.trimEnd().split('\n').slice(-LAST_LINES).join('\n')
       throw new UnmeasurableError(`${failure} (${how})\n${last}`, {
-        suggestion: `All it said is in ${this.#logPath}`,
+        suggestion: `The full build log is in ${this.#logPath}`,
       })
     } finally {
       clearInterval(ticking)

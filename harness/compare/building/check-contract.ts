@@ -60,7 +60,7 @@ export async function checkContract(
       throw interrupted('interrupted while building, before anything was measured', error)
     if (error instanceof UnmeasurableError) throw error
     throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {
-      suggestion: 'It may not know every knob: measure with the flags that both commits know.',
+      suggestion: 'It may not support every setting. Use only flags that both commits support.',
       cause: error,
     })
   } finally {
@@ -72,8 +72,8 @@ export async function checkContract(
 function otherVersion(name: string, version: number): UserError {
   const which = version < CONTRACT_VERSION ? 'an older' : 'a newer'
   return new UnmeasurableError(
-    `${name} speaks version ${version} of the agent contract; this swimbench speaks version ${CONTRACT_VERSION}`,
-    { suggestion: `Measure it with ${which} swimbench, one that speaks version ${version}.` },
+    `${name} uses version ${version} of the agent contract, but this swimbench uses version ${CONTRACT_VERSION}`,
+    { suggestion: `Measure it with ${which} swimbench that uses version ${version}.` },
   )
 }
 

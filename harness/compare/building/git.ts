@@ -42,8 +42,8 @@ export async function git(
 export async function repositoryAt(folder: string): Promise<string> {
   const { ok, text, problem } = await askGit(folder, ['rev-parse', '--show-toplevel'])
   if (ok && isAbsolute(text)) return text
-  throw new UserError(`${folder} lies in no git working tree: ${problem || 'there is none'}`, {
-    suggestion: 'Go to a checkout of the project whose commits are to be measured.',
+  throw new UserError(`${folder} is not in a git working tree: ${problem || 'there is none'}`, {
+    suggestion: 'Run this command in a checkout of the project that you want to measure.',
     exitCode: 2,
   })
 }

@@ -51,7 +51,7 @@ export async function resolveRevision(
     ? undefined
     : await askGit(repository, ['rev-parse', '--verify', '--quiet', `${ref}^{commit}`])
   if (found === undefined || !found.ok) {
-    throw new UserError(`git knows no commit ${JSON.stringify(ref)} in ${repository}`, {
+    throw new UserError(`unknown commit ${JSON.stringify(ref)} in ${repository}`, {
       suggestion: 'See `git log --oneline` and `git branch --all`; a shallow clone lacks history.',
       exitCode: 2,
     })

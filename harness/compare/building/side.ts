@@ -36,7 +36,7 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
   }
   const version = await versionOf(implementation)
   const checkout = version === undefined ? name : `${name} ${version}`
-  return { name, commit: null, checkout, subject: 'as it is installed' }
+  return { name, commit: null, checkout, subject: 'installed version' }
 }
 
 /**

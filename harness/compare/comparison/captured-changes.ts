@@ -90,7 +90,7 @@ async function flamegraphChange(
     const { diffs } = await diffStored(a, b, options)
     return diffs.length === 0
       ? []
-      : [{ path: 'flamegraph-diff.html', label: 'flame graph of the difference' }]
+      : [{ path: 'flamegraph-diff.html', label: 'differential flame graph' }]
   } catch (error) {
     if (error instanceof UserError) return []
     throw error

@@ -30,12 +30,12 @@ export type ComparableRuns = {
 
 export function comparableRuns(base: RecordedSide, candidate: RecordedSide): ComparableRuns {
   const [best] = pairsOf(base, candidate)
-  if (best === undefined) throw new Error('a side without runs has nothing to be compared')
+  if (best === undefined) throw new Error('cannot compare a side that has no runs')
   const { here, there, differing } = best
   const isPicked = base.kind === 'records' && candidate.kind === 'records'
   if (differing.length > 0 && !isPicked) {
     throw new UserError(
-      `the recorded runs of ${base.label} and ${candidate.label} were not made under the same circumstances: ${differencesText(differing)}`,
+      `the recorded runs of ${base.label} and ${candidate.label} have different settings: ${differencesText(differing)}`,
       { suggestion: 'Add --measure to measure both now, or record runs with the same flags.' },
     )
   }
@@ -88,8 +88,8 @@ function leftOut({ label, runs }: RecordedSide, chosen: Group): Warning[] {
   return [
     {
       code: 'runs-left-out',
-      message: `${plural(rest, 'run')} of ${label} ${rest === 1 ? 'was' : 'were'} made under other circumstances and left out`,
-      advice: 'Name the runs to compare, by folder or by a pattern, to choose others.',
+      message: `${plural(rest, 'run')} of ${label} ${rest === 1 ? 'was' : 'were'} excluded because of different settings`,
+      advice: 'To choose other runs, name them by folder or glob pattern.',
     },
   ]
 }

@@ -65,13 +65,13 @@ export async function findSides(request: FindRequest): Promise<FoundSides> {
   const like = isParticular ? { options: storedOptions(runOptions), blocks: count } : undefined
   const again = revisions && (await findMeasuredBlocks(resultsDir, ...revisions, like))
   if (again !== undefined) {
-    observer.note(`Measured before, as ${again.id}; --measure measures anew.`)
+    observer.note(`Reusing the measurement ${again.id}; use --measure to measure again.`)
     return measuredEarlier(again, resultsDir)
   }
   refuseSame(...named)
   const empty = named.find((side) => side.kind !== 'samples' && side.runs.length === 0)
   if (empty === undefined && revisions !== undefined && isParticular) {
-    observer.note('Measuring as the flags say; --no-measure takes what is recorded.')
+    observer.note('Measuring with the given flags; use --no-measure to compare recorded runs.')
     return measureNow(request)
   }
   if (empty === undefined) {
@@ -134,7 +134,7 @@ function nothingRecorded({ label }: NamedSide, measure: FindRequest['measure']):
   return new UserError(`there are no recorded runs of ${label}`, {
     suggestion:
       measure === 'never'
-        ? 'Leave --no-measure out to measure both sides now.'
-        : 'Name commits on both sides to have them measured, or record runs of it: swimbench run.',
+        ? 'Omit --no-measure to measure both sides now.'
+        : 'Name two commits to measure them now, or record runs first with swimbench run.',
   })
 }

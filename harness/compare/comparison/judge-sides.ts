@@ -88,9 +88,9 @@ function refuse(options: CompareOptions, metrics: readonly Quantity[] | undefine
   if (problem === undefined) return
   const isNoise = options.noiseFloor !== undefined && options.margin < options.noiseFloor
   const suggestion = isNoise
-    ? `Ask for less: --margin ${Math.ceil(options.noiseFloor * 100)}%; or measure the machine again when it is quiet, with more blocks: swimbench compare HEAD --aa --blocks 20.`
+    ? `Use --margin ${Math.ceil(options.noiseFloor * 100)}%, or measure the noise floor again on a quiet machine: swimbench compare HEAD --aa --blocks 20.`
     : metrics === undefined
-      ? 'Metrics are those of thresholds: swimbench run --help; --primary takes one to three.'
+      ? '--primary takes one to three metrics, named as for --threshold (see swimbench run --help).'
       : `Metrics of these samples: ${metrics.map(({ id }) => id).join(', ')}.`
   throw new UserError(problem, { suggestion, exitCode: 2 })
 }
@@ -99,7 +99,7 @@ function factsOf({ margin, normalizeBy, noiseFloor }: CompareOptions): string[] 
   const percent = (share: number) => `${Number((share * 100).toPrecision(3))} %`
   return [
     `margin ±${percent(margin)}`,
-    normalizeBy === 'bare-rtt' ? 'divided by the bare round trip of each run' : '',
+    normalizeBy === 'bare-rtt' ? 'normalized by the baseline RTT of each run' : '',
     noiseFloor === undefined ? '' : `noise floor of the machine ${percent(noiseFloor)}`,
   ].filter((fact) => fact !== '')
 }

@@ -13,7 +13,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
   const isSelf = base.checkout === candidate.checkout
   return {
     base: sideOf('base', measured, base.subject),
-    candidate: sideOf('candidate', measured, isSelf ? 'the same again' : candidate.subject),
+    candidate: sideOf('candidate', measured, isSelf ? 'same build as the base' : candidate.subject),
     design: 'interleaved',
     facts: [
       `${plural(blocks.length, 'interleaved block')} of ${planned} planned`,
@@ -57,8 +57,7 @@ function problemWarnings({ blocks }: MeasuredBlocks): Warning[] {
     problems.map((message) => ({
       code: 'run-failed',
       message,
-      advice:
-        'It was measured once more; if that failed, too, its block has no part in the change.',
+      advice: 'The run was retried once. If the retry also failed, its block was excluded.',
     })),
   )
 }

@@ -71,8 +71,8 @@ async function runsAt(argument: string, paths: readonly string[]): Promise<Recor
     const folder = basename(path) === RUN_FILE ? dirname(path) : path
     if (!statSync(folder).isDirectory()) {
       if (paths.length > 1) continue
-      throw new UserError(`${argument} is no record of a run`, {
-        suggestion: `Numbers of another tool are named with a label: base=${argument}`,
+      throw new UserError(`${argument} is not a run record`, {
+        suggestion: `To compare samples from another tool, add a label: base=${argument}`,
         exitCode: 2,
       })
     }
@@ -83,8 +83,8 @@ async function runsAt(argument: string, paths: readonly string[]): Promise<Recor
     broken.push(...found.broken.filter((one) => existsSync(join(one.folder, RUN_FILE))))
   }
   if (runs.length > 0) return records(argument, runs, broken)
-  throw new UserError(`there is no record of a run in ${argument}`, {
-    suggestion: `It takes a ${RUN_FILE}, a run's folder, or a folder or a pattern of those.`,
+  throw new UserError(`no run record found in ${argument}`, {
+    suggestion: `Name a ${RUN_FILE}, a run folder, or a folder or glob pattern that contains runs.`,
     exitCode: 2,
   })
 }
@@ -95,7 +95,7 @@ async function matching(pattern: string): Promise<string[]> {
   for await (const path of glob(pattern)) paths.push(path)
   if (paths.length > 0) return paths.sort()
   throw new UserError(`nothing matches ${pattern}`, {
-    suggestion: "Quote it, and see `ls results`: 'results/reference-*'.",
+    suggestion: "Check `ls results`, and quote the pattern: 'results/reference-*'.",
     exitCode: 2,
   })
 }

@@ -92,16 +92,19 @@ function ofSamples(base: SampleSide, candidate: SampleSide): ComparedSides {
 }
 
 function mixed(samples: SampleSide, runs: RecordedSide): UserError {
-  return new UserError(`${samples.label} is plain samples and ${runs.label} is runs`, {
-    suggestion: 'Write plain samples of both sides: base=before.txt candidate=after.txt',
-    exitCode: 2,
-  })
+  return new UserError(
+    `cannot compare plain samples (${samples.label}) with runs (${runs.label})`,
+    {
+      suggestion: 'Give plain samples for both sides: base=before.txt candidate=after.txt',
+      exitCode: 2,
+    },
+  )
 }
 
 function brokenWarnings({ label, broken }: RecordedSide): Warning[] {
   return broken.map(({ folder, problem }) => ({
     code: 'unreadable-record',
-    message: `${folder} has no part in ${label}: ${problem}`,
+    message: `${folder} was excluded from ${label}: ${problem}`,
     advice: null,
   }))
 }

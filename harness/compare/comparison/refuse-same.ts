@@ -36,6 +36,6 @@ function foldersOf({ runs }: RecordedSide): string {
 function nothingToCompare(message: string): UserError {
   return new UserError(`${message}: there is nothing to compare`, {
     suggestion:
-      'Name an older commit, such as HEAD~1. What this machine can tell at all shows `swimbench compare HEAD --aa`.',
+      'Name an older commit, such as HEAD~1. To measure the noise floor, use `swimbench compare HEAD --aa`.',
   })
 }

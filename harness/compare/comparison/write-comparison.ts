@@ -71,5 +71,5 @@ function noiseText(
     const title = METRICS.find((metric) => metric.id === id)?.title ?? id
     return floor === undefined ? [] : [`±${formatPercent(floor)} in ${title}`]
   })
-  return `Noise floor, kept for later: measured like this, identical builds differ by up to ${floors.join(', ')} here; a smaller --margin is refused.`
+  return `Noise floor saved: with these settings, identical builds differ by up to ${floors.join(', ')} on this machine. A smaller --margin will be refused.`
 }

@@ -41,7 +41,7 @@ export async function commitOnLine(line: CommitLine, ref: string): Promise<strin
     )
   }
   if (line.commits.some((commit) => commit.sha === sha)) return sha
-  throw new UserError(`--since ${ref}: not on the line of commits that leads to HEAD`, {
+  throw new UserError(`--since ${ref}: not in the first-parent history of HEAD`, {
     suggestion: 'Name one that `git log --first-parent` shows.',
     exitCode: 2,
   })

@@ -49,7 +49,7 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
   const problems = recorded.broken.map(({ folder, problem }) => `${folder}: ${problem}`)
   const complete = recorded.runs.filter(({ record }) => record.outcome === 'complete')
   const left = recorded.runs.length - complete.length
-  if (left > 0) problems.push(`${plural(left, 'run')} left out: not run to the end`)
+  if (left > 0) problems.push(`${plural(left, 'run')} excluded: interrupted or failed`)
   const wanted = complete.filter(
     ({ record: { config } }) => scenario === undefined || config.scenario === scenario,
   )
@@ -107,7 +107,7 @@ async function sinceOf(
 ): Promise<Since | undefined> {
   if (since?.kind !== 'ref') return since
   if (line !== undefined) return { kind: 'commit', sha: await commitOnLine(line, since.ref) }
-  throw new UserError(`--since ${since.ref}: there is no repository here to look it up in`, {
+  throw new UserError(`--since ${since.ref}: not in a git repository`, {
     suggestion: 'Write --since 30 or --since 2026-11-01, or run it in the repository.',
     exitCode: 2,
   })
@@ -119,8 +119,9 @@ function metricsNamed(names: readonly string[], known: readonly Quantity[]): Qua
     const found = known.find(({ id }) => id === name)
     if (found !== undefined) return found
     const near = closest(name, ids)
-    throw new UserError(`there is no metric ${name}`, {
-      suggestion: near === undefined ? `There are ${ids.join(', ')}.` : `Did you mean ${near}?`,
+    throw new UserError(`unknown metric ${name}`, {
+      suggestion:
+        near === undefined ? `Available metrics: ${ids.join(', ')}.` : `Did you mean ${near}?`,
       exitCode: 2,
     })
   })
@@ -134,8 +135,8 @@ async function nothingRecorded(options: HistoryOptions): Promise<UserError> {
   return new UserError(`there are no ${what} in ${resultsDir}`, {
     suggestion:
       scenario === undefined
-        ? `Make one: ${run} --duration 30s`
-        : `Make one: ${run} --scenario ${scenario}, or leave --scenario out.`,
+        ? `Record a run: ${run} --duration 30s`
+        : `Record a run: ${run} --scenario ${scenario}, or omit --scenario.`,
   })
 }
 
@@ -143,8 +144,8 @@ async function nothingRecorded(options: HistoryOptions): Promise<UserError> {
 function nothingLeft({ like }: HistoryOptions): UserError {
   return new UserError(
     like === undefined
-      ? 'no run is that recent'
-      : `${like} has no place here: it is older than --since, or not of the commits that lead to HEAD`,
-    { suggestion: 'Leave --since out, or begin earlier.' },
+      ? 'no runs match --since'
+      : `${like} is older than --since, or its commit is not in the history of HEAD`,
+    { suggestion: 'Omit --since, or choose an earlier start.' },
   )
 }

@@ -54,15 +54,15 @@ export function idNamed(argument: string, { runs }: RecordedRuns): string {
   const matching = exact === undefined ? runs.filter(({ id }) => id.startsWith(argument)) : [exact]
   const [only] = matching
   if (only === undefined) {
-    throw new UserError(`there is no complete run ${argument} of this kind`, {
+    throw new UserError(`no matching complete run is named ${argument}`, {
       suggestion: 'See `swimbench report`.',
       exitCode: 2,
     })
   }
   if (matching.length === 1) return only.id
   const some = matching.slice(0, 5).map(({ id }) => id)
-  throw new UserError(`${argument} could be any of ${matching.length} runs`, {
-    suggestion: `Write more of it: ${some.join(', ')}`,
+  throw new UserError(`${argument} matches ${matching.length} runs`, {
+    suggestion: `Use a longer prefix: ${some.join(', ')}`,
     exitCode: 2,
   })
 }

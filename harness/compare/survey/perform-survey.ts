@@ -14,7 +14,7 @@ import {
 const SEEDS = 2 ** 32
 /** A point of which so many runs came to nothing is given up while it has none. */
 const FAILURES_MAX = 2
-const GIVEN_UP = 'given up, because it never came to anything'
+const GIVEN_UP = 'skipped after repeated failures'
 
 export type SurveyRun = {
   /** Counts from 0. */

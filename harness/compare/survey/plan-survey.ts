@@ -26,7 +26,7 @@ export async function planSurvey(
 export async function replanRuns(survey: StoredSurvey, runs: number): Promise<StoredSurvey> {
   const { id, rounds, wish } = survey.plan
   if (wish === undefined && runs < rounds) {
-    throw new UserError(`${id} was begun with ${rounds} runs, and cannot have fewer`, {
+    throw new UserError(`${id} was started with ${rounds} runs, and cannot have fewer`, {
       suggestion: 'Leave out --runs, or ask for more.',
       exitCode: 2,
     })
@@ -43,8 +43,8 @@ export function refuseOthers(
 ): void {
   const moved = points.find(({ checkout }, index) => checkout !== now[index]?.checkout)
   if (moved === undefined) return
-  throw new UserError(`${moved.side} is not what it was when ${id} was begun`, {
-    suggestion: `It was ${moved.checkout}. Go back to that, or begin anew without --resume.`,
+  throw new UserError(`${moved.side} has changed since ${id} was started`, {
+    suggestion: `It was ${moved.checkout}. Restore that version, or start again without --resume.`,
     exitCode: 2,
   })
 }

@@ -55,7 +55,7 @@ export async function writeSurvey(
   if (points.every(({ records }) => records.length === 0)) {
     const [problem] = problems
     if (problem === undefined) throw interrupted('interrupted before a run was finished')
-    throw new UserError(`no run came to its end: ${problem}`)
+    throw new UserError(`no run completed: ${problem}`)
   }
   const planned = wanted.isInterrupted === true ? plannedRuns(plan) : undefined
   const document = surveyDocument({ ...plan, points, planned })

@@ -100,7 +100,7 @@ export async function resolveFolder(
     const last = await latest()
     if (last !== undefined) return last
     throw new UserError(`there are no ${noun}s in ${resultsDir}`, {
-      suggestion: 'Make one: swimbench run --duration 30s',
+      suggestion: 'Record a run: swimbench run --duration 30s',
     })
   }
   const ids = await recordedFolders(resultsDir, accepts)
@@ -108,8 +108,8 @@ export async function resolveFolder(
   const [only] = matching
   if (only !== undefined && matching.length === 1) return join(resultsDir, only)
   if (matching.length > 1) {
-    throw new UserError(`${argument} could be any of ${matching.length} ${noun}s`, {
-      suggestion: `Write more of it: ${matching.slice(0, 5).join(', ')}`,
+    throw new UserError(`${argument} matches ${matching.length} ${noun}s`, {
+      suggestion: `Use a longer prefix: ${matching.slice(0, 5).join(', ')}`,
       exitCode: 2,
     })
   }
@@ -133,8 +133,8 @@ export async function findMeasurement(
   const wanted = { noun: 'measurement', files: [file], accepts, latest }
   const folder = await resolveFolder(argument, resultsDir, wanted)
   if (accepts(folder)) return folder
-  throw new UserError(`${folder} holds no ${file}: nothing can be gone on with there`, {
-    suggestion: 'Begin anew, without --resume.',
+  throw new UserError(`${folder} cannot be resumed: it has no ${file}`, {
+    suggestion: 'Start again without --resume.',
     exitCode: 2,
   })
 }

@@ -64,8 +64,8 @@ export async function findSurvey(
   const survey = await readSurvey(await findMeasurement(argument, resultsDir, SURVEY_FILE))
   const { id, command: own } = survey.plan
   if (command === undefined || own === command) return survey
-  throw new UserError(`${id} was begun by ${own}`, {
-    suggestion: `To go on with it: swimbench ${own} --resume ${id}`,
+  throw new UserError(`${id} was started by ${own}`, {
+    suggestion: `To continue it: swimbench ${own} --resume ${id}`,
     exitCode: 2,
   })
 }
@@ -94,7 +94,7 @@ export async function readSurvey(folder: string): Promise<StoredSurvey> {
     return { folder, plan: surveyPlan.parse(JSON.parse(await readText(path))) }
   } catch (error) {
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : messageOf(error)
-    throw new UserError(`${path} is no plan of a survey: ${problem}`, { cause: error })
+    throw new UserError(`${path} is not a valid sweep plan: ${problem}`, { cause: error })
   }
 }
 

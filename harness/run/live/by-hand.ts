@@ -24,11 +24,11 @@ type About = Omit<Begun, 'id' | 'ends'>
 
 const STARVED_MS = 1500
 const WORDS: Readonly<Record<OnMember, { readonly done: string; readonly undo: string }>> = {
-  crash: { done: 'killed', undo: 'start it again' },
-  leave: { done: 'has left', undo: 'start it again' },
-  pause: { done: 'is paused', undo: 'let it go on' },
-  starve: { done: 'is starved', undo: 'feed it' },
-  cut: { done: 'is cut off', undo: 'let it back in' },
+  crash: { done: 'killed', undo: 'Restart' },
+  leave: { done: 'has left', undo: 'Restart' },
+  pause: { done: 'is paused', undo: 'Resume' },
+  starve: { done: 'is a slow receiver', undo: 'Restore' },
+  cut: { done: 'is isolated', undo: 'Reconnect' },
 }
 
 export class ByHand {
@@ -56,7 +56,7 @@ export class ByHand {
   /** Why it cannot be done; undefined when it was. */
   do(asked: unknown): Promise<string | undefined> {
     const read = DEED.safeParse(asked)
-    if (!read.success) return Promise.resolve('there is nothing like that to do')
+    if (!read.success) return Promise.resolve('unknown action, or a value out of range')
     const done = this.#newest.then(() => this.#do(read.data)).catch(messageOf)
     this.#newest = done
     return done
@@ -67,7 +67,7 @@ export class ByHand {
     return `import type { Scenario } from 'swimbench/scenario'
 
 export default {
-  summary: 'Made by hand.',
+  summary: 'Recorded on the live page.',
   needs: ['network', 'processes'],
   membersMin: ${this.#members.length},
   async run(stage) {
@@ -81,7 +81,7 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
   async #do(deed: Deed): Promise<string | undefined> {
     if (deed.kind === 'undo') {
       const begun = this.#underWay.find(({ id }) => id === deed.id)
-      return begun === undefined ? 'that is over already' : this.#end(begun)
+      return begun === undefined ? 'this fault has already ended' : this.#end(begun)
     }
     if (deed.kind === 'split') return this.#split()
     if ('amount' in deed) return this.#setWeather(deed.kind, deed.amount)
@@ -89,7 +89,7 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     const is = (what: OnMember) => this.#underWay.some((one) => one.what === `${what} ${member}`)
     if (member === '') return 'choose a member first'
     if (!this.#stage.members.includes(member)) return `${member} is not running`
-    if (is('pause')) return `${member} is paused: let it go on first`
+    if (is('pause')) return `${member} is paused: resume it first`
     if (is(kind)) return `${member} ${WORDS[kind].done} already`
     const { done, undo } = WORDS[kind]
     const about = { what: `${kind} ${member}`, text: `${member} ${done}`, undo }
@@ -106,10 +106,11 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
 
   /** Those that were started first hear nothing of the others. */
   async #split(): Promise<string | undefined> {
-    if (this.#underWay.some(({ what }) => what === 'split')) return 'it is cut in two already'
+    if (this.#underWay.some(({ what }) => what === 'split'))
+      return 'the network is already partitioned'
     const half = Math.ceil(this.#members.length / 2)
     const [one, other] = [this.#members.slice(0, half), this.#members.slice(half)]
-    const about = { what: 'split', text: 'the network is cut in two', undo: 'heal it' }
+    const about = { what: 'split', text: 'the network is partitioned', undo: 'Heal' }
     return this.#disturb(about, [
       { from: one, to: other, cut: true },
       { from: other, to: one, cut: true },
@@ -124,7 +125,7 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
       kind === 'loss'
         ? [`${formatPercent(amount)} of all packets are lost`, { loss: amount }]
         : [`all packets are delayed by ${amount} ms`, { delayMs: amount }]
-    await this.#disturb({ what: kind, amount, text, undo: 'end that' }, [conditions])
+    await this.#disturb({ what: kind, amount, text, undo: 'Remove' }, [conditions])
   }
 
   #disturb(about: About, all: readonly Conditions[]): Promise<undefined> {

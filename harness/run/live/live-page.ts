@@ -66,7 +66,7 @@ export class LivePage implements Spectator, AsyncDisposable {
         }
       },
       heard: async (deed) => {
-        if (page.#hands === undefined) return 'the cluster is still being started'
+        if (page.#hands === undefined) return 'the cluster is still starting'
         if (page.#isOver) return 'the measurement has ended'
         if (!FINISH.safeParse(deed).success) return page.#hands.do(deed)
         page.#finish.abort()
@@ -106,7 +106,7 @@ export class LivePage implements Spectator, AsyncDisposable {
       try {
         this.#update(source, hands)
       } catch (error) {
-        if (!this.#hasFailed) this.#warn(`The page is not brought up to date: ${messageOf(error)}`)
+        if (!this.#hasFailed) this.#warn(`The live page could not be updated: ${messageOf(error)}`)
         this.#hasFailed = true
       }
       const tookMs = performance.now() - beganMs + this.#askedMs

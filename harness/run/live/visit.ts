@@ -8,7 +8,7 @@ import { type StageParts, stageOn } from '../scenarios/stage.ts'
 export function visit(parts: StageParts): { readonly stage: Stage; left(): Promise<void> } {
   const underWay = new Set<Promise<unknown>>()
   const act: Act = async (what) => {
-    if (parts.signal.aborted) throw new UserError('the measured part is over')
+    if (parts.signal.aborted) throw new UserError('the measurement has ended')
     const acting = what()
     underWay.add(acting)
     try {

@@ -55,15 +55,15 @@ export function buildRecord(
   const { options, measurement, addresses, faults } = facts
   const { durationS, endedAtNs = 0 } = measurement
   const { figures } = measurement.cycles
-  const segments = parts.workOut('where the round trips went', null, () => {
+  const segments = parts.workOut('the RTT breakdown', null, () => {
     measurement.cycles.join()
     return figures.segments
   })
-  const perAgent = parts.workOut('figures by agent', [], () =>
+  const perAgent = parts.workOut('per-agent metrics', [], () =>
     agentRecords(measurement, addresses, facts.sampler, facts.witnessed),
   )
   const { accusations, falsePositives, detection, interruptions } = parts.workOut(
-    'detections and accusations',
+    'detection times and false positives',
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
   )
@@ -130,7 +130,7 @@ export function buildRecord(
     perAgent: perAgent.slice(0, AGENTS_MAX),
     slowest: parts.workOut('the slowest cycles', [], () => figures.slowest),
     sizes: members
-      ? parts.workOut('how large members took the cluster to be', null, () =>
+      ? parts.workOut('cluster size over time', null, () =>
           clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
         )
       : null,

@@ -59,5 +59,5 @@ export function roomNote(options: RunOptions): string | undefined {
   const cycles = nodes * (durationMs / protocol.probeIntervalMs)
   const bytes = cycles * (LINE_BYTES + (spans ? SPAN_BYTES : 0))
   if (bytes <= tracesBytesMax) return undefined
-  return `raw captures of this run would take about ${formatBytes(bytes)}: ${formatBytes(tracesBytesMax)} are kept, evenly over its time (--traces-max)`
+  return `raw captures of this run would take about ${formatBytes(bytes)}: ${formatBytes(tracesBytesMax)} are kept, sampled evenly over the run (--traces-max)`
 }

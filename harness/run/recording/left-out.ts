@@ -12,22 +12,20 @@ export function leftOut({ cycles, views, agents }: Measurement, capturesShare: n
   const what = [
     rows === cycles.figures.count
       ? []
-      : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, the slowest all by themselves`,
+      : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, including each of the slowest`,
     isCutOff ? 'views.csv ends before the run did' : [],
-    heard === all
-      ? []
-      : `views.csv has what ${formatCount(heard)} of ${formatCount(all)} agents thought`,
+    heard === all ? [] : `views.csv covers ${formatCount(heard)} of ${formatCount(all)} agents`,
     agents <= AGENTS_MAX
       ? []
-      : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have figures of their own`,
+      : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have per-agent metrics`,
     capturesShare === 0 ? [] : `${formatPercent(capturesShare)} of the raw captures were left out`,
   ].flat()
   if (what.length === 0) return []
   return [
     {
       code: 'details-left-out',
-      message: `the figures are of everything, but the details are not: ${what.join('; ')}`,
-      advice: capturesShare === 0 ? null : '--traces-max gives raw captures more room.',
+      message: `the metrics cover the whole run, but some details were sampled: ${what.join('; ')}`,
+      advice: capturesShare === 0 ? null : 'Raise --traces-max to keep more raw captures.',
     },
   ]
 }

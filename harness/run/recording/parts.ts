@@ -29,8 +29,8 @@ export class Parts {
   #miss(part: string, error: unknown): void {
     this.missing.push({
       code: 'part-missing',
-      message: `${part} could not be made: ${messageOf(error)}`,
-      advice: 'Everything else is whole.',
+      message: `${part} could not be produced: ${messageOf(error)}`,
+      advice: 'The rest of the record is complete.',
     })
   }
 }

@@ -20,7 +20,7 @@ export async function runWarnings(
   if (unaccounted > 0) {
     warnings.push({
       code: 'cycles-unaccounted',
-      message: `${unaccounted} probe cycles were sent of which no agent told the end`,
+      message: `${unaccounted} probe cycles have no reported outcome`,
       advice: 'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
     })
   }
@@ -29,7 +29,7 @@ export async function runWarnings(
   if (!(await hasFonts())) {
     warnings.push({
       code: 'no-fonts',
-      message: 'this system has no fonts, so the charts are there as SVG only',
+      message: 'no fonts are installed, so charts were written as SVG only',
       advice: 'apt-get install fonts-dejavu-core, then: swimbench report latest',
     })
   }
@@ -43,7 +43,7 @@ export function packetsLeftOut(usage: NetworkUsage | undefined): Warning[] {
   return [
     {
       code: 'packets-left-out',
-      message: `${plural(unrecorded, 'packet')} of the measured part did not fit into packets.pcapng any more`,
+      message: `${plural(unrecorded, 'packet')} did not fit into packets.pcapng`,
       advice: 'Run for a shorter time, or with fewer members.',
     },
   ]
@@ -55,8 +55,8 @@ export function silentAgents(agents: readonly string[], when: 'began' | 'ended')
   return [
     {
       code: 'agents-silent',
-      message: `${agents.length > NAMED_MAX ? plural(agents.length, 'agent') : agents.join(', ')} did not report when the measured part ${when}; their counts are not whole`,
-      advice: 'They were stopped or starved of CPU: look at their lag.',
+      message: `${agents.length > NAMED_MAX ? plural(agents.length, 'agent') : agents.join(', ')} did not report when the measurement ${when}; their counts are incomplete`,
+      advice: 'They were paused or short of CPU. Check their lag.',
     },
   ]
 }
@@ -69,9 +69,9 @@ export function metStrangers(strangers: readonly string[]): Warning[] {
   return [
     {
       code: 'strangers',
-      message: `agents took ${plural(strangers.length, 'address', 'addresses')} for members that this run had not started: ${named}${more}`,
+      message: `agents listed ${plural(strangers.length, 'address', 'addresses')} as members that this run did not start: ${named}${more}`,
       advice:
-        'Accusations leave them out, but agents have probed them. --base-port 0 takes ports that nobody knows.',
+        'They were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
     },
   ]
 }
@@ -83,7 +83,7 @@ export function refusedReports(count: number): Warning[] {
     {
       code: 'strange-telemetry',
       message: `${plural(count, 'request')} to store telemetry came from processes that do not belong to this run, and were refused`,
-      advice: 'Something on this machine sends to ports that it does not know: see what else runs.',
+      advice: 'Check what else on this machine sends OTLP to local ports.',
     },
   ]
 }
@@ -96,7 +96,8 @@ function slowTransport({ agentErrors }: Measurement): Warning[] {
     {
       code: 'transport-fallback',
       message,
-      advice: 'RTTs are some times as long over dgram: do not compare them with those of ffi.',
+      advice:
+        'RTTs over the dgram transport are several times longer. Do not compare them with ffi runs.',
     },
   ]
 }
@@ -111,8 +112,7 @@ function refusedSends({ lives }: Measurement): Warning[] {
     {
       code: 'sends-refused',
       message: `the kernel refused to send ${plural(count, 'datagram')} (${reasons.join(', ')})`,
-      advice:
-        'Probes among them timed out without having left: look at the load and at the firewall.',
+      advice: 'Unsent probes count as timed out. Check the load and the firewall.',
     },
   ]
 }
@@ -122,15 +122,15 @@ function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement
   const { dropped, eventsDropped } = telemetry ?? { dropped: 0, eventsDropped: 0 }
   const reason = agentErrors.get('telemetry')
   if (reason === undefined && dropped + eventsDropped === 0) return []
-  const what = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are whole`
+  const what = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are not affected`
   return [
     {
       code: 'telemetry-dropped',
       message: reason === undefined ? what : `${reason}; ${what}`,
       advice:
         reason === undefined
-          ? 'Probe less often, or raise OTEL_BSP_MAX_QUEUE_SIZE; --no-spans goes without.'
-          : 'Look at the OTEL_* variables: without them swimbench collects the spans itself.',
+          ? 'Probe less often, raise OTEL_BSP_MAX_QUEUE_SIZE, or use --no-spans.'
+          : 'Check the OTEL_* variables. Without them, swimbench collects the spans itself.',
     },
   ]
 }
@@ -147,7 +147,8 @@ function lostSpans({ telemetry, outcome, detection }: RunRecord): Warning[] {
     {
       code: 'spans-lost',
       message: `${lost} of ${telemetry.spans} spans were lost with agents that died`,
-      advice: 'Latencies and counts are whole; OTEL_BSP_SCHEDULE_DELAY=500 exports more often.',
+      advice:
+        'Latencies and counts are not affected. OTEL_BSP_SCHEDULE_DELAY=500 exports more often.',
     },
   ]
 }
@@ -169,8 +170,8 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
   return [
     {
       code: 'unreadable-events',
-      message: `${name} wrote ${problemCount} lines that are no events: ${problems[0]}`,
-      advice: 'They stand in events.jsonl; what they should have told is missing.',
+      message: `${name} wrote ${problemCount} lines that are not valid events: ${problems[0]}`,
+      advice: 'They are saved in events.jsonl, and were ignored in the results.',
     },
   ]
 }

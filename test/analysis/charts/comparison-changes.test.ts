@@ -9,14 +9,14 @@ describe('the chart of all changes', () => {
   test('has a bar for every relative change, and the margin as a band', () => {
     const chart = changesChart(comparison)
     assert.equal(chart?.table.rows.length, 2)
-    assert.match(chart?.summary ?? '', /smaller than the margin of 5\.0 %/)
+    assert.match(chart?.summary ?? '', /margin of 5\.0 %/)
     assert.deepEqual(JSON.parse(JSON.stringify(chart?.option)), chart?.option)
   })
 
   test('says so where something does not fit on it', () => {
     const wild = comparison.metrics.map((metric) => ({ ...metric, interval: [-0.9, 30] as const }))
     const chart = changesChart({ ...comparison, metrics: wild })
-    assert.match(chart?.summary ?? '', /What reaches the edge goes on beyond it\./)
+    assert.match(chart?.summary ?? '', /truncated\./)
   })
 
   test('is not there when nothing has a relative change', () => {

@@ -10,9 +10,9 @@ describe('the chart of quantile differences', () => {
     const [chart] = shiftCharts(shift)
     assert.match(
       chart?.summary ?? '',
-      /^At (\d+) of \1 quantiles the 95 % band leaves zero out \(p1 to /,
+      /^At (\d+) of \1 quantiles the 95 % band excludes zero \(p1 to /,
     )
-    assert.match(chart?.summary ?? '', /drawing blocks again and again/)
+    assert.match(chart?.summary ?? '', /over blocks/)
     assert.equal(chart?.table.rows.length, shift.points.length)
   })
 

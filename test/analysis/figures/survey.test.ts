@@ -14,7 +14,7 @@ describe('who knows of crashes soonest', () => {
       { side: 'b', knownAfterS: quick },
     )
     assert.equal(found?.isBetter, true)
-    assert.match(found.text, /^b has crashes known to all soonest/)
+    assert.match(found.text, /^b has the shortest full detection time/)
   })
 
   test('is no better when it is wrong more often', () => {
@@ -23,7 +23,7 @@ describe('who knows of crashes soonest', () => {
       { side: 'b', knownAfterS: quick, wrong: 2 },
     )
     assert.equal(found?.isBetter, false)
-    assert.match(found.text, /wrong more often than all others$/)
+    assert.match(found.text, /more false positives than all others$/)
   })
 
   test('is no better when it missed a crash', () => {
@@ -40,7 +40,7 @@ describe('who knows of crashes soonest', () => {
       { side: 'a', knownAfterS: [4, 9, 5] },
       { side: 'b', knownAfterS: [5, 8, 4.5] },
     )
-    assert.match(found?.text ?? '', /^Nobody/)
+    assert.match(found?.text ?? '', /^No configuration/)
   })
 
   test('is not asked of one alone, or of runs without crashes', () => {

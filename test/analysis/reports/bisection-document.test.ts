@@ -18,7 +18,7 @@ describe('the document of a bisection', () => {
     assert.deepEqual(found.verdict, {
       tone: 'good',
       word: 'Found',
-      text: '33333333 “agent: think before answering” is the commit that moved rtt.p50. From v1 to HEAD it changed by +152 % (+131 % … +176 %). Confidence 99.4 %.',
+      text: '33333333 “agent: think before answering” is the commit that changed rtt.p50. From v1 to HEAD it changed by +152 % (+131 % … +176 %). Confidence 99.4 %.',
     })
   })
 
@@ -26,14 +26,14 @@ describe('the document of a bisection', () => {
     assert.deepEqual(verdictOf({})?.word, 'Narrowed down')
     assert.match(
       verdictOf({})?.text ?? '',
-      /^rtt\.p50 moved in one of 2 commits, 22222222, 33333333: those between could/,
+      /^rtt\.p50 changed in one of 2 commits, 22222222, 33333333:/,
     )
   })
 
   test('says what to do when nothing was found', () => {
     const textOf = (outcome: Bisection['outcome']) => verdictOf({ outcome })?.text ?? ''
-    assert.match(textOf('no-difference'), /^v1 and HEAD are the same in rtt\.p50: .*±5 %/)
-    assert.match(textOf('undecided'), /could not be told: .* --blocks 48/)
+    assert.match(textOf('no-difference'), /^v1 and HEAD have the same rtt\.p50: .*±5 %/)
+    assert.match(textOf('undecided'), /unclear .* --blocks 48/)
     assert.match(textOf('interrupted'), /to go on: --resume 20261123-031642-bisect-4wwj$/)
   })
 

@@ -50,13 +50,13 @@ describe('the document of what instruments cost', () => {
     assert.match(cut.verdict?.text ?? '', /^Interrupted/)
     const [first, ...others] = warningsIn(cut)
     assert.equal(first, 'under strace was left out: strace is not installed')
-    assert.match(others.join('\n'), /nothing can be concluded/)
-    assert.ok(rowsIn(cut, 'RTT p50').flat().includes('too few rounds'))
+    assert.match(others.join('\n'), /at least 3/)
+    assert.ok(rowsIn(cut, 'RTT p50').flat().includes('too few runs'))
     assert.equal(document.verdict, undefined)
   })
 
   test('says that CPU is not that of tools, where tools took part', () => {
-    assert.match(saidIn(document), /what a tool uses itself comes on top/)
+    assert.match(saidIn(document), /agents only/)
     const { arms, ...rest } = shownOverhead(6)
     const ours = arms.filter(({ name }) => name.startsWith('spans'))
     assert.doesNotMatch(saidIn(overheadDocument({ ...rest, arms: ours })), /a tool/)

@@ -43,15 +43,15 @@ describe('the document of all that was measured', () => {
       },
       'results',
     )
-    assert.equal(document.title, '2 runs, 1 survey, 1 comparison, 1 capture in results')
+    assert.equal(document.title, '2 runs, 1 sweep, 1 comparison, 1 capture in results')
     const [newer = [], older = []] = rowsOf(document, 'runs')
     assert.deepEqual([newer[0], older[0]], ['newer', 'older'])
     assert.deepEqual(older.slice(1, 5), ['2026-11-21 10:00', '579 µs', '–', ''])
     assert.deepEqual(older.slice(6, 9), ['steady', '3', '30 s'])
     assert.match(newer[4] ?? '', /^[\d.]+ s$/)
     const [compared = []] = rowsOf(document, 'comparisons')
-    assert.equal(compared[2], 'Regression')
-    assert.match(compared[3] ?? '', /^RTT p50 is [\d.]+ % higher/)
+    assert.equal(compared[3], 'Regression')
+    assert.match(compared[4] ?? '', /^RTT p50 is [\d.]+ % higher/)
     assert.equal(rowsOf(document, 'captures')[0]?.[2], '127.0.0.1:9000')
     assert.deepEqual(rowsOf(document, 'surveys')[0]?.slice(2), [
       '3 of 8',

@@ -10,8 +10,8 @@ const quick = [4, 4.1, 4.2]
 describe('the report of a survey', () => {
   test('of one point lists its figures, each with its interval', () => {
     const text = renderMarkdown(documentOf({ side: 'a', knownAfterS: quick }))
-    assert.match(text, /last member’s verdict \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
-    assert.match(text, /healthy declared dead in 1,000 member-hours \| 0 \| at most/)
+    assert.match(text, /full detection time \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
+    assert.match(text, /healthy declared dead per 1,000 member-hours \| 0 \| at most/)
   })
 
   test('of several has a row for each, and one picture of all', () => {
@@ -54,7 +54,7 @@ describe('the report of a survey', () => {
       allCharts(documentOf(...points).blocks).find(({ id }) => id === 'cluster-size')
     const agreed = { side: 'a', knownAfterS: quick }
     assert.equal(sizesOf(agreed), undefined)
-    assert.match(sizesOf({ ...agreed, seen: 7 })?.summary ?? '', /only 7 of 10 members/)
+    assert.match(sizesOf({ ...agreed, seen: 7 })?.summary ?? '', /7 of 10 members/)
     assert.deepEqual(sizesOf(agreed, { ...agreed, side: 'b', seen: 7 })?.table.rows, [
       ['b', '70.0 %', '7 of 10'],
     ])

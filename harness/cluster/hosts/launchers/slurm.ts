@@ -9,7 +9,7 @@ import type { Launcher } from './launcher.ts'
 /** Says which allocation it has, and keeps it for as long as somebody holds its stdin. */
 const HOLD = 'echo "$SLURM_JOB_ID $SLURM_JOB_NODELIST"; exec cat'
 const RELEASE_MS_MAX = 30_000
-const NONE = 'Run it where srun and salloc do, such as the login node of a cluster.'
+const NONE = 'Run swimbench where srun and salloc are available, such as a login node.'
 
 type Allocation = { readonly job: string; readonly nodes: string }
 
@@ -17,8 +17,8 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
   const { SLURM_JOB_ID: job, SLURM_JOB_NODELIST: nodes } = process.env
   if (job !== undefined && nodes !== undefined) return launcherIn({ job, nodes }, count)
   if (count === undefined) {
-    throw new UserError('this command runs in no allocation of Slurm', {
-      suggestion: 'Say how many hosts to ask for: --hosts slurm:16',
+    throw new UserError('not inside a Slurm allocation', {
+      suggestion: 'Give the number of nodes to allocate: --hosts slurm:16',
       exitCode: 2,
     })
   }
@@ -50,8 +50,9 @@ async function allocationOf(holder: RunningCommand): Promise<Allocation> {
   const { value: line } = await holder.lines().next()
   const [job, nodes] = typeof line === 'string' ? line.split(' ') : []
   if (job !== undefined && nodes !== undefined) return { job, nodes }
-  throw new UserError(`Slurm gives no hosts: ${(await holder.lastWords()).trim()}`, {
-    suggestion: 'sinfo shows what there is. SALLOC_PARTITION and SALLOC_ACCOUNT say where to ask.',
+  throw new UserError(`the Slurm allocation failed: ${(await holder.lastWords()).trim()}`, {
+    suggestion:
+      'Check sinfo for available nodes. SALLOC_PARTITION and SALLOC_ACCOUNT select the partition and account.',
   })
 }
 

@@ -8,15 +8,18 @@ import type { HostsChoice, Launcher } from './launcher.ts'
 
 export function template(command: string, hosts: HostsChoice['hosts']): Launcher {
   if (!/\{(?:host|index)\}/.test(command)) {
-    throw new UserError(`--launcher ${JSON.stringify(command)} says neither {host} nor {index}`, {
-      suggestion: "Write it as 'kubectl exec -i swimbench-{index} --', with --hosts 3.",
-      exitCode: 2,
-    })
+    throw new UserError(
+      `--launcher ${JSON.stringify(command)} contains neither {host} nor {index}`,
+      {
+        suggestion: "Write it as 'kubectl exec -i swimbench-{index} --', with --hosts 3.",
+        exitCode: 2,
+      },
+    )
   }
   const names =
     typeof hosts === 'number' ? Array.from({ length: hosts }, (_, at) => `${at}`) : hosts
   if (names === undefined) {
-    throw new UserError('--launcher needs --hosts: how many, or their names', {
+    throw new UserError('--launcher needs --hosts with a count or a list of names', {
       suggestion: '--hosts 3, or --hosts a,b,c',
       exitCode: 2,
     })

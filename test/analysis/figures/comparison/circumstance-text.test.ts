@@ -21,7 +21,7 @@ test('circumstances are told in the words of reports', () => {
     told.map(([key, value]) => `${circumstanceName(key)}: ${circumstanceText(key, value)}`),
     [
       'agents: 1,200',
-      'duration asked for: 1m 30s',
+      'requested duration: 1m 30s',
       'probe interval: 100 ms',
       'anti entropy: off',
       'buddy: yes',

@@ -77,14 +77,14 @@ describe('a comparison', () => {
     const result = compare({ 'rtt.p50': noisy(1, 8) }, { 'rtt.p50': wild })
     const metric = onlyMetric(result)
     assert.equal(result.verdict, 'inconclusive')
-    assert.match(metric.reason ?? '', /both possible/)
+    assert.match(metric.reason ?? '', /includes both zero/)
     assert.ok((metric.blocksToDecide ?? 0) > 20)
   })
 
   test('of fewer than six blocks is inconclusive, even when the difference is plain', () => {
     const result = compare({ 'rtt.p50': noisy(1, 5) }, { 'rtt.p50': noisy(3, 5, 2) })
     assert.equal(result.verdict, 'inconclusive')
-    assert.match(onlyMetric(result).reason ?? '', /^5 of the 6 runs/)
+    assert.match(onlyMetric(result).reason ?? '', /5 of the 6 runs/)
     assert.equal(onlyMetric(result).blocksToDecide, 6)
     assert.ok(result.warnings.some(({ code }) => code === 'too-few-runs'))
   })
@@ -128,7 +128,7 @@ describe('a comparison', () => {
   test('does not conclude anything from a metric that only one side has', () => {
     const result = compare({ 'rtt.p50': noisy(1, 8) }, { 'rtt.p50': [null] })
     assert.equal(result.verdict, 'inconclusive')
-    assert.equal(onlyMetric(result).reason, 'no run of the candidate has it')
+    assert.equal(onlyMetric(result).reason, 'it was not measured in any candidate run')
   })
 
   test('compares higher-is-better the other way round', () => {

@@ -119,7 +119,7 @@ describe('a comparison is doubted', () => {
       values: { 'rtt.p50': 1e-4 * (1 + 0.03 * block) },
     }))
     const message = warningsOf(side('base'), growing).get('change-drifts') ?? ''
-    assert.match(message, /RTT p50 itself grew/)
+    assert.match(message, /RTT p50 grew/)
   })
 
   test('when the bare round trip of the machine moved', () => {

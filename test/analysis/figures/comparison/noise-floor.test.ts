@@ -49,9 +49,9 @@ describe('options', () => {
   test('without a margin, or with primary metrics that cannot be, are refused', () => {
     assert.match(problem({ margin: 0 }) ?? '', /more than 0 %/)
     assert.match(problem({ margin: Number.NaN }) ?? '', /more than 0 %/)
-    assert.match(problem({ primary: [] }) ?? '', /one to 3/)
+    assert.match(problem({ primary: [] }) ?? '', /1 to 3/)
     assert.match(problem({ primary: ['a', 'b', 'c', 'd'] }) ?? '', /not 4/)
-    assert.match(problem({ primary: ['rtt.p51'] }) ?? '', /no metric is called rtt\.p51/)
+    assert.match(problem({ primary: ['rtt.p51'] }) ?? '', /unknown metric rtt\.p51/)
     assert.match(problem({ primary: ['rtt.p50', 'rtt.p50'] }) ?? '', /twice/)
   })
 })

@@ -29,16 +29,16 @@ describe('doubts about what instruments cost', () => {
 
   test('tell of few rounds, and of too few to conclude anything', () => {
     assert.deepEqual(said(5), [
-      'few-rounds: some ratios rest on 5 rounds of both arms: their intervals are wide',
+      'few-rounds: some ratios are based on 5 rounds of both arms: their intervals are wide',
     ])
     assert.deepEqual(said(2), [
-      'few-rounds: some ratios rest on 2 rounds of both arms: nothing can be concluded from fewer than 3',
+      'few-rounds: some ratios are based on 2 rounds of both arms: a conclusion needs at least 3',
     ])
   })
 
   test('tell why there is no p99', () => {
     assert.deepEqual(said(6, { rttP99S: null, probes: 200 }), [
-      'no-p99: 6 of 12 runs had too few probes for a p99: it needs 368, the least had 200',
+      'no-p99: 6 of 12 runs had too few probes for a p99: it needs 368, and the smallest run had 200',
     ])
   })
 

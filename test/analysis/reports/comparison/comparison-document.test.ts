@@ -21,7 +21,7 @@ describe('the document of a comparison', () => {
     assert.equal(document.title, 'main (aaaaaaaa) → HEAD (bbbbbbbb)')
     assert.equal(document.verdict?.tone, 'bad')
     assert.equal(document.verdict?.word, 'Regression')
-    assert.match(document.verdict?.text ?? '', /^RTT p50 is [\d.]+ % higher \(95 %: /)
+    assert.match(document.verdict?.text ?? '', /^RTT p50 is [\d.]+ % higher \(95 % interval: /)
     assert.deepEqual(document.about, [
       'base: what there was',
       'candidate: what came of it',
@@ -40,11 +40,11 @@ describe('the document of a comparison', () => {
       'segments',
     ])
     assert.match(
-      rowsIn(document, 'Metrics that decide').join(),
+      rowsIn(document, 'Primary metrics').join(),
       /^RTT p50,\d+ µs,\d+ µs,\+[\d.]+ %,.*,regression,p /,
     )
     assert.match(rowsIn(partIn(document, 'metrics'), 'Other metrics').join(), /^RTT p99,/)
-    assert.match(saidIn(partIn(document, 'segments')), /^What moved most is “the peer’s handling”/)
+    assert.match(saidIn(partIn(document, 'segments')), /“the peer’s handling”/)
   })
 
   test('shows system calls and captures where both sides have some', () => {

@@ -8,7 +8,7 @@ describe('a verdict in words', () => {
     const [slower] = verdictSentences(sampleView({ change: 0.2 }).comparison)
     assert.match(
       slower ?? '',
-      /^RTT p50 is \d+\.\d % higher \(95 %: \+[\d.]+ … \+[\d.]+ %; margin ±5 %\)\.$/,
+      /^RTT p50 is \d+\.\d % higher \(95 % interval: \+[\d.]+ … \+[\d.]+ %; margin ±5 %\)\.$/,
     )
     const [faster] = verdictSentences(sampleView({ change: -0.2 }).comparison)
     assert.match(faster ?? '', /^RTT p50 is \d+\.\d % lower \(/)
@@ -20,12 +20,12 @@ describe('a verdict in words', () => {
     const [unknown] = verdictSentences(sampleView({ change: 0.05, spread: 0.1 }).comparison)
     assert.match(
       unknown ?? '',
-      /^RTT p50 is undecided: .*; \d+ blocks in all would most likely decide\.$/,
+      /^RTT p50 is inconclusive: .*; about \d+ blocks in total should be enough\.$/,
     )
     const [few] = verdictSentences(sampleView({ change: 0.5, blocks: 3 }).comparison)
-    assert.match(few ?? '', /^RTT p50 is undecided: .*6/)
+    assert.match(few ?? '', /^RTT p50 is inconclusive: .*6/)
     const [single] = verdictSentences(sampleView({ change: 0.5, blocks: 1 }).comparison)
-    assert.match(single ?? '', /^RTT p50 is undecided: \+\d+\.\d %, 1 of the 6/)
+    assert.match(single ?? '', /^RTT p50 is inconclusive: \+\d+\.\d %, 1 of the 6/)
   })
 
   test('begins with the metric that made it', () => {
@@ -40,8 +40,6 @@ describe('a verdict in words', () => {
 
   test('is there also when nothing that decides was measured', () => {
     const { comparison } = sampleView({ change: 0, options: { primary: ['detection.all'] } })
-    assert.deepEqual(verdictSentences(comparison), [
-      'None of the metrics that decide was measured.',
-    ])
+    assert.deepEqual(verdictSentences(comparison), ['None of the primary metrics was measured.'])
   })
 })

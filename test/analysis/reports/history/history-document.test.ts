@@ -71,8 +71,8 @@ describe('the document of a history', () => {
     const short = historyDocument(
       historyOf({ runs: [sampleHistoryRun({ sha: 'a', rttP50S: null })] }),
     )
-    assert.equal(short.verdict?.text, 'Too short for change points.')
-    assert.match(factsIn(short)['RTT p50'] ?? '', /^no run has it: too few samples, or not/)
+    assert.equal(short.verdict?.text, 'Too few points to detect changes.')
+    assert.match(factsIn(short)['RTT p50'] ?? '', /^no data: too few samples, or not/)
     assert.deepEqual(blocksIn(short, 'charts'), [])
     assert.match(warningsIn(short).join(), /change points need 20 clean commits; there are 0/)
     assert.ok(!partIds(short).includes('others'))
@@ -102,7 +102,7 @@ describe('the document of a history', () => {
       others.match(/^1 run of .*$/gm),
       [3, 2, 1].map((nodes) => `1 run of 1 commit: agents ${nodes} instead of 9`),
     )
-    assert.match(others, /^2 more kinds of run differ in as much or more;/m)
+    assert.match(others, /^2 more kinds of run differ/m)
   })
 
   test('says so when there is no change point', () => {
@@ -115,9 +115,9 @@ describe('the document of a history', () => {
   test('tells slight changes in one quiet sentence, and not among the others', () => {
     const runs = steppedRuns(sampleCommits(40), 20, 1.03)
     const slight = historyDocument(historyOf({ runs }))
-    assert.deepEqual(slight.verdict, { tone: 'good', text: 'No change that matters.' })
+    assert.deepEqual(slight.verdict, { tone: 'good', text: 'No relevant change.' })
     assert.ok(!outlineOf(slight).includes('list'))
-    assert.match(saidIn(slight), /^Too slight to matter: rtt\.p50 \+[23]\.\d % at c0200000\.$/m)
+    assert.match(saidIn(slight), /^Too small to matter: rtt\.p50 \+[23]\.\d % at c0200000\.$/m)
     assert.doesNotMatch(saidIn(slight), /▲/)
   })
 

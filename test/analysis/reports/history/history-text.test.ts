@@ -62,7 +62,7 @@ test('differences are told by name, the first few of them', () => {
     { key: 'settings.nack', here: true, there: null },
   ]
   const group = { runs: 1, commits: 1, run: 'x', differences }
-  assert.equal(differenceText(group), 'agents 6 instead of 4, buddy no, nack not told')
+  assert.equal(differenceText(group), 'agents 6 instead of 4, buddy no, nack unknown')
   const many = { ...group, differences: [...differences, ...differences] }
   assert.match(differenceText(many), / and 2 more$/)
 })

@@ -1,9 +1,9 @@
 /** What the page of a cluster that lives says. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { type Block, liveDocument } from '../../../../analysis/index.ts'
-import type { ViewChange } from '../../../../analysis/records/view-change.ts'
-import type { LiveState } from '../../../../analysis/reports/live/live-state.ts'
+import { type Block, liveDocument } from '10.0.0../../../../analysis/index.ts'
+import type { ViewChange } from '10.0.0../../../../analysis/records/view-change.ts'
+import type { LiveState } from '10.0.0../../../../analysis/reports/live/live-state.ts'
 
 const MEMBERS = ['10.0.0.1:9000', '10.0.0.2:9000', '10.0.0.3:9000'] as const
 const [ONE, TWO, THREE] = MEMBERS
@@ -41,7 +41,7 @@ describe('the page of a cluster that lives', () => {
     const one = [change(8, ONE, 'suspect', { by: ONE })]
     assert.match(
       wordsOf(state(one), 'news'),
-      /\.3 evidence-10\.0\.0\.3:9000 \.1 2\.00 s 1\.00 s … 4\.00 s/,
+      /\.3 evidence-10\.0\.0\.3:9000 10\.0\.0\.1 2\.00 s 1\.00 s … 4\.00 s/,
     )
     const two = [...one, change(9, TWO, 'suspect', { by: TWO })]
     assert.match(wordsOf(state(two), 'news'), /\.1, \.2 2\.00 s 1\.00 s/)
@@ -60,10 +60,10 @@ describe('the page of a cluster that lives', () => {
     const told = wordsOf(state(story, { views: [], suspicionS: [] }), 'news')
     const news = [...told.matchAll(/(\S+) s {2} (.*?)(?= \S+ s {2}|$)/g)].map(([, , text]) => text)
     assert.deepEqual(news, [
-      '.2 suspects .3',
-      '.3 is alive, .1 says',
-      '.2 declares .3 dead',
-      '.1 suspects .3',
+      '10.0.0.2 suspects 10.0.0.3',
+      '10.0.0.1 sees 10.0.0.3 alive again',
+      '10.0.0.2 declares 10.0.0.3 dead',
+      '10.0.0.1 suspects 10.0.0.3',
     ])
   })
 
@@ -74,8 +74,8 @@ describe('the page of a cluster that lives', () => {
       return liveDocument('watch', state([], { members, views, isPartial }), []).verdict?.text
     }
     assert.equal(verdictOf(true, 'alive'), 'All 3 members see each other alive.')
-    assert.equal(verdictOf(true, null), 'Nobody is seen to doubt a member that runs.')
-    assert.match(verdictOf(false, null) ?? '', /^Not everybody sees/)
+    assert.equal(verdictOf(true, null), 'No false suspicions observed.')
+    assert.match(verdictOf(false, null) ?? '', /^Running, but not seen as alive by every member/)
   })
 
   test('draws doubts only, and no picture of what nobody tells', () => {
@@ -87,6 +87,6 @@ describe('the page of a cluster that lives', () => {
       charts.map(({ id }) => id),
       ['view-matrix'],
     )
-    assert.deepEqual(charts[0]?.table.rows, [['.3', 'suspect', '.1, .2']])
+    assert.deepEqual(charts[0]?.table.rows, [['10.0.0.3', 'suspect', '10.0.0.1, 10.0.0.2']])
   })
 })

@@ -34,7 +34,10 @@ describe('what compare is asked', () => {
     assert.deepEqual(await question({}, '--aa'), own)
     assert.deepEqual(await question({ base: 'HEAD' }, '--aa'), own)
     await assert.rejects(question({ base: 'a', candidate: 'b' }, '--aa'), /there is no CANDIDATE/)
-    await assert.rejects(question({ base: 'a' }, '--aa', '--no-measure'), /contradicts --aa/)
+    await assert.rejects(
+      question({ base: 'a' }, '--aa', '--no-measure'),
+      /cannot be used with --aa/,
+    )
   })
 
   test('needs a base', async () => {

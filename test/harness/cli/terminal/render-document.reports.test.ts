@@ -93,7 +93,7 @@ test('a run in short fits a small terminal without scrolling', () => {
     columns: 80,
     paint: plain,
   })
-  assert.match(text, /^5 agents, crash, .*\n✓ All 3 crashes noticed .*\n\n {2}Suspected after /)
+  assert.match(text, /^5 agents, crash, .*\n✓ All 3 crashes detected .*\n\n {2}Suspected after /)
   assert.match(text, /\n {2}! the machine was busy\n\n {2}report {2}results\/latest\/report\.html$/)
   assert.ok(text.split('\n').length <= 12, text)
 })
@@ -114,8 +114,8 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 with changes
   RTT mean     595 µs
   RTT p50      579 µs   95 % CI 558 µs … 606 µs
   RTT p95      804 µs   95 % CI 752 µs … 1.11 ms
-  RTT p99      –        needs 368 samples: --duration 1m42s or, for a shorter
-                        run, --probe-interval 250ms
+  RTT p99      –        needs 368 samples: --duration 1m42s or, in the same
+                        time, --probe-interval 250ms
   RTT max      1.18 ms
   Jitter       140 µs   standard deviation of RTT
   Idle CPU     0.26 %   of one core, per member
@@ -193,10 +193,11 @@ test('a comparison gives the verdict first, and then the figures', () => {
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
     `main (aaaaaaaa) → HEAD (bbbbbbbb)
-Regression. RTT p50 is 18.7 % higher (95 %: +14.0 … +23.7 %; margin ±5 %).
+Regression. RTT p50 is 18.7 % higher (95 % interval: +14.0 … +23.7 %; margin
+  ±5 %).
 base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
 
-             base  candidate   change  95 % interval    verdict     chance
+             base  candidate   change  95 % interval    verdict     p or q
   RTT p50  124 µs     148 µs  +18.7 %  +14.0 … +23.7 %  regression  p 0.002
 
   ! RTT p50 of 1 run lies far from the others of its side (base-7); none was
@@ -204,15 +205,15 @@ base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
     → Look at what happened in them; if it was the machine, measure all blocks
       again when it is quiet.
 
-Other metrics, to explore
-             base  candidate   change  95 % interval    verdict     chance
+Exploratory metrics
+             base  candidate   change  95 % interval    verdict     p or q
   RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %  regression  q 0.002
-  Base and candidate are means over runs, with the change between them. p is
-  adjusted for looking at all primary metrics, q at all others.
+  Base and candidate are means over runs. p is Holm-adjusted across the primary
+  metrics; q is the false discovery rate across the others.
 
-Where the round trip goes
-  What moved most is “the peer’s handling”: +16.0 µs in the means over runs of
-  each run’s p50.
+RTT breakdown
+  The largest change is in “the peer’s handling”: +16.0 µs (mean of each run’s
+  p50).
                           base  candidate  difference
   send call            15.0 µs    15.1 µs     +100 ns
   the peer’s handling  8.00 µs    24.0 µs    +16.0 µs

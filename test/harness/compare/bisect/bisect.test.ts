@@ -100,7 +100,7 @@ describe('a bisection', () => {
     assert.equal(observer.blocks, 4, 'only the commit between is measured')
     await assert.rejects(
       start({ resumeFrom: first.id, margin: 0.2, good: repository.shas[1] ?? '' }),
-      /bisects something else: good: .*, now .*; margin: 0\.5, now 0\.2/,
+      /was started with different arguments: good: .*, now .*; margin: 0\.5, now 0\.2/,
     )
   })
 

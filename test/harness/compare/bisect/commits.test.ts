@@ -45,7 +45,7 @@ describe('the commits between two', () => {
     await assert.rejects(between('HEAD', 'main'), /HEAD and main are the same commit/)
     await assert.rejects(between('main', 'HEAD~1'), {
       message: /HEAD~1 \(\w{8}\) does not descend from main/,
-      suggestion: 'The older one comes first: swimbench bisect HEAD~1 main',
+      suggestion: 'Name the older commit first: swimbench bisect HEAD~1 main',
       exitCode: 2,
     })
   })

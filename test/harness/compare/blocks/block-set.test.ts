@@ -64,8 +64,14 @@ describe('a set of blocks on disk', () => {
     await using base = await temporaryFolder()
     const path = join(base.path, 'blocks.json')
     await writeFile(path, JSON.stringify({ ...SET, planned: 0 }))
-    await assert.rejects(readBlockSet(base.path), /blocks\.json does not hold blocks: .*planned/s)
+    await assert.rejects(
+      readBlockSet(base.path),
+      /blocks\.json is not a valid comparison plan: .*planned/s,
+    )
     await writeFile(path, '{')
-    await assert.rejects(readBlockSet(base.path), /blocks\.json does not hold blocks: .*JSON/s)
+    await assert.rejects(
+      readBlockSet(base.path),
+      /blocks\.json is not a valid comparison plan: .*JSON/s,
+    )
   })
 })

@@ -132,7 +132,7 @@ describe('a measurement in blocks', () => {
       (error: Error) => {
         assert.match(
           error.message,
-          /measures something else: the candidate was \w{8} and is HEAD~1 \(\w{8}\)/,
+          /was started with different arguments: the candidate was \w{8} and is HEAD~1 \(\w{8}\)/,
         )
         assert.match(error.message, /blocks: 3, now 4; nodes: 2, now 3/)
         return true
@@ -151,7 +151,7 @@ describe('a measurement in blocks', () => {
     assert.ok(block?.base !== undefined && block.candidate !== undefined)
     assert.equal(block.problems.length, 1)
     assert.match(block.problems[0] ?? '', /^block 1, candidate: .*failed in turn/)
-    assert.match(observer.notes.join('\n'), /Block 1, candidate, failed; once more: /)
+    assert.match(observer.notes.join('\n'), /Block 1, candidate, failed; retrying: /)
     assert.deepEqual((await readMeasuredBlocks(folder))?.blocks, blocks)
   })
 
@@ -161,10 +161,7 @@ describe('a measurement in blocks', () => {
       measure({ blocks: 6, candidate: repository.shas[4] }, observer),
       (error) => {
         assert.ok(error instanceof UnmeasurableError)
-        assert.match(
-          error.message,
-          /2 blocks in a row came to nothing: block 2, candidate: .*failed/,
-        )
+        assert.match(error.message, /2 blocks in a row failed: block 2, candidate: .*failed/)
         const [id = ''] = /--resume \S+/.exec(error.suggestion ?? '') ?? []
         assert.notEqual(id, '')
         return true
@@ -189,7 +186,7 @@ describe('a measurement in blocks', () => {
     const observer = watch()
     await assert.rejects(
       measure({ candidate: repository.shas[2] }, observer),
-      /speaks version 7 of the agent contract; this swimbench speaks version 1/,
+      /uses version 7 of the agent contract, but this swimbench uses version 1/,
     )
     assert.doesNotMatch(observer.notes.join('\n'), /warm up/)
   })

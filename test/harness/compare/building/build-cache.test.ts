@@ -79,7 +79,7 @@ describe('the cache', () => {
     const kept = (await listBuilds(base.path)).map(({ mark }) => mark.checkout)
     assert.deepEqual(kept, ['commit-2'])
     const text = await describeCache(base.path)
-    assert.ok(text.startsWith(`Builds are kept in ${base.path} (`), text)
+    assert.ok(text.startsWith(`Builds are cached in ${base.path} (`), text)
   })
 })
 

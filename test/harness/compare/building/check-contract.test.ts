@@ -41,7 +41,7 @@ describe('the agent of a build', () => {
         assert.ok(error instanceof UnmeasurableError)
         assert.match(
           error.message,
-          new RegExp(`^main \\(a{8}\\) speaks version ${contract} .* speaks version 1$`),
+          new RegExp(`^main \\(a{8}\\) uses version ${contract} .* uses version 1$`),
         )
         assert.match(error.suggestion ?? '', new RegExp(`with ${which} swimbench`))
         return true

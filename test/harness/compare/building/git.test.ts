@@ -19,7 +19,7 @@ describe('git', () => {
     await using base = await temporaryFolder()
     await assert.rejects(repositoryAt(base.path), (error) => {
       assert.ok(error instanceof UserError)
-      assert.match(error.message, /lies in no git working tree/)
+      assert.match(error.message, /is not in a git working tree/)
       assert.match(error.suggestion ?? '', /checkout/)
       assert.equal(error.exitCode, 2)
       return true

@@ -38,7 +38,7 @@ describe('a ref', () => {
     await using base = await temporaryFolder()
     const repository = await twoCommits(base.path)
     for (const ref of ['no-such-branch', '--all', '-q', '', 'HEAD:agent.js']) {
-      await assert.rejects(resolveRevision(repository.path, ref), /git knows no commit/, ref)
+      await assert.rejects(resolveRevision(repository.path, ref), /unknown commit/, ref)
     }
   })
 })

@@ -40,8 +40,8 @@ describe('runs of two sides', () => {
     assert.deepEqual(
       chosen.warnings.map(({ message }) => message),
       [
-        '2 runs of revision were made under other circumstances and left out',
-        '1 run of revision was made under other circumstances and left out',
+        '2 runs of revision were excluded because of different settings',
+        '1 run of revision was excluded because of different settings',
       ],
     )
   })

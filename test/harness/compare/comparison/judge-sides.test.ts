@@ -44,7 +44,7 @@ describe('comparing what is on disk', () => {
     assert.ok((shift?.points.length ?? 0) > 10)
     assert.equal(segments?.length, 6)
     assert.equal(about.base.about, '8 runs of no commit')
-    assert.ok(comparison.warnings.some(({ message }) => /not measured in turn/.test(message)))
+    assert.ok(comparison.warnings.some(({ message }) => /not interleaved/.test(message)))
   })
 
   test('refuses a margin that this machine cannot tell, and says which it can', async () => {
@@ -79,6 +79,6 @@ describe('comparing what is on disk', () => {
     const { comparison } = await compare(`slow:ms=${slow}`, `fast:ms=${fast}`)
     assert.equal(comparison.verdict, 'improvement')
     assert.equal(comparison.metrics[0]?.unit, 'seconds')
-    await assert.rejects(compare('before-', `fast=${fast}`), /fast is plain samples/)
+    await assert.rejects(compare('before-', `fast=${fast}`), /plain samples \(fast\)/)
   })
 })

@@ -67,6 +67,6 @@ describe('what was measured in blocks', () => {
     assert.equal(measuredSides(measured).warnings[0]?.message, 'it died')
     const own = measuredSides({ ...measured, candidate: revision('a') })
     assert.equal(own.isSelf, true)
-    assert.equal(own.candidate.about, 'the same again')
+    assert.equal(own.candidate.about, 'same build as the base')
   })
 })

@@ -71,9 +71,9 @@ describe('what is named to be compared', () => {
     await writeFile(path, '1\n2\n')
     await assert.rejects(idsOf('nobody'), /nobody is neither recorded in .* nor a commit/)
     await assert.rejects(idsOf(path), {
-      suggestion: `Numbers of another tool are named with a label: base=${path}`,
+      suggestion: `To compare samples from another tool, add a label: base=${path}`,
     })
     await assert.rejects(idsOf(join(folder.path, 'results', 'none-*')), /nothing matches/)
-    await assert.rejects(idsOf(join(folder.path, 'repository')), /no record of a run in/)
+    await assert.rejects(idsOf(join(folder.path, 'repository')), /no run record found in/)
   })
 })

@@ -58,7 +58,7 @@ describe('the noise floor', () => {
 
   test('that was kept by the words of reports is measured again', async () => {
     await using folder = await temporaryFolder()
-    const noise = [{ facts: { machine: 'here', 'duration asked for': '10 s' } }]
+    const noise = [{ facts: { machine: 'here', 'requested duration': '10 s' } }]
     const path = join(folder.path, 'noise-floor.json')
     await writeFile(path, JSON.stringify({ schemaVersion: 1, noise }))
     assert.equal(await readNoiseFloor(folder.path, here), undefined)

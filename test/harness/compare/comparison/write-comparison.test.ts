@@ -32,7 +32,7 @@ describe('a comparison on disk', () => {
     const floors = { 'rtt.p50': 0.021, 'cpu.per-agent': 0.5 }
     await writeComparison(view, { ...noise, floors }, folder.path, NOWHERE)
     const text = await readFile(join(folder.path, 'report.md'), 'utf8')
-    assert.match(text, /identical builds differ by up to ±2\.10 % in RTT p50 here/)
+    assert.match(text, /identical builds differ by up to ±2\.10 % in RTT p50/)
   })
 
   test('is also where it was asked for, or on stdout', async () => {

@@ -28,7 +28,7 @@ describe('the line of commits', () => {
     assert.equal(await commitOnLine(line, 'HEAD~1'), shas[2])
     await assert.rejects(
       commitOnLine(line, aside),
-      (error) => error instanceof UserError && /not on the line/.test(error.message),
+      (error) => error instanceof UserError && /first-parent/.test(error.message),
     )
     for (const ref of ['nothing', '--all', '']) {
       await assert.rejects(

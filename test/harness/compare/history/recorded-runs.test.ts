@@ -48,8 +48,8 @@ describe('recorded runs', () => {
       assert.equal(idNamed(argument, recorded), id)
     }
     for (const [argument, message] of [
-      ['run-0', /could be any of 3 runs/],
-      ['nothing', /there is no complete run nothing/],
+      ['run-0', /matches 3 runs/],
+      ['nothing', /no matching complete run is named nothing/],
     ] as const) {
       assert.throws(
         () => idNamed(argument, recorded),

@@ -56,7 +56,7 @@ test('a survey that is gone on with can have more runs, and no fewer', async () 
   await simulateSurvey(await replanRuns(survey, 3), [options], never, { ran() {} })
   const again = await findSurvey('latest', scratch.path)
   assert.equal((await surveyedPoints(again))[0]?.records.length, 3)
-  await assert.rejects(replanRuns(again, 2), /begun with 3 runs/)
+  await assert.rejects(replanRuns(again, 2), /started with 3 runs/)
   const wish = { withinS: 5, deathsPerDay: 1 }
   const search = await replanRuns({ ...again, plan: { ...again.plan, wish } }, 2)
   assert.equal(search.plan.rounds, 2)

@@ -108,7 +108,7 @@ describe('a run is found', () => {
   }
 
   const mistakes: [string, string, RegExp, number][] = [
-    ['a beginning that several share', '2026', /could be any of 2 runs/, 2],
+    ['a beginning that several share', '2026', /matches 2 runs/, 2],
     ['a name that no run has', 'nothing', /there is no run nothing/, 2],
   ]
   for (const [what, argument, message, exitCode] of mistakes) {

@@ -32,14 +32,14 @@ test('deeds are faults of the run, one of each at a time, and are written down a
   assert.equal(hands.underWay.length, 3)
   const [crash] = hands.underWay
   assert.equal(await hands.do({ kind: 'undo', id: crash?.id }), undefined)
-  assert.match((await hands.do({ kind: 'undo', id: crash?.id })) ?? '', /over already/)
-  assert.match((await hands.do({ kind: 'explode' })) ?? '', /nothing like that/)
+  assert.match((await hands.do({ kind: 'undo', id: crash?.id })) ?? '', /already ended/)
+  assert.match((await hands.do({ kind: 'explode' })) ?? '', /unknown action/)
   assert.equal(cluster.running.length, 4)
   assert.equal(await hands.do({ kind: 'split' }), undefined)
   assert.match((await hands.do({ kind: 'split' })) ?? '', /already/)
   over.abort()
   await left()
-  assert.match((await hands.do({ kind: 'pause', member: third })) ?? '', /measured part is over/)
+  assert.match((await hands.do({ kind: 'pause', member: third })) ?? '', /has ended/)
 
   const kinds = faults.placed((atNs) => atNs / 1e9).map(({ kind }) => kind)
   assert.deepEqual(kinds, ['crash', 'cut', 'cut', 'loss', 'loss', 'cut', 'cut'])

@@ -61,7 +61,7 @@ test('a member is killed by hand, the others find out, and the page says why', a
   }
   const ask = async (path: string) => (await fetch(address + encodeURIComponent(path))).text()
   assert.match(await ask(`evidence-${victim}`), /accused 10\.0\.0\.3:9000/)
-  assert.match(await ask(`about-${victim}`), /Its peers, as it sees them/)
+  assert.match(await ask(`about-${victim}`), /This member’s view of its peers/)
   assert.equal((await fetch(`${address}about-nobody`)).status, 404)
   assert.match(await ask('scenario.ts'), /stage\.crash\(members\[2\]/)
   await fetch(`${address}deed`, { method: 'POST', body: JSON.stringify({ kind: 'finish' }) })
@@ -88,6 +88,6 @@ test('a page that cannot be made is told of once, and nothing else fails', async
   page.enter(source, over.signal)
   await sleep(1500)
   over.abort()
-  assert.deepEqual(warnings, ['The page is not brought up to date: a mistake of ours'])
+  assert.deepEqual(warnings, ['The live page could not be updated: a mistake of ours'])
   assert.equal((await fetch(`${page.address}about-me`)).status, 500)
 })

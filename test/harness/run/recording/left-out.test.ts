@@ -20,7 +20,7 @@ test('a run tells of what it has no details, and only then', () => {
   measurement.end(ns(10))
   assert.deepEqual(leftOut(measurement, 0), [])
   const [ofCaptures] = leftOut(measurement, 0.25)
-  assert.match(ofCaptures?.message ?? '', /details are not: 25\.0 % of the raw captures/)
+  assert.match(ofCaptures?.message ?? '', /25\.0 % of the raw captures/)
   assert.match(ofCaptures?.advice ?? '', /--traces-max/)
 
   const long = newMeasurement()

@@ -16,7 +16,7 @@ test('a part that fails is missing, and the rest is there', async () => {
   assert.deepEqual(await parts.make('three', [], async () => fail()), [])
   assert.deepEqual(
     parts.missing.map(({ message }) => message),
-    ['two could not be made: no such file', 'three could not be made: no such file'],
+    ['two could not be produced: no such file', 'three could not be produced: no such file'],
   )
 })
 

@@ -68,7 +68,7 @@ describe('a run is doubted', () => {
   test('for strangers, of whom the first are named', () => {
     assert.deepEqual(metStrangers([]), [])
     const [few] = metStrangers(['x:1'])
-    assert.match(few?.message ?? '', /^agents took 1 address for .*: x:1$/)
+    assert.match(few?.message ?? '', /^agents listed 1 address as .*: x:1$/)
     const many = Array.from({ length: 5900 }, (_, index) => `x:${index}`)
     assert.match(
       metStrangers(many)[0]?.message ?? '',
