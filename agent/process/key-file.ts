@@ -1,12 +1,11 @@
 /**
- * The file that a cluster's members share: whoever can read it takes part. A file, because arguments and
- * environment of a process are shown to others of the same machine.
+ * Reads the cluster's shared secret. It comes from a file because other users can see a process's arguments.
  */
 import { readFileSync } from 'node:fs'
 
 const CHARS_MIN = 16
 const CHARS_MAX = 4096
-const ADVICE = 'make one with: (umask 077; head -c 32 /dev/urandom | base64 > FILE)'
+const ADVICE = 'create a key with: (umask 077; head -c 32 /dev/urandom | base64 > FILE)'
 
 export type ReadKey =
   | { readonly ok: true; readonly secret: string }
@@ -15,12 +14,18 @@ export type ReadKey =
 export function readKeyFile(path: string): ReadKey {
   let secret: string
   try {
-    secret = readFileSync(path, 'utf8').trim()
+    secret = decode(readFileSync(path)).trim()
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code ?? 'UNKNOWN'
     return { ok: false, problem: `${path} cannot be read (${code}); ${ADVICE}` }
   }
   if (CHARS_MIN <= secret.length && secret.length <= CHARS_MAX) return { ok: true, secret }
-  const size = `${secret.length} characters, and a key has ${CHARS_MIN} to ${CHARS_MAX}`
+  const size = `${secret.length} characters, but a key needs ${CHARS_MIN} to ${CHARS_MAX}`
   return { ok: false, problem: `${path} has ${size}; ${ADVICE}` }
+}
+
+/** Windows PowerShell saves text as UTF-16 with a byte order mark. */
+function decode(bytes: Buffer): string {
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)]
+  return encoding === undefined ? bytes.toString() : new TextDecoder(encoding).decode(bytes)
 }

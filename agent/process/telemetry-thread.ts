@@ -36,14 +36,15 @@ import { formatAddress } from '../wire/address.ts'
 import { parseCommand } from './commands.ts'
 import { Notices } from './notices.ts'
 
-/** How long the final export of telemetry may take, after `leave` and after `shutdown`. */
-const FLUSH_MS = 2000
+/** Time for the final export, enough to retry a throttled request. The harness waits five seconds. */
+const FLUSH_MS = 3000
+/** The same when the parent is gone: an orphaned agent must exit within two seconds. */
 const FLUSH_QUICK_MS = 1000
 /** How long the protocol thread may take to stop, after `leave` in addition to the time it spends saying goodbye. */
 const STOP_MS = 1000
 const STOP_QUICK_MS = 700
 const JOIN_ADVICE =
-  'no seed answered; check that one of them runs, that it is reachable, and that the cluster has the same name and key there'
+  'no seed answered; check that a seed is running, reachable and not overloaded, and uses the same cluster name and key'
 
 export type ProcessOptions = Omit<ThreadOptions, 'taken'> & {
   readonly isTelemetryOn: boolean
@@ -78,6 +79,7 @@ export class TelemetryThread {
   readonly #finished = Promise.withResolvers<number>()
   #telemetry: Telemetry = NO_TELEMETRY
   #exitCode = 0
+  #flushMs = FLUSH_MS
   #ending: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
   #deadline: NodeJS.Timeout | undefined
 
@@ -106,10 +108,11 @@ export class TelemetryThread {
     this.#endWithin(this.#options.config.leaveMs + STOP_MS)
   }
 
-  /** Says goodbye once and ends: whoever started us is gone, or wants it so. */
-  shutdown(): void {
+  /** Announces the leave once and exits, on request or because the parent is gone. */
+  shutdown(flushMs = FLUSH_QUICK_MS): void {
     if (this.#ending === 'quickly' || this.#ending === 'now') return
     this.#ending = 'quickly'
+    this.#flushMs = flushMs
     this.#tell({ kind: 'shutdown' })
     this.#endWithin(STOP_QUICK_MS)
   }
@@ -125,7 +128,7 @@ export class TelemetryThread {
   #obey(command: AgentCommand): void {
     switch (command.command) {
       case 'shutdown':
-        this.shutdown()
+        this.shutdown(FLUSH_MS)
         return
       case 'report':
         this.#tell({ kind: 'report' })
@@ -149,7 +152,7 @@ export class TelemetryThread {
     const index =
       address === undefined && addresses.length === 1 ? 0 : addresses.indexOf(address ?? '')
     if (index >= 0) act(index)
-    else this.#problem('bad-command', `name one of the agents here: ${addresses.join(', ')}`)
+    else this.#problem('bad-command', `set "agent" to one of: ${addresses.join(', ')}`)
   }
 
   #hear(message: FromProtocolThread): void {
@@ -269,10 +272,9 @@ export class TelemetryThread {
   /** Writes what is still to be written, then ends. */
   async #end(): Promise<void> {
     if (this.#ending === 'now') return
-    const flushMs = this.#ending === 'quickly' ? FLUSH_QUICK_MS : FLUSH_MS
     this.#ending = 'now'
     clearTimeout(this.#deadline)
-    await this.#telemetry.shutdown(flushMs)
+    await this.#telemetry.shutdown(this.#flushMs)
     for (const { lines, stopped } of this.#agents) {
       if (stopped === undefined) continue
       const { event: _, ...totals } = lines.stats(
@@ -343,5 +345,5 @@ export class TelemetryThread {
 }
 
 function fallbackAdvice(reason: string): string {
-  return `the fast transport does not work here (${reason}); datagrams go through node:dgram, several times slower`
+  return `the fast transport does not work here (${reason}); falling back to node:dgram, which is several times slower`
 }
