@@ -83,21 +83,21 @@ function read(args: readonly string[], environment: Environment): CommandLine {
       'ignore-stdin': { type: 'boolean' },
     },
   })
-  if (values.bind === undefined) throw new UsageProblem('--bind HOST:PORT is needed')
+  if (values.bind === undefined) throw new UsageProblem('--bind HOST:PORT is required')
   if (metadataBytes(values.metadata ?? '') > METADATA_BYTES_MAX) {
-    throw new UsageProblem(`--metadata is at most ${METADATA_BYTES_MAX} bytes`)
+    throw new UsageProblem(`--metadata must be at most ${METADATA_BYTES_MAX} bytes`)
   }
   if (values.realtime === true && (values.transport === 'dgram' || values['one-thread'] === true)) {
-    throw new UsageProblem('--realtime goes neither with --transport dgram nor with --one-thread')
+    throw new UsageProblem('--realtime cannot be combined with --transport dgram or --one-thread')
   }
   const secret = values['key-file'] === undefined ? undefined : secretIn(values['key-file'])
   const agents = places(values.bind, values.advertise)
   const open = agents.find(({ host }) => isExposed(host))
   if (open !== undefined && secret === undefined && environment[OPEN_VARIABLE] !== '1') {
     const where = formatAddress(open.host, open.port)
-    const danger = 'without a key everybody there can take part and end members'
+    const danger = 'without a key anyone can join and have members declared dead'
     throw new UsageProblem(
-      `--bind ${where} can be reached from other machines, and ${danger}: add --key-file FILE, or --without-key if you mean it`,
+      `--bind ${where} can be reached from other machines, and ${danger}: add --key-file FILE, or --without-key to accept the risk`,
     )
   }
   return {
@@ -136,20 +136,20 @@ function reportInterval(text: string | undefined): number {
 function transportOf(text: string): TransportChoice {
   const choice = TRANSPORTS.find((one) => one === text)
   if (choice !== undefined) return choice
-  throw new UsageProblem(`--transport ${text} is none of ${TRANSPORTS.join(', ')}`)
+  throw new UsageProblem(`--transport ${text} is not one of ${TRANSPORTS.join(', ')}`)
 }
 
 function places(binds: readonly string[], advertised: string | undefined): AgentPlace[] {
   const advertise = advertised === undefined ? undefined : address('--advertise', advertised, 1)
   if (advertise !== undefined && binds.length > 1) {
-    throw new UsageProblem('--advertise goes with a single --bind')
+    throw new UsageProblem('--advertise requires a single --bind')
   }
   return binds.map((text) => {
     const { host, port } = endpoint('--bind', text)
     if (WILDCARDS.has(host) && advertise === undefined) {
-      const reason = 'peers need one address to know this agent by'
+      const reason = 'peers need one address to identify this agent'
       throw new UsageProblem(
-        `--bind ${text} listens everywhere; add --advertise HOST:PORT: ${reason}`,
+        `--bind ${text} listens on all interfaces; add --advertise HOST:PORT: ${reason}`,
       )
     }
     return { host, port, advertise }
@@ -166,14 +166,14 @@ function endpoint(flag: string, text: string): { host: string; port: number } {
   const parsed = parseAddress(text)
   if (parsed !== undefined) return parsed
   throw new UsageProblem(
-    `${flag} ${text} is no address: write a numeric host and a port, as in 127.0.0.1:9000 or [::1]:9000`,
+    `${flag} ${text} is not a valid address: write a numeric host and a port, as in 127.0.0.1:9000 or [::1]:9000`,
   )
 }
 
 function seedNumber(text: string): number {
   const seed = Number(text)
   if (Number.isSafeInteger(seed) && seed >= 0) return seed
-  throw new UsageProblem(`--seed ${text} is no whole number from 0 to 2^53 - 1`)
+  throw new UsageProblem(`--seed ${text} is not an integer from 0 to 2^53 - 1`)
 }
 
 /** Reads a complete configuration as JSON: every setting, no others, each of its type, and valid together. */
@@ -182,7 +182,7 @@ function parseConfig(text: string): ProtocolConfig {
   try {
     value = JSON.parse(text)
   } catch (error) {
-    throw new UsageProblem(`--config is no JSON: ${(error as Error).message}`)
+    throw new UsageProblem(`--config is not valid JSON: ${(error as Error).message}`)
   }
   const given = Object(value) as Record<string, unknown>
   for (const [knob, sample] of Object.entries(PRESETS.default)) {
@@ -191,7 +191,8 @@ function parseConfig(text: string): ProtocolConfig {
     }
   }
   const unknown = Object.keys(given).filter((knob) => !Object.hasOwn(PRESETS.default, knob))
-  if (unknown.length > 0) throw new UsageProblem(`--config has no knob ${unknown.join(', ')}`)
+  if (unknown.length > 0)
+    throw new UsageProblem(`--config has unknown settings: ${unknown.join(', ')}`)
   const config = given as ProtocolConfig
   const problems = configProblems(config)
   if (problems.length > 0) throw new UsageProblem(`--config: ${problems.join('; ')}`)

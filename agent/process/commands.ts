@@ -14,10 +14,10 @@ export function parseCommand(line: string): ParsedCommand {
     value = JSON.parse(line)
   } catch {
     return problem(
-      `a command is one JSON object per line, not ${JSON.stringify(line.slice(0, 80))}`,
+      `a command must be one JSON object per line, not ${JSON.stringify(line.slice(0, 80))}`,
     )
   }
-  if (typeof value !== 'object' || value === null) return problem('a command is a JSON object')
+  if (typeof value !== 'object' || value === null) return problem('a command must be a JSON object')
   const { command, agent, metadata } = value as Record<string, unknown>
   if (agent !== undefined && typeof agent !== 'string') return problem('agent must be an address')
   const named = agent === undefined ? {} : { agent }
@@ -30,12 +30,12 @@ export function parseCommand(line: string): ParsedCommand {
     case 'set-metadata':
       if (typeof metadata !== 'string') return problem('set-metadata needs metadata, a string')
       if (metadataBytes(metadata) > METADATA_BYTES_MAX) {
-        return problem(`metadata is at most ${METADATA_BYTES_MAX} bytes`)
+        return problem(`metadata must be at most ${METADATA_BYTES_MAX} bytes`)
       }
       return { ok: true, command: { command, metadata, ...named } }
     default: {
       const known = 'leave, shutdown, set-metadata, report'
-      return problem(`unknown command ${JSON.stringify(command)}; there are ${known}`)
+      return problem(`unknown command ${JSON.stringify(command)}; use one of ${known}`)
     }
   }
 }

@@ -1,19 +1,14 @@
-/**
- * What an agent refuses from others and somebody should know of. It is counted each time
- * (`messages.malformed`), and told once.
- */
+/** Warnings about rejected traffic. Each rejection is counted in `messages.malformed`; each reason is reported once. */
 const NOTICES: Readonly<Record<string, string>> = {
   'wrong-key':
-    'datagrams came that were not sealed with the key of this cluster, or not by who sent them; they are counted and not answered',
-  'stream-wrong-key':
-    'somebody without the key of this cluster opened streams; they are closed and counted',
-  'stream-too-many-strangers':
-    'more streams were open than may wait for the key of this cluster; the oldest have to make room for others',
-  'stream-too-many-streams': 'members opened more streams at once than an agent takes',
+    'ignored datagrams that failed authentication; check that all members use the same cluster name and key, and that no NAT rewrites their addresses',
+  'stream-wrong-key': 'closed TCP connections from a peer without the cluster key',
+  'stream-too-many-strangers': 'too many unauthenticated TCP connections; closed the oldest',
+  'stream-too-many-streams': 'refused TCP connections from members because too many were open',
   'stream-too-many-streams-of-a-host':
-    'members on one host opened more streams at once than an agent takes from there',
+    'refused TCP connections from one host because it had too many open',
   'stream-state-too-long':
-    'a member told of far more members than are known here; it is heard when this agent asks for them',
+    'refused a state sync with far more members than this agent knows; such a list is accepted only when this agent requests it',
 }
 
 export class Notices {

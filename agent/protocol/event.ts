@@ -19,21 +19,21 @@ export type ProtocolEvent =
       readonly seed?: Address
       readonly attempts: number
     }
-  /** Probe cycles that could not be started in time and were left out. */
+  /** Probe cycles skipped because they could not start on time. */
   | { readonly kind: 'skipped'; readonly atMs: number; readonly cycles: number }
   | { readonly kind: 'local-health'; readonly atMs: number; readonly score: number }
-  /** A bound has kept something out, and not by accident. Reported once for each. */
+  /** A resource limit was reached. Reported once per limit. */
   | { readonly kind: 'limit-reached'; readonly atMs: number; readonly limit: Limit }
 
-/** The last steps of a datagram before it was read. The protocol only passes this on. */
+/** Timestamps of a datagram before it was read. The protocol passes them through unchanged. */
 export type Arrival = {
-  /** When the kernel of this host had it. */
+  /** When it reached this host's kernel. */
   readonly kernelMs: number
-  /** When the thread that reads the socket was awake. */
+  /** When the thread that reads the socket woke up. */
   readonly awakeMs: number
 }
 
-/** How a probe cycle can end: acked by the target, acked through a relay, or by nobody in time. */
+/** How a probe cycle can end: with a direct ack, an ack through a relay, or a timeout. */
 export const PROBE_OUTCOMES = ['acked', 'acked-indirect', 'timed-out'] as const
 export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number]
 
@@ -43,13 +43,13 @@ export type ProbeCycleEvent = {
   readonly cycle: number
   readonly target: Address
   readonly sequence: number
-  /** When the ping was due: cycles are due at fixed intervals, whatever happened to those before. */
+  /** When the ping was scheduled. The schedule is fixed and does not shift when earlier cycles are late. */
   readonly intendedMs: number
   /** Right before the send call. */
   readonly sentMs: number
   /** The first ack, direct or through a relay; absent when the cycle timed out. RTT = ackMs − sentMs. */
   readonly ackMs?: number | undefined
-  /** How a direct ack came in. */
+  /** Arrival timestamps of a direct ack. */
   readonly arrival?: Arrival | undefined
   readonly endedMs: number
   readonly outcome: ProbeOutcome
@@ -62,7 +62,7 @@ export type ProbeCycleEvent = {
 /** A ping-req as its requester saw it. */
 export type RelayAttempt = {
   readonly relay: Address
-  /** When it was decided; the datagram is sent a little later. */
+  /** When the protocol requested the send; the datagram leaves slightly later. */
   readonly sentMs: number
   readonly answer?: 'ack' | 'nack'
   readonly answeredMs?: number
@@ -70,7 +70,7 @@ export type RelayAttempt = {
   readonly spanId?: string
 }
 
-/** An ack that came when its cycle was over. Its round trip is measured all the same. */
+/** An ack that arrived after its cycle had ended. Its RTT is still measured. */
 export type LateAckEvent = {
   readonly kind: 'late-ack'
   readonly cycle: number
@@ -84,7 +84,7 @@ export type LateAckEvent = {
 export type AnsweredEvent = {
   readonly kind: 'answered'
   readonly from: Address
-  /** Of the ping. */
+  /** Arrival timestamps of the ping. */
   readonly arrival?: Arrival
   readonly receivedMs: number
   readonly sentMs: number
@@ -119,7 +119,7 @@ export type SuspicionEvent = {
   readonly accusers: readonly Accusation[]
 }
 
-/** Somebody says that a member does not answer. */
+/** One member's report that another member is not responding. */
 export type Accusation = {
   readonly by: Address
   readonly atMs: number
@@ -130,7 +130,7 @@ export type Accusation = {
   readonly context?: TraceContext
 }
 
-/** This agent changed its mind about a member. */
+/** A member's state changed in this agent's member list. */
 export type MemberEvent = {
   readonly kind: 'member'
   readonly atMs: number
@@ -138,7 +138,7 @@ export type MemberEvent = {
   readonly status: MemberState
   readonly incarnation: number
   readonly why: MemberReason
-  /** Who said so, for `suspect` and `dead`. */
+  /** The reporter, for `suspect` and `dead`. */
   readonly by?: Address
   readonly metadata?: string
 }
@@ -155,7 +155,7 @@ export const MEMBER_REASONS = [
 ] as const
 export type MemberReason = (typeof MEMBER_REASONS)[number]
 
-/** A member's status in the eyes of this agent; `reaped` when the agent has forgotten it. */
+/** A member's state as this agent sees it; `reaped` once it has been removed from the member list. */
 export const MEMBER_STATES = [
   'alive',
   'suspect',

@@ -1,7 +1,4 @@
-/**
- * What goes into the state machine and what comes out of it. This is all there is between the protocol and
- * the world: the runtime feeds inputs and carries out the effects in order.
- */
+/** The state machine's whole interface: the runtime feeds it inputs and executes the resulting effects in order. */
 import type { Arrival, ProtocolEvent } from './event.ts'
 import type { Address, Message } from './message.ts'
 import type { Told } from './roster.ts'
@@ -9,20 +6,20 @@ import type { Told } from './roster.ts'
 export type Input =
   /** Begin: announce, join through the seeds (when there are any) and start probing. */
   | { readonly kind: 'start' }
-  /** The time that `deadlineMs()` gave has come. Harmless when it has not. */
+  /** The time returned by `deadlineMs()` has been reached. An early wake is harmless. */
   | { readonly kind: 'wake' }
   | {
       readonly kind: 'datagram'
       readonly from: Address
       readonly message: Message
-      /** Left out where the runtime does not know it. */
+      /** Omitted if the transport cannot measure it. */
       readonly arrival?: Arrival | undefined
       /** The runtime has answered this ping already, as `answersPlainly` allows it to. */
       readonly isAnswered?: boolean
     }
   /** The message of a `send` effect with this `sendId` was sent at `atMs`. */
   | { readonly kind: 'sent'; readonly sendId: number; readonly atMs: number }
-  /** A peer opened a stream and told its state; the answer is an `exchange-reply` effect. */
+  /** A peer started a state sync. The protocol responds with an `exchange-reply` effect. */
   | (Told & {
       readonly kind: 'exchange-request'
       readonly stream: number
@@ -31,7 +28,7 @@ export type Input =
   /** The stream this agent opened with an `exchange` effect was answered, or failed. */
   | (Told & { readonly kind: 'exchange-answer'; readonly from: Address })
   | { readonly kind: 'exchange-failure'; readonly from: Address; readonly reason: string }
-  /** Say goodbye and stop. Ends with a `stop` effect. */
+  /** Leave gracefully. Ends with a `stop` effect. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'set-metadata'; readonly metadata: string }
 
@@ -46,7 +43,7 @@ export type Effect =
       readonly message: Message
       readonly sendId?: number
     }
-  /** Open a stream to `to`, tell it that, and feed the answer or the failure back. */
+  /** Start a state sync: send this member list to `to` over a stream and feed back the reply or the failure. */
   | (Told & { readonly kind: 'exchange'; readonly to: Address })
   | (Told & { readonly kind: 'exchange-reply'; readonly stream: number })
   | { readonly kind: 'report'; readonly event: ProtocolEvent }

@@ -1,29 +1,22 @@
-/**
- * Bounds on everything that others can make grow, each with its reason. What a bound keeps out is counted
- * under its name, and reported once.
- */
+/** Limits on every resource that peers can cause to grow. Refused items are counted per limit and reported once. */
 export const LIMITS = {
-  /** In the member list, the dead among them. Sixteen times the largest cluster that was ever measured. */
+  /** Entries in the member list, including dead members. */
   members: 16_384,
-  /**
-   * In one exchange, beyond as many as are known. So many do not join between two exchanges. The list that an
-   * agent joins with may be as long as `members`.
-   */
+  /** Members in one state sync beyond the number already known. The sync at join time may hold up to `members`. */
   exchange: 4096,
-  /** Newcomers that may be silent before all who wait with them are taken for a lie (see `hearsay.ts`). */
+  /** Announced members that may fail to respond before the rest of their batch is discarded (see `hearsay.ts`). */
   strangers: 4,
-  /** Pieces in the queue. That all members have news at once is the most that can happen. */
+  /** Queued membership updates: at most one per member. */
   news: 16_384,
-  /** Pings for others that are under way. Only a failed probe asks for one, and few fail at a time. */
+  /** Indirect probes in flight on behalf of other members. */
   relays: 1024,
-  /** Messages to a member that has never spoken, beside probes: its address may be made up. */
+  /** Messages other than probes sent to a member that has never responded, whose address may be forged. */
   unheard: 8,
-  /** Questions that wait for their answer (see `questions.ts`). Others can provoke them. */
+  /** Unanswered status queries (see `questions.ts`), which peers can trigger. */
   questions: 256,
   /**
-   * How far apart the incarnations of two claims about one member may lie (see `precedence.ts`). Members raise
-   * theirs by one, and who misses a hundred steps asks. A liar who gets a million claims a second accepted
-   * needs three years to the end of the numbers.
+   * The largest accepted gap between two incarnations of one member (see `precedence.ts`). Beyond it the member is
+   * queried directly. At a million forged updates per second, exhausting the range takes three years.
    */
   incarnations: 100,
 } as const

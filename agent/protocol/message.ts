@@ -24,22 +24,22 @@ export type TraceContext = {
   readonly sampled: boolean
 }
 
-/** `left` is a member that said goodbye; `dead` one that the cluster gave up on. */
+/** `left` follows a graceful leave; `dead` follows an unrefuted suspicion. */
 export type Status = 'alive' | 'suspect' | 'dead' | 'left'
 
-/** A piece of membership news. It is sent along with other messages ("piggybacked"). */
+/** A membership update. Updates are piggybacked on other messages. */
 export type MemberUpdate = {
   readonly member: Address
   readonly status: Status
-  /** Raised by the member itself only, to refute news about it. 0 … 2⁵³−1, see `precedence.ts`. */
+  /** Incremented only by the member itself, to refute an update about it. 0 … 2⁵³−1, see `precedence.ts`. */
   readonly incarnation: number
-  /** Who says so, for `suspect` and `dead`: a suspicion counts how many different members confirm it. */
+  /** The reporter, for `suspect` and `dead`. Distinct reporters count as confirmations of a suspicion. */
   readonly by?: Address
-  /** What the member says about itself, at most 512 bytes of UTF-8; travels with `alive` only. */
+  /** Text published by the member, at most 512 bytes of UTF-8. Sent only with `alive`. */
   readonly metadata?: string
 }
 
-/** A message without news. Sequence numbers are the sender's own: 0 … 2³²−1, wrapping. */
+/** A message without updates. Each sender has its own sequence numbers: 0 … 2³²−1, wrapping. */
 export type BareMessage = { readonly context?: TraceContext } & (
   | { readonly kind: 'ping'; readonly sequence: number }
   | { readonly kind: 'ack'; readonly sequence: number }
@@ -52,7 +52,7 @@ export type Message = BareMessage & { readonly updates: readonly MemberUpdate[] 
 
 export type MessageKind = Message['kind']
 
-/** The most bytes that a message takes beside its news: header, trace context, the target's address. */
+/** The largest size of a message without updates: header, trace context and target address. */
 export const MESSAGE_BYTES_MAX_BARE = 15 + 25 + 19
 
 /** Small on purpose: metadata is sent whenever a member is announced. */

@@ -1,12 +1,9 @@
 /**
- * Which of two pieces of news about one member counts.
- *
- * Only a member itself raises its incarnation, so a higher one is its own word: that is how it refutes that it
- * is dead, and comes back. (SWIM paper, §4.2; there, death is final.) But anybody can write any number into a
- * message, and numbers end somewhere. If the highest one counted, "dead, with the last incarnation" could
- * never be refuted. So a claim counts only if it is near to what is known. One that is far from it is a lie, or
- * much was missed, or what is known was the lie: nobody can tell but the member itself, and it is asked
- * (see `hearsay.ts`). Therefore a member that has come to the last number can begin again at 0.
+ * Decides which of two updates about a member takes precedence. Only the member increments its incarnation, so a
+ * higher one refutes a suspicion or a death (SWIM paper, §4.2, where death is final). But a forged "dead" with the
+ * highest possible incarnation could never be refuted. An update therefore counts only if its incarnation is close
+ * to the known one; otherwise the member is queried directly (see `hearsay.ts`). This also lets incarnations wrap to
+ * 0.
  */
 import { LIMITS } from './limits.ts'
 import type { MemberUpdate, Status } from './message.ts'
@@ -18,8 +15,8 @@ export type Claim = Pick<MemberUpdate, 'status' | 'incarnation'> & {
 export const INCARNATION_MAX = Number.MAX_SAFE_INTEGER
 
 /**
- * Whether `update` replaces `known`: the higher incarnation wins if it is near; between equals, left wins over
- * dead, dead over suspect, suspect over alive.
+ * Whether `update` replaces `known`. The higher incarnation wins if it is within `LIMITS.incarnations`. For equal
+ * incarnations the order is left, dead, suspect, alive.
  */
 export function supersedes(update: Claim, known: Claim): boolean {
   if (areFarApart(update, known)) return false
@@ -35,7 +32,7 @@ export function areFarApart(one: Claim, other: Claim): boolean {
   return LIMITS.incarnations < Math.abs(one.incarnation - other.incarnation)
 }
 
-/** With which a member refutes a claim about it. */
+/** The incarnation that refutes a claim. */
 export function incarnationAfter(claimed: number): number {
   return claimed < INCARNATION_MAX ? claimed + 1 : 0
 }

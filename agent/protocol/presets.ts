@@ -1,7 +1,7 @@
 /** Named sets of settings to start from. */
 import type { ProtocolConfig } from './config.ts'
 
-/** What the presets agree on. */
+/** Values shared by the presets. */
 const BASE: ProtocolConfig = {
   probeIntervalMs: 1000,
   probeTimeoutMs: 500,
@@ -69,7 +69,7 @@ export const PRESETS = {
   },
   /**
    * The paper (Das, Gupta, Motivala 2002) and nothing else: no
-   * Lifeguard, no gossip of its own, no streams but to join.
+   * Lifeguard, no dedicated gossip, and state sync only to join.
    */
   swim: {
     ...BASE,

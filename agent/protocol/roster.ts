@@ -1,7 +1,6 @@
 /**
- * Members that know each other from the start, without joining: so a simulated cluster of a hundred thousand begins.
- * What they think of each other at first is kept once for all of them; each keeps only what it has come to think
- * since (`roster-member-list.ts`), and tells only that to others with the same roster.
+ * The initial member list shared by all members of a simulated cluster, which therefore need not join. Each member
+ * stores and syncs only its differences from the roster (see `roster-member-list.ts`).
  */
 import { asUpdate, type Member, newMember } from './member.ts'
 import type { Address, MemberUpdate } from './message.ts'
@@ -25,14 +24,14 @@ export class Roster {
   }
 }
 
-/** What an agent tells another of all members. */
+/** The member list sent in a state sync. */
 export type Told = {
   readonly members: readonly MemberUpdate[]
-  /** The others are as they were at first, but for those that the agent has forgotten. */
+  /** All remaining members are as in the roster, except those in `apart`. */
   readonly others?: { readonly roster: Roster; readonly apart: ReadonlySet<Address> }
 }
 
-/** Everything that somebody told, one by one. */
+/** Expands a synced member list into one update per member. */
 export function allOf({ members, others }: Told): readonly MemberUpdate[] {
   if (others === undefined) return members
   const { roster, apart } = others

@@ -7,8 +7,8 @@ type SuspicionKnobs = Pick<
 >
 
 /**
- * Duration from the first accusation, in milliseconds, for a cluster of `members` (this agent
- * included) and `confirmations` by members other than the first accuser:
+ * Duration from the first report, in milliseconds, for a cluster of `members` (this agent
+ * included) and `confirmations` by members other than the first reporter:
  * max − (max − min)·ln(c + 1)/ln(k + 1), never below min (Lifeguard, §IV.B; memberlist `suspicion.go`).
  */
 export function suspicionTimeoutMs(
@@ -17,7 +17,7 @@ export function suspicionTimeoutMs(
   confirmations: number,
 ): number {
   const minMs = knobs.suspicionMs * (knobs.suspicionGrows ? Math.max(1, Math.log10(members)) : 1)
-  // Neither the suspect nor the first accuser can confirm.
+  // Neither the suspect nor the first reporter can confirm.
   const expected = Math.min(knobs.confirmationCount, members - 2)
   if (expected < 1) return minMs
   const maxMs = minMs * knobs.suspicionStretch

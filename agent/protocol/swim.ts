@@ -25,13 +25,13 @@ import { Questions } from './questions.ts'
 import { Relaying } from './relaying.ts'
 import { allOf } from './roster.ts'
 
-/** The state of an agent at one moment, in numbers. The agent itself is counted among the members. */
+/** A snapshot of an agent's counters and gauges. Member counts include the agent itself. */
 export type SwimTotals = {
   readonly members: Readonly<Record<Status, number>>
   readonly incarnation: number
   readonly localHealth: number
   readonly probesInFlight: number
-  /** Pieces of news that wait to be sent along with a message. */
+  /** Membership updates waiting to be piggybacked. */
   readonly newsQueued: number
 }
 
@@ -71,7 +71,7 @@ export class Swim {
     return this.#core.counters
   }
 
-  /** What bounds have kept out, by their names. */
+  /** Items refused by each resource limit. */
   get refused(): Readonly<Record<Limit, number>> {
     return this.#core.refusals.counts
   }
@@ -92,15 +92,14 @@ export class Swim {
     }
   }
 
-  /** What this agent thinks of everybody, itself first. */
+  /** This agent's member list, starting with itself. */
   members(): readonly MemberUpdate[] {
     return allOf(this.#membership.state())
   }
 
   /**
-   * True when the answer to the next ping is known already: an ack without news,
-   * whoever sends the ping. The caller may then send that ack first and feed the
-   * ping afterwards, with `isAnswered`. (Not for pings with trace context.)
+   * True if any ping without trace context would get an ack with no updates. The caller may then send that ack first
+   * and feed the ping afterwards, with `isAnswered`.
    */
   get answersPlainly(): boolean {
     const isUp = this.#phase === 'running' || this.#phase === 'leaving'
@@ -108,21 +107,21 @@ export class Swim {
   }
 
   /**
-   * Whether this agent has nothing to tell, and waits for nothing. Pings without news from those whom it `knows` then
-   * change nothing here, and their answers are plain.
+   * True if the agent has nothing to send and awaits no reply. A ping without updates from a member it `knows` then
+   * changes no state.
    */
   get isQuiet(): boolean {
     const hasNews = this.#phase !== 'running' || this.#core.news.size > 0
     return !hasNews && this.#probing.isIdle && this.#relaying.isIdle
   }
 
-  /** Whether that member is alive as far as this agent knows, and has been heard. */
+  /** Whether this agent considers the member alive and has received a message from it. */
   knows(other: Address): boolean {
     const member = this.#membership.list.get(other)
     return member?.status === 'alive' && member.hasSpoken
   }
 
-  /** Whether to hear that once more changes nothing here. */
+  /** Whether receiving this update would change nothing. */
   isOld(update: MemberUpdate): boolean {
     return this.#hearsay.isOld(update)
   }

@@ -1,7 +1,6 @@
 /**
- * Timers as a binary heap of values with a time; it reads no clock. Of those with the same time, the one that was
- * scheduled first comes first. A timer that was cancelled stays in the
- * heap until it would have been next, or until most of them are such.
+ * A binary heap of timers that reads no clock. Timers due at the same time fire in scheduling order. Cancelled
+ * timers are removed when they reach the top or make up most of the heap.
  */
 export type Timer<Value> = {
   readonly atMs: number

@@ -51,7 +51,7 @@ function boundsProblem(knob: string, value: number, bounds: Bounds): string | un
   const isWhole = !whole || Number.isInteger(value)
   if ((fits && isWhole) || (zero && value === 0)) return undefined
   const kind = whole ? 'a whole number' : 'a number'
-  return `${knob} is ${value}: it takes ${kind} from ${min} to ${max}${zero ? ', or 0 for off' : ''}`
+  return `${knob} is ${value}: expected ${kind} from ${min} to ${max}${zero ? ', or 0 for off' : ''}`
 }
 
 function jointProblems(config: ProtocolConfig): readonly string[] {
@@ -59,7 +59,7 @@ function jointProblems(config: ProtocolConfig): readonly string[] {
   const problems: string[] = []
   if (probeIntervalMs <= probeTimeoutMs) {
     problems.push(
-      `probeTimeoutMs (${probeTimeoutMs}) must be below probeIntervalMs (${probeIntervalMs}): relays are asked in what is left of the interval`,
+      `probeTimeoutMs (${probeTimeoutMs}) must be below probeIntervalMs (${probeIntervalMs}): indirect probes need the rest of the interval`,
     )
   }
   const refutationMs = Math.max(probeIntervalMs, 2 * probeTimeoutMs)
@@ -71,12 +71,12 @@ function jointProblems(config: ProtocolConfig): readonly string[] {
   const isGossipSlow = config.gossipIntervalMs === 0 || suspicionMs <= config.gossipIntervalMs
   if (isGossipSlow && suspicionMs < 2 * probeIntervalMs) {
     problems.push(
-      `suspicionMs (${suspicionMs}) must be at least two probe intervals (${2 * probeIntervalMs}) while gossip is off or slower: news then only travels with probes`,
+      `suspicionMs (${suspicionMs}) must be at least two probe intervals (${2 * probeIntervalMs}) while gossip is off or slower: updates then spread only with probes`,
     )
   }
   if (reapMs < 2 * suspicionMs * suspicionStretch) {
     problems.push(
-      `reapMs (${reapMs}) must be at least two suspicions (${2 * suspicionMs * suspicionStretch}), or old news brings dead members back`,
+      `reapMs (${reapMs}) must be at least twice the longest suspicion timeout (${2 * suspicionMs * suspicionStretch}), or stale updates can revive dead members`,
     )
   }
   if (config.joinTimeoutMs < config.joinBackoffMs) {

@@ -22,36 +22,36 @@ import { seededRandom } from './random.ts'
 export type AgentOptions = {
   /** Numeric host and port to listen on; port 0 takes a free one. */
   readonly bind: Address
-  /** Members to join through; none founds a cluster. */
+  /** Seed addresses. Without any, the agent starts a new cluster. */
   readonly join?: readonly Address[]
   /** How peers reach this agent, when it binds to all interfaces. */
   readonly advertise?: Address
-  /** Only agents of the same name understand each other. */
+  /** The cluster name. Messages from clusters with another name are rejected. */
   readonly cluster?: string
-  /** What only members know: the text of the cluster's key file. Needed where other machines can reach the agent. */
+  /** The shared secret, as in the cluster's key file. Required unless the agent binds to loopback. */
   readonly key?: string
-  /** No key is meant: whoever reaches the agent may take part. */
+  /** Allow a non-loopback address without a key. Anyone who can reach the agent can then join. */
   readonly withoutKey?: boolean
   readonly config?: ProtocolConfig
-  /** What the member says about itself, at most 512 bytes. */
+  /** Text published to the other members, at most 512 bytes. */
   readonly metadata?: string
   readonly seed?: number
-  /** The events of the agent contract, probe cycles one by one. */
+  /** Receives the events of the agent contract, with one `probes` event per probe cycle. */
   readonly onEvent?: (event: AgentEvent) => void
 }
 
 export interface Agent {
   readonly address: Address
-  /** What this agent thinks of everybody, itself first. */
+  /** This agent's member list, starting with itself. */
   members(): readonly MemberUpdate[]
   setMetadata(metadata: string): void
-  /** Says goodbye, lingers until the others have heard, and closes. */
+  /** Announces a graceful leave, gossips it for up to `leaveMs`, and closes. */
   leave(): Promise<void>
   /** Closes at once, as a crash would. */
   close(): Promise<void>
 }
 
-/** Binds and starts; rejects when the address cannot be had or the configuration is refused. */
+/** Binds and starts; rejects if the address is unavailable or an option is invalid. */
 export async function createAgent(options: AgentOptions): Promise<Agent> {
   const config = options.config ?? PRESETS.default
   const problems = configProblems(config)
@@ -59,7 +59,7 @@ export async function createAgent(options: AgentOptions): Promise<Agent> {
   const place = endpointOf('bind', options.bind)
   if (options.key === undefined && options.withoutKey !== true && isExposed(place.host)) {
     throw new RangeError(
-      `bind ${options.bind} can be reached from other machines: set key, or withoutKey if you mean it`,
+      `bind ${options.bind} can be reached from other machines: set key, or withoutKey to allow unauthenticated members`,
     )
   }
   const seeds = (options.join ?? []).map((text) => canonical('join', text))

@@ -1,15 +1,15 @@
-/** What it means for people that a bound of the protocol was reached. */
+/** The warning shown when an agent reaches one of its resource limits. */
 import { LIMITS, type Limit } from '../protocol/limits.ts'
 
-const WHO = 'Look for members that you did not start.'
+const ADVICE = 'Look for members that you did not start.'
 
 export const LIMIT_ADVICE: Readonly<Record<Limit, string>> = {
-  members: `knows ${LIMITS.members} members and takes no more. ${WHO}`,
-  exchange: `was told of thousands of new members at once, and ignored most. ${WHO}`,
-  strangers: `was told of members that do not answer, and ignored them. ${WHO}`,
-  news: 'has more news than it can pass on, and dropped some. Exchanges of whole lists make up for it.',
-  relays: 'was asked to ping for others more often than it can, and refused some.',
-  unheard: `was asked to ping members that have never spoken, and refused. ${WHO}`,
-  questions: 'had reason to doubt more members than it can ask at a time, and asked some later.',
-  incarnations: `was told what cannot be true of members, and asked them instead. ${WHO}`,
+  members: `reached the limit of ${LIMITS.members} members and accepts no more. ${ADVICE}`,
+  exchange: `received thousands of new members in one state sync and ignored most of them. ${ADVICE}`,
+  strangers: `ignored newly announced members that do not respond. ${ADVICE}`,
+  news: 'dropped membership updates because its gossip queue is full. State sync will repair the gaps.',
+  relays: 'refused indirect probe requests because too many were in flight.',
+  unheard: `refused to ping members from which it has never received a message. ${ADVICE}`,
+  questions: 'postponed verifying some members because too many checks were in flight.',
+  incarnations: `received implausible incarnation numbers and queried those members directly. ${ADVICE}`,
 }

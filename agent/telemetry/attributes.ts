@@ -1,15 +1,14 @@
 /**
- * Every name in this agent's telemetry: those of OpenTelemetry's semantic conventions where there are any,
- * and else `swim.*`. Whoever reads the spans takes the names from here.
+ * All span, metric and attribute names: OpenTelemetry's semantic conventions where they apply, otherwise `swim.*`.
  */
 
 export const SERVICE_NAME = 'swimbench-agent'
 export const WATCHER_NAME = 'swimbench-watch'
 
 export const SPAN_NAMES = {
-  /** One probe cycle, intended to ended: the root of its trace. */
+  /** One probe cycle, from its scheduled start to its end. The root of its trace. */
   probe: 'swim.probe',
-  /** The direct ping, sent to acked or given up. */
+  /** The direct ping, from send to ack or timeout. */
   ping: 'swim.ping',
   /** One relay's attempt as the prober saw it. */
   pingReq: 'swim.ping_req',
@@ -19,13 +18,13 @@ export const SPAN_NAMES = {
   relay: 'swim.relay',
   /** An ack that came when its cycle was over: a span without duration. */
   lateAck: 'swim.late_ack',
-  /** A suspicion from the first accusation to its end: a trace of its own, with links to the failed probe cycles. */
+  /** A suspicion from its first report to its end. A separate trace, linked to the failed probe cycles. */
   suspicion: 'swim.suspicion',
 } as const
 
-/** Moments within a span. */
+/** Events within a span. */
 export const SPAN_EVENTS = {
-  /** In a suspicion: somebody says that the member does not answer. */
+  /** A member reported the suspect as unresponsive. */
   accusation: 'swim.accusation',
   /** The kernel of this host had the datagram: the ack in `swim.ping`, the ping in `swim.ack`. */
   kernelReceived: 'swim.kernel_received',
@@ -71,7 +70,7 @@ export const ATTRIBUTES = {
   cycle: 'swim.probe.cycle',
   sequence: 'swim.probe.sequence',
   outcome: 'swim.probe.outcome',
-  /** Seconds from intended to sent. */
+  /** Seconds from the scheduled to the actual send. */
   lag: 'swim.probe.lag',
   /** Seconds from sent to acked. */
   rtt: 'swim.probe.rtt',
@@ -81,12 +80,12 @@ export const ATTRIBUTES = {
   relayRequester: 'swim.relay.requester',
   incarnation: 'swim.member.incarnation',
   memberState: 'swim.member.state',
-  /** Of what is watched from outside: whether a member of this host did it, or had it done to it. */
+  /** In `watch` metrics: whether a member on this host was the source, the target, or neither. */
   side: 'swim.side',
   isRead: 'swim.packet.read',
   suspicionOutcome: 'swim.suspicion.outcome',
   suspicionAccusers: 'swim.suspicion.accusers',
-  /** Of an accusation: who accuses, and whether on a failed probe cycle or on gossip. */
+  /** The member that reported a suspicion. `evidence` is `probe` or `gossip`. */
   accuser: 'swim.suspicion.accuser',
   evidence: 'swim.suspicion.evidence',
   messageKind: 'swim.message.kind',

@@ -33,11 +33,11 @@ export class Metrics {
   constructor(meter: Meter, telemetryTotals: () => TelemetryTotals) {
     this.#duration = meter.createHistogram(METRIC_NAMES.probeDuration, {
       unit: 's',
-      description: 'From the ping sent to the first ack, or to giving up',
+      description: 'Time from sending a ping to its first ack or timeout',
     })
     this.#lag = meter.createHistogram(METRIC_NAMES.probeLag, {
       unit: 's',
-      description: 'From the intended time of a ping to its sending',
+      description: 'Delay between the scheduled and actual send time of a ping',
     })
     this.#delay = meter.createHistogram(METRIC_NAMES.telemetryDelay, {
       unit: 's',

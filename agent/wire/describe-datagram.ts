@@ -1,23 +1,20 @@
-/**
- * Reads the datagrams in a capture of system calls, where nobody has the keys of the clusters that they
- * belong to.
- */
+/** Decodes captured datagrams without verifying them, so no cluster key is needed. */
 import type { Address, MemberUpdate, Message, MessageKind } from '../protocol/message.ts'
 import { HEADER_BYTES, MARK, readMessage, VERSION } from './codec.ts'
 
 export type DatagramDescription = {
   readonly kind: MessageKind
-  /** Gossip has none. */
+  /** Absent in gossip messages. */
   readonly sequence?: number
-  /** Whom a relay is asked to ping. */
+  /** The target of an indirect probe. */
   readonly target?: Address
-  /** `ping #42`, `ping-req #7 for 127.0.0.1:9002`, `gossip, 3 news`. */
+  /** `ping #42`, `ping-req #7 for 127.0.0.1:9002`, `gossip, 3 updates`. */
   readonly text: string
-  /** Membership news in it. Where the sender tells of itself, `member` is empty. */
+  /** Piggybacked membership updates. `member` is empty in an update about the sender. */
   readonly updates: readonly MemberUpdate[]
 }
 
-/** Undefined for what is none of ours. `sizeBytes` is how long it was when the capture holds only its beginning. */
+/** Returns undefined for a datagram of another protocol. `sizeBytes` is the original size of a truncated datagram. */
 export function describeDatagram(
   bytes: Uint8Array,
   sizeBytes = bytes.length,
@@ -37,6 +34,7 @@ function textOf(message: Message, isWhole: boolean): string {
   const number = kind === 'gossip' ? '' : ` #${message.sequence}`
   const whom = kind === 'ping-req' ? ` for ${message.target}` : ''
   const atLeast = isWhole ? '' : 'at least '
-  const news = updates.length === 0 && isWhole ? '' : `, ${atLeast}${updates.length} news`
+  const noun = updates.length === 1 ? 'update' : 'updates'
+  const news = updates.length === 0 && isWhole ? '' : `, ${atLeast}${updates.length} ${noun}`
   return `${kind}${number}${whom}${news}`
 }

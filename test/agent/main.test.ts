@@ -259,7 +259,7 @@ test('an agent process ends with 2 and one line when its arguments make no sense
   const child = new AgentChild(t, ['--bind', 'nowhere'])
   const { code, stderr } = await child.ended
   assert.equal(code, 2)
-  assert.match(stderr, /^swimbench agent: --bind nowhere is no address.*\n$/)
+  assert.match(stderr, /^swimbench agent: --bind nowhere is not a valid address.*\n$/)
   assert.deepEqual(child.events, [])
 })
 

@@ -28,7 +28,7 @@ describe('swimbench agent', () => {
     })
     const { code, stdout, stderr } = await founder
     assert.equal(code, 0, stderr)
-    assert.match(stdout, /founded a cluster/)
+    assert.match(stdout, /started a new cluster/)
     assert.match(stdout, /127\.0\.0\.1:\d+ is alive/)
     assert.match(stdout, /is left/)
     assert.match(stdout, /left the cluster/)

@@ -6,13 +6,13 @@ import { checkedProtocol, keyFileFlag, seedFlag, transportFlag } from '../flags/
 import { protocolFlags } from '../flags/knobs.ts'
 
 export default class Agent extends BaseCommand {
-  static override summary = 'Run one agent and show what it sees.'
+  static override summary = 'Run a single SWIM agent and print its membership events.'
   static override description =
-    'Tells of every change in its member list, of probes that nobody answered, and every half a minute of its RTTs. Ctrl-C says goodbye to the others and ends. Spans go where the OTEL_* variables point, if they do.'
+    'Prints membership changes, failed probes, and RTT statistics every 30 seconds. Ctrl-C leaves the cluster gracefully. Spans and metrics are exported if the OTEL_* variables configure an exporter.'
   static override usage = 'agent [FLAGS]'
   static override examples = [
     {
-      description: 'Found a cluster',
+      description: 'Start a new cluster',
       command: '<%= config.bin %> agent --bind 127.0.0.1:9000',
     },
     {
@@ -20,37 +20,38 @@ export default class Agent extends BaseCommand {
       command: '<%= config.bin %> agent --bind 127.0.0.1:9001 --join 127.0.0.1:9000',
     },
     {
-      description: 'Events for a program, one JSON object a line',
+      description: 'Print events as JSON Lines',
       command: '<%= config.bin %> agent --json | jq .event',
     },
   ]
   static override flags = {
     bind: Flags.string({
-      summary: 'Where it listens, which is also its identity. Port 0 takes a free one.',
+      summary: 'Listen address, which also identifies the member. Port 0 picks a free port.',
       default: '127.0.0.1:9000',
       helpValue: '<address>',
     }),
     join: Flags.string({
-      summary: 'A member to join through; may be given more than once.',
+      summary: 'Address of an existing member to join. Repeatable.',
       multiple: true,
       multipleNonGreedy: true,
       helpValue: '<address>',
     }),
     cluster: Flags.string({
-      summary: 'Name of the cluster; agents of another name are not listened to.',
+      summary: 'Cluster name. Messages from clusters with another name are rejected.',
       default: 'swimbench',
       helpValue: '<name>',
     }),
     'key-file': keyFileFlag,
     'without-key': Flags.boolean({
-      summary: 'Listen where other machines reach the agent, and let everybody there take part.',
+      summary:
+        'Allow a non-loopback address without a key. Anyone who can reach the agent can join.',
       exclusive: ['key-file'],
     }),
     metadata: Flags.string({
-      summary: 'What the agent tells others about itself, at most 512 bytes.',
+      summary: 'Text published to the other members, at most 512 bytes.',
       helpValue: '<text>',
     }),
-    json: Flags.boolean({ summary: 'Print the events of the agent contract instead.' }),
+    json: Flags.boolean({ summary: 'Print events as JSON Lines.' }),
     transport: transportFlag,
     seed: seedFlag,
     ...protocolFlags,

@@ -1,6 +1,6 @@
 /**
- * The command line's names for the protocol's knobs, in one table: every knob of `ProtocolConfig`
- * has its flag here, or this file does not compile. Bounds and rules between knobs are the agent's.
+ * The flag for each protocol setting. A setting of `ProtocolConfig` without a flag is a compile error. Bounds and
+ * constraints are checked by the agent.
  */
 import { type Command, Errors, Flags, type Interfaces } from '@oclif/core'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
@@ -21,106 +21,126 @@ export const KNOBS = {
   probeIntervalMs: {
     flag: 'probe-interval',
     takes: 'duration',
-    summary: 'Protocol period: each agent probes one member per interval. From 1ms.',
+    summary:
+      'Time between probes, from 1ms. Higher means less traffic but slower failure detection.',
   },
   probeTimeoutMs: {
     flag: 'probe-timeout',
     takes: 'duration',
-    summary: 'How long to wait for a direct ack before relays are asked. Scales with the interval.',
+    summary:
+      'Wait for a direct ack; scales with the interval by default. Higher tolerates slow links but leaves less time for indirect probes.',
   },
   relayCount: {
     flag: 'relays',
     takes: 'integer',
-    summary: 'How many relays are asked when the direct ack is late.',
+    summary:
+      'Members asked to probe indirectly after a timeout. Higher means fewer false suspicions but more traffic per failed probe.',
   },
   suspicionMs: {
     flag: 'suspicion',
     takes: 'duration',
-    summary: 'How long a suspect may refute before it is declared dead.',
+    summary:
+      'Time a suspect has to refute before it is declared dead. Higher means fewer false positives but slower detection.',
   },
   suspicionGrows: {
     flag: 'suspicion-grows',
     takes: 'switch',
-    summary: 'Lengthen suspicions with the logarithm of the cluster size.',
+    summary:
+      'Scale the suspicion timeout by log10 of the cluster size. Slows detection above 10 members.',
   },
   suspicionStretch: {
     flag: 'suspicion-stretch',
     takes: 'number',
-    summary: 'Lifeguard: an unconfirmed suspicion lasts this many times longer. 1 is off.',
+    summary:
+      'Lifeguard: timeout multiplier for unconfirmed suspicions; 1 disables it. Higher means fewer false positives but slower detection when few members confirm.',
   },
   confirmationCount: {
     flag: 'confirmations',
     takes: 'integer',
-    summary: 'Lifeguard: confirmations that bring a stretched suspicion to its minimum.',
+    summary:
+      'Lifeguard: confirmations needed to reach the minimum suspicion timeout. Higher demands more evidence but slows detection.',
   },
   localHealthMax: {
     flag: 'local-health-max',
     takes: 'integer',
-    summary: 'Lifeguard: highest local health score. 0 is off.',
+    summary:
+      'Lifeguard: maximum local health score; 0 disables it. Higher makes a slow member raise fewer false suspicions but detect real failures later.',
   },
   buddy: {
     flag: 'buddy',
     takes: 'switch',
-    summary: 'Lifeguard: tell a suspect of its suspicion first.',
+    summary:
+      'Lifeguard: notify a suspect directly so that it refutes sooner. Adds one update to messages sent to it.',
   },
   nack: {
     flag: 'nack',
     takes: 'switch',
-    summary: 'Lifeguard: relays say so when they get no answer.',
+    summary:
+      'Lifeguard: relays report an unresponsive target. Adds one message per relay to a failed probe.',
   },
   retransmitFactor: {
     flag: 'retransmit-factor',
     takes: 'integer',
-    summary: 'News travels at most this many times log10(n + 1) times per member.',
+    summary:
+      'Each member sends an update up to factor × ceil(log10(n + 1)) times. Higher survives more packet loss but uses more bandwidth.',
   },
   gossipIntervalMs: {
     flag: 'gossip-interval',
     takes: 'duration',
-    summary: 'How often news is sent on its own. 0 is off.',
+    summary:
+      'Time between gossip rounds; 0 disables them. Higher means fewer packets but slower spread of updates.',
   },
   gossipFanout: {
     flag: 'gossip-fanout',
     takes: 'integer',
-    summary: 'How many members each gossip tick tells.',
+    summary:
+      'Members contacted per gossip round. Higher spreads updates faster but sends larger bursts.',
   },
   antiEntropyMs: {
     flag: 'anti-entropy',
     takes: 'duration',
-    summary: 'How often the full state is exchanged with one member. 0 is off.',
+    summary:
+      'Time between full state syncs (push/pull); 0 disables them. Higher saves bandwidth but heals partitions more slowly.',
   },
   reapMs: {
     flag: 'reap',
     takes: 'duration',
-    summary: 'How long dead and left members are remembered.',
+    summary:
+      'How long dead and departed members are retained. Higher guards against stale updates but enlarges member lists and state syncs.',
   },
   datagramBytesMax: {
     flag: 'datagram-bytes-max',
     takes: 'integer',
-    summary: 'Largest datagram, in bytes.',
+    summary:
+      'Maximum datagram size in bytes. Higher fits more updates but risks IP fragmentation and loss.',
   },
   joinBackoffMs: {
     flag: 'join-backoff',
     takes: 'duration',
-    summary: 'First wait between attempts to join; doubles with each.',
+    summary:
+      'Initial wait between join attempts; doubles each time. Higher eases the load on seeds but delays joining.',
   },
   joinTimeoutMs: {
     flag: 'join-timeout',
     takes: 'duration',
-    summary: 'When joining has failed for good.',
+    summary:
+      'How long to keep trying to join. Higher tolerates slow seeds but reports a wrong address later.',
   },
   leaveMs: {
     flag: 'leave',
     takes: 'duration',
-    summary: 'How long a leaving agent goes on spreading its goodbye.',
+    summary:
+      'How long a leaving member gossips its departure. Higher reaches more members but slows shutdown.',
   },
   contextOnWire: {
     flag: 'context-on-wire',
     takes: 'switch',
-    summary: 'Put trace context on messages, so that answers join the trace (25 bytes each).',
+    summary:
+      'Send trace context with probes so that peers add their spans to the trace. Adds 25 bytes per message.',
   },
 } as const satisfies Record<keyof ProtocolConfig, Knob>
 
-/** Plain SWIM: what `--no-lifeguard` turns, unless a knob is given on its own. */
+/** Plain SWIM: the settings that `--no-lifeguard` applies unless their own flags are given. */
 const WITHOUT_LIFEGUARD = {
   suspicionStretch: 1,
   localHealthMax: 0,
@@ -128,7 +148,7 @@ const WITHOUT_LIFEGUARD = {
   nack: false,
 } as const satisfies Partial<ProtocolConfig>
 
-/** The harness goes by it as well, whatever it measures. */
+/** Settings that the harness itself uses, so every implementation accepts them. */
 const OF_HARNESS: ReadonlySet<Setting> = new Set(['joinTimeoutMs'])
 
 type KnobFlags = {
@@ -151,7 +171,7 @@ const numberFlag = Flags.custom<number>({
 /** The flags of `run`, `cluster` and `agent` that make a `ProtocolConfig`. */
 export const protocolFlags = {
   preset: Flags.option({
-    summary: 'Where the knobs start from.',
+    summary: 'Base protocol settings; the other protocol flags override them.',
     options: Object.keys(PRESETS) as PresetName[],
     helpGroup: GROUP,
   })(),
@@ -159,14 +179,15 @@ export const protocolFlags = {
     Object.values(KNOBS).map((knob) => [knob.flag, flagOf(knob)]),
   ) as unknown as KnobFlags),
   'no-lifeguard': Flags.boolean({
-    summary: 'Plain SWIM: all four Lifeguard parts off, unless one is switched on by itself.',
+    summary:
+      'Disable all four Lifeguard extensions, except those set by their own flags. Slow members then cause more false positives.',
     helpGroup: GROUP,
   }),
 }
 
 export type ChosenProtocol = { readonly preset: PresetName; readonly protocol: ProtocolConfig }
 
-/** The knobs a command line turned, over its preset, as far as the implementation has both. */
+/** Applies the flags to the preset. Throws if the implementation does not support one of them. */
 export function protocolFrom(
   flags: Readonly<Record<string, unknown>>,
   implementation: Implementation = swimbench,
@@ -176,7 +197,7 @@ export function protocolFrom(
   if (asked !== undefined && !presets.includes(asked)) {
     throw foreign(implementation, `--preset ${asked}`)
   }
-  // Of a program whose settings nobody knows, the harness expects what most have.
+  // For a program with unknown settings, assume the most common ones.
   const preset = asked ?? presets[0] ?? 'lan'
   const knobs = turnedKnobs(flags)
   for (const key of Object.keys(knobs) as Setting[]) {
@@ -187,7 +208,7 @@ export function protocolFrom(
   return { preset, protocol: configure(preset, knobs) }
 }
 
-/** What differs from a preset because somebody wants that. */
+/** The settings given explicitly on the command line. */
 export function turnedKnobs(flags: Readonly<Record<string, unknown>>): Partial<ProtocolConfig> {
   const turned = Object.entries(KNOBS)
     .map(([key, knob]) => [key, flags[knob.flag]] as const)
@@ -199,11 +220,11 @@ export function turnedKnobs(flags: Readonly<Record<string, unknown>>): Partial<P
 function foreign({ name, presets, knobs }: Implementation, asked: string): UserError {
   const flags = knobs.map((key) => `--${KNOBS[key].flag}`)
   const has = [...presets.map((preset) => `--preset ${preset}`), ...flags]
-  return new UserError(`${asked} means nothing to ${name}`, {
+  return new UserError(`${name} does not support ${asked}`, {
     suggestion:
       has.length === 0
-        ? 'Write its settings into the command, where {probeIntervalMs} stands for --probe-interval.'
-        : `It takes ${has.join(', ')}.`,
+        ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval.'
+        : `Supported: ${has.join(', ')}.`,
     exitCode: 2,
   })
 }

@@ -93,7 +93,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
     if (agent.isRunning) await agent.stop()
   }
   if (agent.condition === 'died') {
-    throw new UserError(`the agent ended by itself (${agent.describeEnd()})`)
+    throw new UserError(`the agent exited unexpectedly (${agent.describeEnd()})`)
   }
 }
 
@@ -101,7 +101,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
 async function freeAddress(bind: string): Promise<string> {
   const [, host, port] = ADDRESS.exec(bind) ?? []
   if (host === undefined || Number(port) > 65_535) {
-    throw new UserError(`--bind ${bind} is no address`, {
+    throw new UserError(`--bind ${bind} is not a valid address`, {
       suggestion: 'Write host and port, such as 127.0.0.1:9000 or [::1]:9000.',
       exitCode: 2,
     })

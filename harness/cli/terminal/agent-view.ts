@@ -33,7 +33,7 @@ export class AgentView {
         return [['listening on ', { text: agent, look: 'strong' }, ` (${who})`]]
       }
       case 'joined':
-        return [event.seed === undefined ? 'founded a cluster' : `joined through ${event.seed}`]
+        return [event.seed === undefined ? 'started a new cluster' : `joined through ${event.seed}`]
       case 'member':
         if (event.peer !== event.agent) this.#members.set(event.peer, event.state)
         return [memberChange(event)]
@@ -78,7 +78,7 @@ export class AgentView {
     const parts = [
       population,
       middle === undefined ? '' : `RTT ${formatDuration(middle)}`,
-      rtts.length < 2 ? '' : `max ${formatDuration(rtts.at(-1))} of ${rtts.length}`,
+      rtts.length < 2 ? '' : `max ${formatDuration(rtts.at(-1))}, n = ${rtts.length}`,
       this.#timedOut === 0 ? '' : this.#paint('yellow', `${this.#timedOut} timed out`),
       this.#localHealth === 0 ? '' : `local health ${this.#localHealth}`,
     ]

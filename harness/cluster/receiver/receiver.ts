@@ -90,7 +90,7 @@ export class Receiver implements AsyncDisposable {
     const hold = (bytes: number) => {
       held += bytes
       this.#waitingBytes += bytes
-      if (this.#waitingBytes > WAITING_BYTES_MAX) throw new Refusal(503, 'too much is waiting')
+      if (this.#waitingBytes > WAITING_BYTES_MAX) throw new Refusal(503, 'the write queue is full')
     }
     try {
       this.#refuseStrangers(request)
@@ -119,14 +119,14 @@ export class Receiver implements AsyncDisposable {
   #route(request: IncomingMessage): (text: string) => Promise<void> {
     const path = request.url?.split('?', 1)[0]
     if (path !== '/v1/traces' && path !== '/v1/metrics') {
-      throw new Refusal(404, `nothing at ${path}; there are /v1/traces and /v1/metrics`)
+      throw new Refusal(404, `unknown path ${path}; use /v1/traces or /v1/metrics`)
     }
-    if (request.method !== 'POST') throw new Refusal(405, 'only POST is understood')
+    if (request.method !== 'POST') throw new Refusal(405, 'only POST is supported')
     const type = request.headers['content-type']?.split(';', 1)[0]?.trim().toLowerCase()
     if (type !== 'application/json') {
       throw new Refusal(
         415,
-        `${type ?? 'no content type'} is not understood; set OTEL_EXPORTER_OTLP_PROTOCOL=http/json`,
+        `${type ?? 'no content type'} is not supported; set OTEL_EXPORTER_OTLP_PROTOCOL=http/json`,
       )
     }
     const isTraces = path === '/v1/traces'
@@ -152,7 +152,7 @@ async function readBody(
   const stream: AsyncIterable<Buffer> = request.iterator({ destroyOnReturn: false })
   for await (const chunk of stream) {
     bytes += chunk.length
-    if (bytes > BODY_BYTES_MAX) throw new Refusal(413, `a body may have ${BODY_BYTES_MAX} bytes`)
+    if (bytes > BODY_BYTES_MAX) throw new Refusal(413, `the body exceeds ${BODY_BYTES_MAX} bytes`)
     onChunk(chunk.length)
     chunks.push(chunk)
   }
@@ -166,7 +166,7 @@ async function plainText(
 ): Promise<string> {
   const encoding = request.headers['content-encoding'] ?? 'identity'
   if (encoding === 'identity') return body.toString('utf8')
-  if (encoding !== 'gzip') throw new Refusal(415, `content encoding ${encoding} is not understood`)
+  if (encoding !== 'gzip') throw new Refusal(415, `content encoding ${encoding} is not supported`)
   const unpacked = await unzip(body, { maxOutputLength: BODY_BYTES_MAX }).catch((error) => {
     throw new Refusal(400, `the body is not gzip: ${messageOf(error)}`)
   })

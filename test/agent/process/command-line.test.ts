@@ -75,9 +75,9 @@ describe('the command line', () => {
     await using folder = await temporaryFolder()
     const file = join(folder.path, 'cluster.key')
     const bind = ['--bind', '10.0.0.1:9000', '--key-file', file]
-    assert.match(problemOf(...bind), /cluster\.key cannot be read \(ENOENT\); make one with/)
+    assert.match(problemOf(...bind), /cluster\.key cannot be read \(ENOENT\)/)
     await writeFile(file, 'too short\n')
-    assert.match(problemOf(...bind), /has 9 characters, and a key has 16 to/)
+    assert.match(problemOf(...bind), /has 9 characters, but a key needs 16 to/)
     await writeFile(file, 'long enough for a key\n')
     const parsed = parseCommandLine(bind)
     assert.equal(parsed.ok && parsed.options.secret, 'long enough for a key')
@@ -105,22 +105,22 @@ describe('the command line', () => {
     ]
     const { nack: _, ...incomplete } = PRESETS.default
     const cases: [string[], RegExp][] = [
-      [[], /--bind HOST:PORT is needed/],
-      [['--bind', 'localhost:9000'], /localhost:9000 is no address/],
-      [['--bind', '127.0.0.1'], /is no address/],
+      [[], /--bind HOST:PORT/],
+      [['--bind', 'localhost:9000'], /localhost:9000 is not a valid address/],
+      [['--bind', '127.0.0.1'], /is not a valid address/],
       [['--bind', '0.0.0.0:9000'], /add --advertise/],
       [[...bind, ...bind, '--advertise', '127.0.0.1:1'], /single --bind/],
       [[...bind, '--join', '127.0.0.1:0'], /needs a port/],
       [[...bind, '--seed', '-1'], /--seed|argument/],
-      [[...bind, '--seed', '1.5'], /whole number/],
+      [[...bind, '--seed', '1.5'], /--seed 1.5/],
       [[...bind, '--metadata', 'x'.repeat(513)], /at most 512/],
-      [[...bind, '--config', '{'], /no JSON/],
+      [[...bind, '--config', '{'], /not valid JSON/],
       [[...bind, '--config', JSON.stringify(incomplete)], /needs nack, a boolean/],
-      [[...bind, ...config({ nacks: true })], /no knob nacks/],
+      [[...bind, ...config({ nacks: true })], /unknown settings: nacks/],
       [[...bind, ...config({ probeIntervalMs: '1s' })], /needs probeIntervalMs, a number/],
       [[...bind, ...config({ probeTimeoutMs: 1000 })], /--config: .*probeTimeoutMs/],
-      [[...bind, '--transport', 'quic'], /quic is none of auto, ffi, dgram/],
-      [[...bind, '--realtime', '--transport', 'dgram'], /--realtime goes neither with/],
+      [[...bind, '--transport', 'quic'], /quic is not one of auto, ffi, dgram/],
+      [[...bind, '--realtime', '--transport', 'dgram'], /--realtime.*dgram/],
       [[...bind, '--realtime', '--one-thread'], /nor with --one-thread/],
       [[...bind, '--report-ms', '99'], /99 is not between 100 and 60000/],
       [[...bind, '--report-ms', 'often'], /often is not between/],

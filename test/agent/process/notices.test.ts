@@ -5,13 +5,10 @@ import { Notices } from '../../../agent/process/notices.ts'
 test('what an agent refuses is told when it first happens, and not again', () => {
   const notices = new Notices()
   assert.deepEqual(notices.take({ 'too-short': 3 }), [])
-  assert.match(
-    notices.take({ 'too-short': 3, 'wrong-key': 1 }).join(),
-    /^datagrams came that were not sealed/,
-  )
+  assert.match(notices.take({ 'too-short': 3, 'wrong-key': 1 }).join(), /authentication/)
   assert.deepEqual(notices.take({ 'wrong-key': 500 }), [])
   assert.match(
     notices.take({ 'wrong-key': 500, 'stream-too-many-strangers': 1 }).join(),
-    /^more streams/,
+    /unauthenticated/,
   )
 })

@@ -20,7 +20,7 @@ describe('a config', () => {
   const refused: readonly (readonly [string, Parameters<typeof configFrom>[1], RegExp])[] = [
     ['a timeout at the interval', { probeTimeoutMs: 1000 }, /must be below probeIntervalMs/],
     ['a suspicion too short to refute', { suspicionMs: 900 }, /shorter than a member needs/],
-    ['a reap time within the suspicion', { reapMs: 3000 }, /old news brings dead members back/],
+    ['a reap time within the suspicion', { reapMs: 3000 }, /reapMs/],
     ['an interval of nothing', { probeIntervalMs: 0, probeTimeoutMs: 1 }, /probeIntervalMs is 0/],
     ['half a relay', { relayCount: 0.5 }, /a whole number/],
     ['a number that is none', { relayCount: Number.NaN }, /relayCount is NaN/],

@@ -35,9 +35,9 @@ describe('a datagram that somebody watched', () => {
     assert.equal(textOf({ kind: 'ping', sequence: 42, updates: [] }), 'ping #42')
     assert.equal(
       textOf({ kind: 'ping-req', sequence: 7, target, updates }),
-      'ping-req #7 for 10.0.0.2:9001, 1 news',
+      'ping-req #7 for 10.0.0.2:9001, 1 update',
     )
-    assert.equal(textOf({ kind: 'gossip', updates }), 'gossip, 1 news')
+    assert.equal(textOf({ kind: 'gossip', updates }), 'gossip, 1 update')
   })
 
   test('that the capture cut is read as far as it goes', () => {
@@ -46,11 +46,11 @@ describe('a datagram that somebody watched', () => {
     const bytes = datagram({ kind: 'ack', sequence: 5, updates })
     assert.equal(
       describeDatagram(bytes.subarray(0, 64), bytes.length)?.text,
-      'ack #5, at least 1 news',
+      'ack #5, at least 1 update',
     )
   })
 
-  test('that is none of ours is nothing, and nothing throws', () => {
+  test('that is not one of ours is nothing, and nothing throws', () => {
     const others = ['GET / HTTP/1.1\r\n\r\n', '\u0001'.repeat(40), 'ping 1 from somebody else']
     for (const text of others) assert.equal(describeDatagram(Buffer.from(text)), undefined)
     const bytes = fc.uint8Array({ maxLength: 100 })

@@ -55,13 +55,13 @@ describe('a problem with a config', () => {
     const [problem = ''] = configProblems({ ...PRESETS.default, probeTimeoutMs: 2000 })
     assert.equal(
       inFlagWords(problem),
-      '--probe-timeout (2s) must be below --probe-interval (1s): relays are asked in what is left of the interval',
+      '--probe-timeout (2s) must be below --probe-interval (1s): indirect probes need the rest of the interval',
     )
   })
 
   test('leaves counts as they are', () => {
     const [problem = ''] = configProblems({ ...PRESETS.default, relayCount: 99 })
-    assert.equal(inFlagWords(problem), '--relays is 99: it takes a whole number from 0 to 16')
+    assert.equal(inFlagWords(problem), '--relays is 99: expected a whole number from 0 to 16')
   })
 
   test('never shows the name of a knob', () => {

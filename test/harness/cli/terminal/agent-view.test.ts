@@ -40,7 +40,7 @@ describe("an agent's live view", () => {
       transport: 'dgram',
     } as const
     assert.deepEqual(told(ready), ['listening on a:1 (swimbench 0.1.0, dgram, pid 42)'])
-    assert.deepEqual(told({ event: 'joined', ...common }), ['founded a cluster'])
+    assert.deepEqual(told({ event: 'joined', ...common }), ['started a new cluster'])
     assert.deepEqual(told({ event: 'joined', ...common, seed: 'b:2' }), ['joined through b:2'])
     assert.deepEqual(told(member('b:2', 'suspect')), ['b:2 is suspect (gossip)'])
     assert.deepEqual(told({ event: 'left', ...common }), ['left the cluster'])
@@ -53,7 +53,7 @@ describe("an agent's live view", () => {
     view.take(probes(300_000, 100_000, 900_000, null))
     assert.equal(
       view.tick(80),
-      '3 members alive, 1 suspect  RTT 300 µs  max 900 µs of 3  1 timed out',
+      '3 members alive, 1 suspect  RTT 300 µs  max 900 µs, n = 3  1 timed out',
     )
     const ticks = (count: number) =>
       Array.from({ length: count }, () => view.tick(80)).filter((text) => text !== undefined)
@@ -62,7 +62,7 @@ describe("an agent's live view", () => {
     assert.deepEqual(ticks(1), ['3 members alive, 1 suspect  RTT 250 µs'])
     view.take(probes(250_000, 150_000))
     assert.deepEqual(ticks(29), [])
-    assert.deepEqual(ticks(1), ['3 members alive, 1 suspect  RTT 150 µs  max 250 µs of 2'])
+    assert.deepEqual(ticks(1), ['3 members alive, 1 suspect  RTT 150 µs  max 250 µs, n = 2'])
     view.take(member('d:4', 'dead'))
     assert.deepEqual(ticks(60), ['3 members alive, 1 dead'])
   })
