@@ -1,8 +1,10 @@
 /** Shows a survey while it goes on, on stderr: a line for each run that is over, and the one under way below them. */
+
 import { formatDuration, formatDurationShort } from '../../../analysis/figures/format.ts'
 import { healthyDeaths } from '../../../analysis/figures/repeated-runs.ts'
 import type { BuildObserver } from '../../compare/building/build-steps.ts'
 import type { SurveyObserver } from '../../compare/survey/perform-survey.ts'
+import { maskCommand } from '../../machine/credentials.ts'
 import type { SurveyPlan } from '../../records/store/survey-store.ts'
 import type { LiveStream } from './live-line.ts'
 import { type ProgressDisplay, progressDisplay, silentProgress } from './progress-display.ts'
@@ -26,7 +28,10 @@ export function surveyProgress(
       here += 1
       const leftS = ((performance.now() - startedMs) / here / 1000) * (planned - finished)
       const { side = '', settings = {} } = points[point] ?? {}
-      const what = [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
+      const what = [
+        maskCommand(side),
+        ...Object.entries(settings).map((pair) => pair.join(' ')),
+      ].join(', ')
       const left = leftS > 0 ? `  ${formatDurationShort(Math.round(leftS))} left` : ''
       display.note(`${finished} of ${planned}  ${what}${foundIn(told)}${left}`)
     },

@@ -2,6 +2,7 @@
  * The options that all runs of a measurement share. They are stored, so that a measurement is resumed with
  * the same ones.
  */
+import { maskCommand } from '../../machine/credentials.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import type { ProjectCommands } from '../building/build-project.ts'
 
@@ -15,14 +16,16 @@ export type BlockRunOptions = Omit<
 
 export type StoredOptions = Readonly<Record<string, unknown>>
 
-/** All but the folders, which may have moved. */
+/** All but the folders, which may have moved, and credentials in commands. */
 export function storedOptions({
   resultsDir: _results,
   tracesDir: _traces,
   ...rest
 }: BlockRunOptions): StoredOptions {
   // As it reads back: undefined is not there.
-  return JSON.parse(JSON.stringify(rest)) as StoredOptions
+  return JSON.parse(JSON.stringify(rest), (_, value: unknown) =>
+    typeof value === 'string' ? maskCommand(value) : value,
+  ) as StoredOptions
 }
 
 /** Stored options under the names of today, so that an older measurement can be gone on with. */

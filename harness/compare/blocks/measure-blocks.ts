@@ -1,7 +1,9 @@
 /** Measures two commits or implementations against each other: builds both, then runs them in interleaved blocks. */
+
 import { join } from 'node:path'
 import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { formatDurationShort, plural } from '../../../analysis/figures/format.ts'
+import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { BLOCKS_FILE, findMeasurement } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
@@ -102,8 +104,8 @@ async function planned(
     startedAt: startedAt.toISOString(),
     seed,
     planned: blocks,
-    base,
-    candidate,
+    base: { ...base, name: maskCommand(base.name) },
+    candidate: { ...candidate, name: maskCommand(candidate.name) },
     options,
     criteria,
     blocks: [],

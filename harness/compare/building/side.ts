@@ -1,4 +1,5 @@
 /** One side of a measurement: a commit that is built, or an implementation as it is installed. */
+
 import { join } from 'node:path'
 import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { commandLine } from '../../cluster/implementations/command-line.ts'
@@ -8,6 +9,7 @@ import {
   implementationNamed,
   versionOf,
 } from '../../cluster/implementations/registry.ts'
+import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import type { BuildOptions } from './build-checkout.ts'
@@ -35,7 +37,7 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
     return resolveRevision(await repositoryAt(folder), name)
   }
   const version = await versionOf(implementation)
-  const checkout = version === undefined ? name : `${name} ${version}`
+  const checkout = maskCommand(version === undefined ? name : `${name} ${version}`)
   return { name, commit: null, checkout, subject: 'installed version' }
 }
 

@@ -1,6 +1,8 @@
 /** Completes a request to resume a comparison from its stored plan, so that `--resume` needs no other argument. */
+
 import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuseMasked } from '../../records/store/masked-plan.ts'
 import { type BlockSet, settingsKey } from '../blocks/block-set.ts'
 import { storedPlan } from '../blocks/measure-blocks.ts'
 import type { SettingsFor } from '../building/side.ts'
@@ -21,6 +23,8 @@ export async function withStoredPlan(
     return { request: { ...request, base }, judging }
   }
   const { set } = await storedPlan(resumeFrom, runOptions.resultsDir)
+  if (base === undefined) refuseMasked(set.id, [set.base.name, set.candidate.name])
+  if (isParticular !== true) refuseMasked(set.id, set.options)
   const { criteria = judging } = set
   return {
     request: {

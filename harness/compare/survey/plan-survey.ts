@@ -1,5 +1,7 @@
 /** The plan of a new survey, on disk before anything runs. */
+
 import { join } from 'node:path'
+import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { newId } from '../../records/store/run-id.ts'
 import {
@@ -16,7 +18,14 @@ export async function planSurvey(
   const id = newId(plan.command === 'simulate' ? 'simulate' : 'survey', startedAt, Math.random)
   const survey: StoredSurvey = {
     folder: join(resultsDir, id),
-    plan: { schemaVersion: 1, id, startedAt: startedAt.toISOString(), ...plan },
+    plan: {
+      schemaVersion: 1,
+      id,
+      startedAt: startedAt.toISOString(),
+      ...plan,
+      args: plan.args.map(maskCommand),
+      points: plan.points.map((point) => ({ ...point, side: maskCommand(point.side) })),
+    },
   }
   await writeSurveyPlan(survey)
   return survey

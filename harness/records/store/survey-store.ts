@@ -2,6 +2,7 @@
  * Surveys on disk: `results/<id>` has the plan in `survey.json`, written before the first run, and a folder for each
  * run that is finished. So whatever was finished is found again, and the plan says what is left to do.
  */
+
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
@@ -10,6 +11,7 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { refuseMasked } from './masked-plan.ts'
 import { BLOCKS_FILE, findMeasurement, recordedFolders, SURVEY_FILE } from './recorded-folders.ts'
 import { listRuns } from './store.ts'
 
@@ -58,11 +60,14 @@ export async function findSurvey(
   if (argument === 'latest') {
     for (const name of (await recordedFolders(resultsDir, holdsPlan)).toReversed()) {
       const survey = await readSurvey(join(resultsDir, name))
-      if (command === undefined || survey.plan.command === command) return survey
+      if (command === undefined || survey.plan.command === command) {
+        return findSurvey(survey.folder, resultsDir, command)
+      }
     }
   }
   const survey = await readSurvey(await findMeasurement(argument, resultsDir, SURVEY_FILE))
   const { id, command: own } = survey.plan
+  if (own === command) refuseMasked(id, survey.plan.args)
   if (command === undefined || own === command) return survey
   throw new UserError(`${id} was started by ${own}`, {
     suggestion: `To continue it: swimbench ${own} --resume ${id}`,

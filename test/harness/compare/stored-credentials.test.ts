@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { storedOptions } from '../../../harness/compare/blocks/block-run-options.ts'
+import { describeRevision } from '../../../harness/compare/building/revision.ts'
+import { resolveSide } from '../../../harness/compare/building/side.ts'
+import { planSurvey } from '../../../harness/compare/survey/plan-survey.ts'
+import { findSurvey } from '../../../harness/records/store/survey-store.ts'
+import { shortRun } from '../../support/short-run.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+const side = 'sh {address} {seeds} --otlp http://user:hunter2@collector'
+
+test('credentials in a command are neither stored nor shown, and a masked plan is not run', async () => {
+  await using folder = await temporaryFolder()
+  const points = [{ side, settings: {} }]
+  await planSurvey({ command: 'compare', args: [side], seed: 1, rounds: 1, points }, folder.path)
+  for (const kept of [
+    await findSurvey('latest', folder.path),
+    describeRevision(await resolveSide(folder.path, side)),
+    storedOptions({ ...shortRun(folder.path), project: { build: side, start: side } }),
+  ]) {
+    assert.match(JSON.stringify(kept), /@collector/)
+    assert.doesNotMatch(JSON.stringify(kept), /hunter2/)
+  }
+  await assert.rejects(findSurvey('latest', folder.path, 'compare'), { exitCode: 2 })
+})
