@@ -1,9 +1,9 @@
 /** The options of a cluster of processes, and the launch options that follow from them for each process. */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
-import type { LiveEyewitness } from './eyewitness/live-eyewitness.ts'
 import type { MemberProgram } from './implementations/implementation.ts'
 import type { LaunchOptions } from './launched-process.ts'
+import type { LiveObserver } from './packets/live-observer.ts'
 import type { Place } from './place.ts'
 
 export type ClusterOptions = {
@@ -31,7 +31,7 @@ export type ClusterOptions = {
   /** Our own agent of this build when left out. */
   readonly program?: MemberProgram
   /** Sees their packets, where members do not tell all by themselves. */
-  readonly eyewitness?: LiveEyewitness | undefined
+  readonly packetObserver?: LiveObserver | undefined
 }
 
 export function launchOptions(

@@ -59,7 +59,7 @@ export class ProcessCluster implements Cluster {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
     this.#observers = new Set([observer])
-    options.eyewitness?.listen((event) => this.#witness(event))
+    options.packetObserver?.listen((event) => this.#witness(event))
   }
 
   /**
@@ -165,7 +165,7 @@ export class ProcessCluster implements Cluster {
       return true
     }
     await this.until(haveAllReported, timeoutMs, signal)
-    await this.#options.eyewitness?.catchUp()
+    await this.#options.packetObserver?.catchUp()
     return [...silent]
   }
 
@@ -319,7 +319,7 @@ export class ProcessCluster implements Cluster {
   #ended(one: LaunchedProcess): void {
     for (const address of one.addresses) {
       this.views.forget(address, this.nowNs())
-      this.#options.eyewitness?.forget(address)
+      this.#options.packetObserver?.forget(address)
     }
     for (const observer of this.#observers) observer.ended(one)
     this.#waiters.look()

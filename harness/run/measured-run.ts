@@ -8,9 +8,9 @@ import { isolationsOf } from '../../analysis/figures/detection/isolations.ts'
 import { outagesOf } from '../../analysis/figures/detection/outages.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Cluster } from '../cluster/cluster.ts'
-import type { Testimony } from '../cluster/eyewitness/testimony.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import { ownAgent } from '../cluster/implementations/own-agent.ts'
+import type { PacketStatistics } from '../cluster/packets/packet-statistics.ts'
 import { collectGarbage } from '../machine/collect-garbage.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
@@ -55,7 +55,7 @@ export type MeasuredRunParts = {
   /** Undefined where members run on this machine alone. */
   readonly hosts?: Hosts | undefined
   /** What their packets tell; undefined where nobody sees them. */
-  readonly testimony: Testimony | undefined
+  readonly packetStatistics: PacketStatistics | undefined
   readonly note: (text: string) => void
   readonly spectator?: RunObserver['spectator']
 }
@@ -78,7 +78,7 @@ export class MeasuredRun {
   #broken = new AbortController()
 
   constructor(options: RunOptions) {
-    const { isOurs, language } = options.program ?? ownAgent()
+    const { isOurs, decoder } = options.program ?? ownAgent()
     const truth = {
       outages: () => {
         const faults = this.faults()
@@ -88,7 +88,7 @@ export class MeasuredRun {
       oldNewsS: oldNewsS(options),
     }
     // From outside nobody sees when a ping was due.
-    const isLagTold = isOurs || language === undefined
+    const isLagTold = isOurs || decoder === undefined
     const cpuWaitOf = (pid: number) => this.#cpuWaits.of(pid)
     this.measurement = new Measurement({ ...truth, isLagTold, cpuWaitOf })
     this.#live = new LiveView(options, truth)
@@ -213,7 +213,7 @@ export class MeasuredRun {
       scenario,
       network,
       hosts,
-      testimony,
+      packetStatistics,
       note,
       spectator,
     }: MeasuredRunParts,
@@ -228,7 +228,7 @@ export class MeasuredRun {
     measurement.begin(beganAtNs)
     // What it carried until now does not count.
     await network?.usage()
-    testimony?.clear()
+    packetStatistics?.clear()
     hosts?.begin()
     // What this machine does meanwhile is nothing to members that are no processes.
     const hasProcesses = cluster.pids.length > 0
@@ -248,7 +248,7 @@ export class MeasuredRun {
     }
     const over = new AbortController()
     const visited = visit({ ...parts, signal: AbortSignal.any([stop, over.signal]) })
-    const seen = { cluster, measurement, sampler, testimony, faults: () => this.faults() }
+    const seen = { cluster, measurement, sampler, packetStatistics, faults: () => this.faults() }
     spectator?.enter(this.#live.source(seen, durationMs), over.signal, visited.stage)
     const end = AbortSignal.any([stop, spectator?.finished ?? stop])
     // Once an interactive run is measuring, Ctrl-C is a normal way to end it, like the Finish button.
@@ -282,7 +282,7 @@ export class MeasuredRun {
       this.warnings.push({ code: 'capture-incomplete', message, advice: null })
     }
     await this.#ask(cluster, patient, 'ended')
-    this.#witnessed = testimony && witnessedBy(testimony, cluster.addresses)
+    this.#witnessed = packetStatistics && witnessedBy(packetStatistics, cluster.addresses)
     measurement.freeze()
     if (isWhole) {
       this.unaccounted = await awaitOpenCycles(cluster, measurement, {

@@ -1,7 +1,7 @@
 /** Starts the cluster of a run in the world that it is for: processes of this machine, or members that are simulated. */
 import type { Cluster } from '../cluster/cluster.ts'
-import type { LiveEyewitness } from '../cluster/eyewitness/live-eyewitness.ts'
 import type { ProcessObserver } from '../cluster/launched-process.ts'
+import type { LiveObserver } from '../cluster/packets/live-observer.ts'
 import type { Place } from '../cluster/place.ts'
 import { ProcessCluster } from '../cluster/process-cluster.ts'
 import { type Heard, SimulatedCluster } from '../cluster/simulated/simulated-cluster.ts'
@@ -29,7 +29,7 @@ export function ofProcesses(
     readonly name: string
     readonly place: Place
     readonly keyFile: string | undefined
-    readonly eyewitness: LiveEyewitness | undefined
+    readonly packetObserver: LiveObserver | undefined
     readonly environment: Readonly<Record<string, string>>
   },
 ): OpenCluster {

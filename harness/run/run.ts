@@ -2,12 +2,12 @@
 import { join } from 'node:path'
 import { NOT_FORMED } from '../../analysis/figures/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { LiveEyewitness } from '../cluster/eyewitness/live-eyewitness.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
 import { ownAgent } from '../cluster/implementations/own-agent.ts'
 import { makeKeyFile } from '../cluster/key-file.ts'
+import { LiveObserver } from '../cluster/packets/live-observer.ts'
 import { loopback, virtualHosts } from '../cluster/place.ts'
 import { usesReceiver } from '../cluster/receiver/routing.ts'
 import { SpanExporter } from '../cluster/spans/span-exporter.ts'
@@ -140,18 +140,18 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
   await using captures = await RunCaptures.open(folders, receives, room)
   const { receiver, spansPath } = captures
   const program = options.program ?? ownAgent()
-  const { language, isOurs, name: service } = program
+  const { decoder, isOurs, name: service } = program
   const isVirtual = scenario.world === 'virtual-network'
   const exporter = options.spansOfPackets
     ? new SpanExporter(service, { ...process.env, ...receiver?.environment() })
     : undefined
-  const eyewitness =
-    isVirtual && language
-      ? new LiveEyewitness(language(), { tells: !isOurs, isFar: hosts !== undefined, exporter })
+  const packetObserver =
+    isVirtual && decoder
+      ? new LiveObserver(decoder(), { emitsEvents: !isOurs, isFar: hosts !== undefined, exporter })
       : undefined
   const networkOptions = {
     seed: options.seed,
-    onPacket: eyewitness && ((packet: SeenPacket) => eyewitness.see(packet)),
+    onPacket: packetObserver && ((packet: SeenPacket) => packetObserver.see(packet)),
     packetsPath: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
   }
   await using network = isVirtual
@@ -178,10 +178,15 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
   const open =
     scenario.world === 'simulated'
       ? simulated(options)
-      : ofProcesses(options, { name: id, place, environment, keyFile, eyewitness })
+      : ofProcesses(options, { name: id, place, environment, keyFile, packetObserver })
   const parts = {
     ...{ id, options, scenario, captures, sampler, phases, open, note },
-    ...{ network, hosts, testimony: eyewitness?.testimony, spectator: observer.spectator },
+    ...{
+      network,
+      hosts,
+      packetStatistics: packetObserver?.statistics,
+      spectator: observer.spectator,
+    },
   }
   const told = await performOver(captures, run, async () => {
     const performed = await run.perform(parts)

@@ -1,7 +1,12 @@
 /** Makes IPv4 packets as they are on a virtual network's wire; nobody looks at their checksums. */
-import type { PortPacket } from '../../harness/network/ip-packet.ts'
+import type { Packet } from '../../analysis/readers/packets/packet.ts'
 
-export function ipPacket({ protocol, from, to, payload }: PortPacket): Buffer {
+export function ipPacket({
+  protocol,
+  from,
+  to,
+  payload,
+}: Pick<Packet, 'protocol' | 'from' | 'to' | 'payload'>): Buffer {
   const headers = Buffer.alloc(protocol === 'udp' ? 28 : 40)
   headers.writeUInt8(0x45, 0)
   headers.writeUInt16BE(headers.length + payload.length, 2)

@@ -1,9 +1,9 @@
-/** Members of Serf in a virtual network, with an eyewitness, and what they write to their logs. */
+/** Members of Serf in a virtual network, with a packet observer, and what they write to their logs. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AgentEvent } from '../../agent/index.ts'
-import { Eyewitness } from '../../harness/cluster/eyewitness/eyewitness.ts'
-import type { Language } from '../../harness/cluster/eyewitness/language.ts'
-import { memberlist } from '../../harness/cluster/eyewitness/memberlist.ts'
+import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
+import { MemberlistDecoder } from '../../analysis/readers/decoders/memberlist.ts'
+import { RunObserver } from '../../harness/cluster/packets/run-observer.ts'
 import { type RunningCommand, startCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
@@ -26,7 +26,7 @@ export type SerfMember = {
 export type LogLine = { readonly member: SerfMember; readonly atNs: number; readonly text: string }
 
 export class SerfCluster implements AsyncDisposable {
-  readonly eyewitness: Eyewitness
+  readonly packetObserver: RunObserver
   readonly told: AgentEvent[] = []
   readonly log: LogLine[] = []
   readonly members: SerfMember[] = []
@@ -34,8 +34,8 @@ export class SerfCluster implements AsyncDisposable {
   readonly #flags: readonly string[]
   #network: VirtualNetwork | undefined
 
-  private constructor(language: Language, flags: readonly string[]) {
-    this.eyewitness = new Eyewitness(language)
+  private constructor(decoder: Decoder, flags: readonly string[]) {
+    this.packetObserver = new RunObserver(decoder)
     this.#flags = flags
   }
 
@@ -43,13 +43,16 @@ export class SerfCluster implements AsyncDisposable {
   static async start(
     count: number,
     profile: string,
-    { language = memberlist(), key }: { readonly language?: Language; readonly key?: Buffer } = {},
+    {
+      decoder = new MemberlistDecoder(),
+      key,
+    }: { readonly decoder?: Decoder; readonly key?: Buffer } = {},
   ): Promise<SerfCluster> {
     const encryption = key === undefined ? [] : [`-encrypt=${key.toString('base64')}`]
-    const cluster = new SerfCluster(language, [`-profile=${profile}`, ...encryption])
+    const cluster = new SerfCluster(decoder, [`-profile=${profile}`, ...encryption])
     cluster.#network = await VirtualNetwork.open({
       seed: 1,
-      onPacket: (packet) => cluster.told.push(...cluster.eyewitness.take(packet)),
+      onPacket: (packet) => cluster.told.push(...cluster.packetObserver.take(packet)),
     })
     for (let number = 0; number < count; number++) {
       cluster.#hosts.push(await cluster.#network.addHost())

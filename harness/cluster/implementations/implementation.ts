@@ -6,9 +6,9 @@ import type { AgentEvent } from '../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { PresetName } from '../../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
+import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
-import type { Language } from '../eyewitness/language.ts'
 
 export type Setting = keyof ProtocolConfig
 
@@ -63,10 +63,10 @@ export interface MemberProgram {
   /** What it listens to instead of commands on its stdin. */
   readonly signals?: { readonly leave: NodeJS.Signals; readonly stop: NodeJS.Signals }
   /**
-   * Reads what its members say to each other: from their packets an eyewitness tells what they do not say to us.
+   * Reads what its members say to each other: from their packets a packet observer tells what they do not say to us.
    * Left out where those are words that we do not know.
    */
-  readonly language?: () => Language
+  readonly decoder?: () => Decoder
 }
 
 /** Who said it, and when that was heard. */

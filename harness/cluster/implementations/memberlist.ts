@@ -7,9 +7,9 @@ import { readFile } from 'node:fs/promises'
 import { join, resolve, sep } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
+import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { UserError } from '../../machine/errors.ts'
-import { memberlist as memberlistLanguage } from '../eyewitness/memberlist.ts'
 import { buildMember, MODULE, releaseNamed, type Source } from './build-memberlist.ts'
 import type { KnownImplementation, MemberOptions, Setting } from './implementation.ts'
 import { MEMBERLIST_SETTINGS } from './memberlist-settings.ts'
@@ -55,7 +55,7 @@ function memberlistOf(source: Source): KnownImplementation {
         settings: [...ALWAYS, ...itself.knobs.filter((one) => turned.includes(one))],
         files: [file],
         start: (member) => ({ file, args: [...flags, ...memberFlags(member, preset, turned)] }),
-        language: memberlistLanguage,
+        decoder: () => new MemberlistDecoder(),
       }
     },
   }

@@ -2,7 +2,7 @@
 import { agentEntry } from '../../../agent/entry.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
-import { swimbench as swimbenchLanguage } from '../eyewitness/swimbench.ts'
+import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
 
 /**
@@ -27,7 +27,7 @@ export function ownAgent(build?: CommandLine & { readonly cwd?: string }): Membe
     name: 'swimbench',
     isOurs: true,
     settings: ALL_SETTINGS,
-    language: () => swimbenchLanguage,
+    decoder: () => swimbenchDecoder,
     start(member) {
       const nodeFlags = member.addresses.length === 1 ? [] : CROWD_NODE_FLAGS
       const { args, ...rest } = build ?? {

@@ -1,12 +1,12 @@
 /**
  * Serf, by HashiCorp: agents around memberlist. Who is a member stands in their log, whose times are whole seconds: a
  * line happened when it was heard. Of suspicions it tells neither those that came from others nor how they ended, so
- * all of them are left to the eyewitness.
+ * all of them are left to the packet observer.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { PresetName } from '../../../agent/protocol/presets.ts'
+import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
-import { memberlist as memberlistLanguage } from '../eyewitness/memberlist.ts'
 import type { KnownImplementation, MemberOptions, Said } from './implementation.ts'
 import { MEMBERLIST_SETTINGS } from './memberlist-settings.ts'
 import { debianVersion, installedVersion, versionIn } from './versions.ts'
@@ -38,7 +38,7 @@ export const serf: KnownImplementation = {
       translate: (line, said) =>
         line === LISTENS ? { event: 'ready', ...said, implementation } : eventIn(line, said),
       signals: { leave: 'SIGINT', stop: 'SIGTERM' },
-      language: memberlistLanguage,
+      decoder: () => new MemberlistDecoder(),
     }
   },
 }

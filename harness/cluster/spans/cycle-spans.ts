@@ -4,7 +4,8 @@
  */
 import { randomBytes } from 'node:crypto'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
-import type { Ping, RelayAttempt, Way } from '../eyewitness/ping.ts'
+import type { Ping, RelayAttempt } from '../../../analysis/diagnosis/packets/ping.ts'
+import type { Transit } from '../../../analysis/readers/packets/packet.ts'
 import type { OtlpAttribute, OtlpSpan } from '../receiver/otlp.ts'
 
 /** A span and whose it is. */
@@ -54,24 +55,24 @@ export function cycleSpans(
     return span
   }
   /** The target's part of a ping; nothing where the ping never arrived or was never answered. */
-  const addAnswer = ({ target, way, ack }: Ping, parent: OtlpSpan) => {
-    if (way.arrivesNs === null || ack === undefined) return
-    const times = { startNs: way.arrivesNs, endNs: ack.sentNs }
+  const addAnswer = ({ target, transit, ack }: Ping, parent: OtlpSpan) => {
+    if (transit.arrivesNs === null || ack === undefined) return
+    const times = { startNs: transit.arrivesNs, endNs: ack.sentNs }
     add(target, { name: SPAN_NAMES.ack, kind: 'server', parent, ...times })
   }
   const addRelay = (attempt: RelayAttempt, parent: OtlpSpan) => {
-    const { relay, way, answer } = attempt
+    const { relay, transit, answer } = attempt
     const attributes = {
       ...peerOf(relay),
       [ATTRIBUTES.relayAnswer]: answer?.kind ?? 'none',
     }
-    const asked = { startNs: way.sentNs, endNs: endOf(answer?.way) ?? endedNs }
+    const asked = { startNs: transit.sentNs, endNs: endOf(answer?.transit) ?? endedNs }
     const request = add(prober, {
       ...{ name: SPAN_NAMES.pingReq, kind: 'client', parent, attributes, ...asked },
       hasFailed: answer?.kind !== 'ack',
     })
-    if (way.arrivesNs === null) return
-    const own = { startNs: way.arrivesNs, endNs: answer?.way.sentNs ?? endedNs }
+    if (transit.arrivesNs === null) return
+    const own = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
     const relayed = add(relay, {
       ...{ name: SPAN_NAMES.relay, kind: 'server', parent: request, ...own },
       attributes: { ...peerOf(attempt.target), [ATTRIBUTES.relayRequester]: prober },
@@ -80,7 +81,7 @@ export function cycleSpans(
     if (attempt.ping !== undefined) addAnswer(attempt.ping, relayed)
   }
 
-  const { target, sequence, cycle, way, ack, answer } = ping
+  const { target, sequence, cycle, transit, ack, answer } = ping
   const cycleAttributes = {
     ...peerOf(target),
     [ATTRIBUTES.cycle]: cycle ?? 0,
@@ -88,22 +89,22 @@ export function cycleSpans(
     [ATTRIBUTES.outcome]:
       answer === undefined ? 'timed-out' : answer.by === 'target' ? 'acked' : 'acked-indirect',
   }
-  const whole = { startNs: way.sentNs, endNs: endedNs }
+  const whole = { startNs: transit.sentNs, endNs: endedNs }
   const root = add(prober, {
     ...{ name: SPAN_NAMES.probe, kind: 'internal', parent: undefined, ...whole },
     ...{ attributes: cycleAttributes, hasFailed: answer === undefined },
   })
   const direct = add(prober, {
     ...{ name: SPAN_NAMES.ping, kind: 'client', parent: root, attributes: peerOf(target) },
-    ...{ startNs: way.sentNs, endNs: endOf(ack) ?? endedNs, hasFailed: ack === undefined },
+    ...{ startNs: transit.sentNs, endNs: endOf(ack) ?? endedNs, hasFailed: ack === undefined },
   })
   addAnswer(ping, direct)
   for (const attempt of ping.relays) addRelay(attempt, root)
   return spans
 }
 
-function endOf(way: Way | undefined): number | undefined {
-  return way?.arrivesNs ?? undefined
+function endOf(transit: Transit | undefined): number | undefined {
+  return transit?.arrivesNs ?? undefined
 }
 
 function peerOf(address: string): Readonly<Record<string, string | number>> {

@@ -1,12 +1,12 @@
 /** How things are in a cluster that is measured, for whoever watches it. Nothing that it works out is part of the record. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
 import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
 import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { Testimony } from '../../cluster/eyewitness/testimony.ts'
-import { unansweredPing } from '../../cluster/eyewitness/unanswered.ts'
+import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { agentRecords } from '../recording/agent-records.ts'
 import { settingsInForce, sumsOf } from '../recording/build-record.ts'
@@ -23,7 +23,7 @@ export type LiveParts = {
   readonly cluster: Cluster
   readonly measurement: Measurement
   readonly sampler: CostSampler
-  readonly testimony: Testimony | undefined
+  readonly packetStatistics: PacketStatistics | undefined
   readonly faults: () => readonly Fault[]
 }
 
@@ -41,7 +41,7 @@ export class LiveView {
 
   /** The measured part has begun. */
   source(parts: LiveParts, plannedMs: number | undefined): LiveSource {
-    const { cluster, measurement, sampler, testimony, faults } = parts
+    const { cluster, measurement, sampler, packetStatistics, faults } = parts
     const { name: run, nodes, scenario, program, protocol, thresholds = [] } = this.#options
     const { beganAtNs = 0, cycles } = measurement
     this.#log.begin(beganAtNs)
@@ -62,7 +62,7 @@ export class LiveView {
     const nowS = () => measurement.secondsAt(cluster.nowNs())
     const agents = () => {
       const { addresses } = cluster
-      const witnessed = testimony && witnessedBy(testimony, addresses)
+      const witnessed = packetStatistics && witnessedBy(packetStatistics, addresses)
       return { witnessed, perAgent: agentRecords(measurement, addresses, sampler, witnessed) }
     }
     const standing = (judged: ReturnType<ViewLog['conclude']>) => {
@@ -108,8 +108,8 @@ export class LiveView {
       },
       details: (member) => ({
         agent: agents().perAgent.find(({ agent }) => agent === member),
-        unanswered: testimony && {
-          pings: testimony.unanswered.map((one) =>
+        unanswered: packetStatistics && {
+          pings: packetStatistics.unanswered.map((one) =>
             unansweredPing(one, (atNs) => measurement.secondsAt(atNs)),
           ),
           seesArrivals: true,

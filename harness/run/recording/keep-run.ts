@@ -1,9 +1,9 @@
 /** When a run is over: works out its record, and writes that with its tables and its report. */
 
+import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { recordWarnings } from '../../../analysis/figures/record-warnings.ts'
 import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
-import { unansweredPing } from '../../cluster/eyewitness/unanswered.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { writeReport } from '../../records/render-run.ts'
 import type { RunFolders } from '../../records/store/store.ts'

@@ -1,27 +1,30 @@
 /** What packets told of the measured part, as records have it. */
 
+import type { Ping } from '../../../analysis/diagnosis/packets/ping.ts'
 import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
 import type { AgentRecord, RunRecord } from '../../../analysis/records/run-record.ts'
-import type { Testimony } from '../../cluster/eyewitness/testimony.ts'
-import type { FailedCycle } from '../../cluster/eyewitness/unanswered.ts'
+import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
 
 export type Witnessed = {
   /** Null where no packet could be read. */
   readonly figures: RunRecord['witnessed']
-  readonly unanswered: readonly FailedCycle[]
+  readonly unanswered: readonly Ping[]
   readonly byMember: ReadonlyMap<string, Pick<AgentRecord, 'messages' | 'selfRefutations'>>
 }
 
-export function witnessedBy(testimony: Testimony, members: readonly string[]): Witnessed {
-  const { answers, cycles, newsAges, refutations, unanswered, unread } = testimony
+export function witnessedBy(
+  packetStatistics: PacketStatistics,
+  members: readonly string[],
+): Witnessed {
+  const { answers, cycles, updateAges, refutations, unanswered, unread } = packetStatistics
   const byMember = members.map((member) => {
-    const { sent, received, malformed } = testimony.trafficOf(member).totals()
+    const { sent, received, malformed } = packetStatistics.trafficOf(member).totals()
     const selfRefutations = refutations.get(member) ?? 0
     return [member, { messages: { sent, received, malformed }, selfRefutations }] as const
   })
   const figures = {
     answerTime: summarizeSamples([answers]),
-    newsAge: summaryOfAges(newsAges),
+    newsAge: summaryOfAges(updateAges),
     unread,
   }
   return {
@@ -31,7 +34,7 @@ export function witnessedBy(testimony: Testimony, members: readonly string[]): W
   }
 }
 
-export function summaryOfAges({ alive, suspect, dead, left }: Testimony['newsAges']) {
+export function summaryOfAges({ alive, suspect, dead, left }: PacketStatistics['updateAges']) {
   return {
     alive: summarizeSamples([alive]),
     suspect: summarizeSamples([suspect]),

@@ -1,10 +1,10 @@
 /**
- * How old news is when simulated members first hear it: counted from the first that came to think so, as an eyewitness
+ * How old news is when simulated members first hear it: counted from the first that came to think so, as a packet observer
  * counts it from packets.
  */
 import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
-import { noAges } from '../../cluster/eyewitness/testimony.ts'
 import type { HeardEvent } from '../../cluster/member-rows.ts'
+import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
 
 type Told = Extract<HeardEvent, { event: 'member' }>

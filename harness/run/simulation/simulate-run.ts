@@ -48,7 +48,7 @@ export async function performSimulated(
       run.measurement.views.table.begin(cluster.addresses, -options.warmupMs / 1000)
       return cluster
     },
-    ...{ network: undefined, testimony: undefined },
+    ...{ network: undefined, packetStatistics: undefined },
     ...{ captures: NOTHING_IS_KEPT, phases: phases ?? NOBODY_WATCHES },
     note: (text) => observer?.note(text),
   })

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { Eyewitness } from '../../../../harness/cluster/eyewitness/eyewitness.ts'
-import type { Language, Statement } from '../../../../harness/cluster/eyewitness/language.ts'
+import type { Decoder, Message } from '../../../../analysis/readers/decoders/decoder.ts'
+import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
+import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
 import { spansOf } from '../../../../harness/cluster/receiver/otlp.ts'
 import { cycleSpans, type MemberSpan } from '../../../../harness/cluster/spans/cycle-spans.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
@@ -10,21 +11,24 @@ const [PROBER, TARGET, RELAY] = ['10.0.0.1:1', '10.0.0.2:1', '10.0.0.3:1'] as co
 const EPOCH_NS = 1_765_972_187_000_000_000n
 const MS = 1e6
 /** Says what the payload says. */
-const language: Language = ({ payload }) => JSON.parse(Buffer.from(payload).toString())
+const decoder: Decoder = {
+  ...swimbenchDecoder,
+  datagram: (payload) => JSON.parse(Buffer.from(payload).toString()),
+}
 
-type Sent = readonly [atMs: number, from: string, to: string, said: Statement, isLost?: 'lost']
+type Sent = readonly [atMs: number, from: string, to: string, said: Message, isLost?: 'lost']
 
 /** The spans of all cycles that end with these packets; each is a millisecond under way. */
 function spansFrom(packets: readonly Sent[]): MemberSpan[] {
   const spans: MemberSpan[] = []
-  const eyewitness = new Eyewitness(language, (prober, ping, endedNs) =>
-    spans.push(...cycleSpans(prober, ping, endedNs, EPOCH_NS)),
+  const packetObserver = new RunObserver(decoder, (ping, endedNs) =>
+    spans.push(...cycleSpans(ping.prober, ping, endedNs, EPOCH_NS)),
   )
   for (const [atMs, from, to, said, lost] of packets) {
-    const payload = Buffer.from(JSON.stringify({ statements: [said] }))
+    const payload = Buffer.from(JSON.stringify({ messages: [said] }))
     const arrivesNs = lost ? null : (atMs + 1) * MS
     const bytes = ipPacket({ protocol: 'udp', from, to, payload })
-    eyewitness.take({ sentNs: atMs * MS, arrivesNs, bytes })
+    packetObserver.take({ sentNs: atMs * MS, arrivesNs, bytes })
   }
   return spans
 }

@@ -3,8 +3,8 @@ import { describe, test } from 'node:test'
 import type { AgentEvent } from '../../../../agent/index.ts'
 import { clusterKeys } from '../../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../../agent/wire/codec.ts'
-import { Eyewitness } from '../../../../harness/cluster/eyewitness/eyewitness.ts'
-import { swimbench } from '../../../../harness/cluster/eyewitness/swimbench.ts'
+import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
+import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 import { type ClusterOptions, type Sent, VirtualCluster } from '../../../support/virtual-cluster.ts'
 
@@ -13,19 +13,19 @@ const GOSSIP_NS = 200e6
 /** For a datagram on its way. */
 const MOMENT_NS = 1e6
 
-/** A cluster on virtual time, and what an eyewitness tells of it. */
+/** A cluster on virtual time, and what a packet observer tells of it. */
 function watched(options: Omit<ClusterOptions, 'onDatagram'>) {
-  const eyewitness = new Eyewitness(swimbench)
+  const packetObserver = new RunObserver(swimbenchDecoder)
   const told: AgentEvent[] = []
   const buffer = new Uint8Array(1400)
   const onDatagram = ({ from, to, message }: Sent, sentMs: number, arrivesMs: number | null) => {
     const payload = buffer.slice(0, encodeMessage(message, KEY, buffer, from))
     const bytes = ipPacket({ protocol: 'udp', from, to, payload })
     const arrivesNs = arrivesMs === null ? null : ns(arrivesMs)
-    told.push(...eyewitness.take({ sentNs: ns(sentMs), arrivesNs, bytes }))
+    told.push(...packetObserver.take({ sentNs: ns(sentMs), arrivesNs, bytes }))
   }
   const cluster = new VirtualCluster({ ...options, onDatagram })
-  return { cluster, eyewitness, told }
+  return { cluster, packetObserver, told }
 }
 
 function sum(numbers: Iterable<number>): number {
@@ -96,23 +96,23 @@ function suspicionsReported(cluster: VirtualCluster): string[] {
     .sort()
 }
 
-describe('an eyewitness', () => {
+describe('a packet observer', () => {
   test('tells the probe cycles that agents tell of themselves', () => {
     for (const loss of [0, 0.2]) {
-      const { cluster, eyewitness, told } = watched({ seed: 7, loss })
+      const { cluster, packetObserver, told } = watched({ seed: 7, loss })
       cluster.startMany(5)
       cluster.run(60_000)
-      told.push(...eyewitness.report(ns(cluster.nowMs)))
+      told.push(...packetObserver.report(ns(cluster.nowMs)))
       // Agents tell of a cycle with relays when all of them had time to answer.
       const untilNs = ns(cluster.nowMs) - 10e9
       assert.deepEqual(cyclesTold(told, untilNs), cyclesReported(cluster, untilNs))
-      const { timedOut, relayed } = eyewitness.testimony.cycles
+      const { timedOut, relayed } = packetObserver.statistics.cycles
       assert.equal(timedOut > 0 && relayed > 0, loss > 0)
     }
   })
 
   test('knows what every member thinks of every other, a gossip interval later at most', () => {
-    const { cluster, eyewitness, told } = watched({ seed: 7 })
+    const { cluster, packetObserver, told } = watched({ seed: 7 })
     const [, , victim = '', leaver = ''] = cluster.startMany(5)
     cluster.run(20_000)
     cluster.crash(victim)
@@ -134,17 +134,17 @@ describe('an eyewitness', () => {
       left.map(({ agent }) => agent),
       [leaver],
     )
-    const { newsAges, refutations, unread } = eyewitness.testimony
+    const { updateAges, refutations, unread } = packetObserver.statistics
     // One member at least has found out by itself.
-    assert.ok(1 <= newsAges.dead.count && newsAges.dead.count <= 3)
-    assert.equal(newsAges.left.count, 3)
-    assert.ok(newsAges.dead.maxS < (5 * GOSSIP_NS) / 1e9)
+    assert.ok(1 <= updateAges.dead.count && updateAges.dead.count <= 3)
+    assert.equal(updateAges.left.count, 3)
+    assert.ok(updateAges.dead.maxS < (5 * GOSSIP_NS) / 1e9)
     assert.deepEqual([refutations.size, unread], [0, {}])
   })
 
   test('is rarely wrong when much is lost', () => {
     for (const seed of [1, 2, 3]) {
-      const { cluster, eyewitness, told: events } = watched({ seed, loss: 0.2 })
+      const { cluster, packetObserver, told: events } = watched({ seed, loss: 0.2 })
       const members = cluster.startMany(5)
       cluster.run(60_000)
       const reported = opinionsReported(cluster)
@@ -154,7 +154,7 @@ describe('an eyewitness', () => {
       const invented = [...seen.keys()].filter((opinion) => !reported.has(opinion))
       const wrong = missed.length + invented.length
       assert.ok(wrong < 0.05 * reported.size, `${wrong} of ${reported.size}`)
-      const told = sum(eyewitness.testimony.refutations.values())
+      const told = sum(packetObserver.statistics.refutations.values())
       const counted = sum(members.map((member) => cluster.swim(member).counters.selfRefutations))
       assert.ok(Math.abs(told - counted) < 0.1 * counted, `${told} refutations of ${counted}`)
     }

@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type AgentEvent, configFrom } from '../../../../agent/index.ts'
-import { Eyewitness } from '../../../../harness/cluster/eyewitness/eyewitness.ts'
-import { swimbench } from '../../../../harness/cluster/eyewitness/swimbench.ts'
+import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
+import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
 import { virtualHosts } from '../../../../harness/cluster/place.ts'
 import { ProcessCluster } from '../../../../harness/cluster/process-cluster.ts'
 import { PacketReader } from '../../../../harness/network/packet-reader.ts'
@@ -30,7 +30,7 @@ type Cycle = {
 test('what is told of our own agents is what they tell themselves', {
   skip: await networkMissing(),
 }, async () => {
-  const eyewitness = new Eyewitness(swimbench)
+  const packetObserver = new RunObserver(swimbenchDecoder)
   const seen: AgentEvent[] = []
   const said: AgentEvent[] = []
   await using folder = await temporaryFolder()
@@ -38,7 +38,7 @@ test('what is told of our own agents is what they tell themselves', {
   await using network = await VirtualNetwork.open({
     seed: 1,
     packetsPath,
-    onPacket: (packet) => seen.push(...eyewitness.take(packet)),
+    onPacket: (packet) => seen.push(...packetObserver.take(packet)),
   })
   {
     await using cluster = await ProcessCluster.start(
@@ -56,8 +56,8 @@ test('what is told of our own agents is what they tell themselves', {
   await network[Symbol.asyncDispose]()
   assert.deepEqual(toldOf(readFileSync(packetsPath)), seen, 'the same follows from the file')
   const own = cyclesOf(said)
-  const wire = cyclesOf([...seen, ...eyewitness.report(Number(process.hrtime.bigint()))])
-  assert.deepEqual(eyewitness.testimony.unread, {})
+  const wire = cyclesOf([...seen, ...packetObserver.report(Number(process.hrtime.bigint()))])
+  assert.deepEqual(packetObserver.statistics.unread, {})
   assert.ok(own.length >= 30, `${own.length} cycles`)
   const names = (cycles: readonly Cycle[]) => cycles.map(({ who }) => who)
   assert.deepEqual(names(wire), names(own))
@@ -76,10 +76,10 @@ test('what is told of our own agents is what they tell themselves', {
 })
 
 function toldOf(file: Buffer): AgentEvent[] {
-  const eyewitness = new Eyewitness(swimbench)
+  const packetObserver = new RunObserver(swimbenchDecoder)
   const told: AgentEvent[] = []
   new PacketReader().take(file, {
-    packet: (packet) => void told.push(...eyewitness.take(packet)),
+    packet: (packet) => void told.push(...packetObserver.take(packet)),
   })
   return told
 }

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Eyewitness } from '../../../../harness/cluster/eyewitness/eyewitness.ts'
-import { memberlist } from '../../../../harness/cluster/eyewitness/memberlist.ts'
+import { MemberlistDecoder } from '../../../../analysis/readers/decoders/memberlist.ts'
+import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 import { compound, datagram } from '../../../support/memberlist-datagrams.ts'
 import { SerfCluster, serfMissing } from '../../../support/serf-cluster.ts'
@@ -15,13 +15,13 @@ type Said = readonly [from: string, to: string, payload: Uint8Array, protocol?: 
 
 /** Packets a millisecond apart. */
 function watched(...packets: readonly Said[]) {
-  const eyewitness = new Eyewitness(memberlist())
+  const packetObserver = new RunObserver(new MemberlistDecoder())
   const told = packets.flatMap(([from, to, payload, protocol = 'udp'], index) => {
     const sentNs = (index + 1) * 1e6
     const bytes = ipPacket({ protocol, from, to, payload })
-    return eyewitness.take({ sentNs, arrivesNs: sentNs + 1000, bytes })
+    return packetObserver.take({ sentNs, arrivesNs: sentNs + 1000, bytes })
   })
-  return { eyewitness, told: [...told, ...eyewitness.report(1e9)] }
+  return { packetObserver, told: [...told, ...packetObserver.report(1e9)] }
 }
 
 describe('members of memberlist', () => {
@@ -35,15 +35,15 @@ describe('members of memberlist', () => {
     ])
   })
 
-  test('that nobody has named are a problem', () => {
-    const { told, eyewitness } = watched([REAL, FAKE, datagram('suspect')])
+  test('whose address is unknown change no view', () => {
+    const { told, packetObserver } = watched([REAL, FAKE, datagram('suspect')])
     assert.deepEqual(told, [])
-    assert.deepEqual(eyewitness.testimony.unread, { 'about a member whose address is unknown': 1 })
+    assert.deepEqual(packetObserver.statistics.unread, {})
   })
 
   test('may answer through a stream, which is an answer and no round trip', () => {
     const ephemeral = '127.0.0.1:40000'
-    const { told, eyewitness } = watched(
+    const { told, packetObserver } = watched(
       [REAL, FAKE, datagram('ping')],
       [FAKE, REAL, datagram('user')],
       [ephemeral, FAKE, datagram('ping'), 'tcp'],
@@ -52,9 +52,9 @@ describe('members of memberlist', () => {
     const [cycle] = told
     assert.ok(cycle?.event === 'probes')
     assert.deepEqual(cycle.rows, [[1, 0, 1e6, 1e6, 4e6 + 1000, 'acked-indirect']])
-    const { cycles, answers } = eyewitness.testimony
+    const { cycles, answers } = packetObserver.statistics
     assert.deepEqual([cycles.byStream, cycles.acked, answers.count], [1, 0, 0])
-    const { received } = eyewitness.testimony.trafficOf(REAL).totals()
+    const { received } = packetObserver.statistics.trafficOf(REAL).totals()
     assert.deepEqual(received, { other: { count: 1, bytes: datagram('user').length } })
   })
 })
@@ -63,7 +63,7 @@ test('what is told of members of Serf is what they write to their logs', {
   skip: await serfMissing(),
 }, async () => {
   await using cluster = await SerfCluster.start(4, 'local')
-  const { told, log, members, eyewitness } = cluster
+  const { told, log, members, packetObserver } = cluster
   const opinions = (state: string) =>
     told.filter((event) => event.event === 'member').filter((event) => event.state === state)
   // What its gossip has lost comes with an exchange of lists, half a minute later.
@@ -73,7 +73,7 @@ test('what is told of members of Serf is what they write to their logs', {
   )
   await sleep(4000)
   assert.deepEqual([opinions('suspect'), opinions('dead')], [[], []])
-  const { acked, timedOut } = eyewitness.testimony.cycles
+  const { acked, timedOut } = packetObserver.statistics.cycles
   assert.ok(acked >= 8 && timedOut === 0, `${acked} acked, ${timedOut} timed out`)
 
   const [victim] = members.splice(-1)
@@ -95,5 +95,5 @@ test('what is told of members of Serf is what they write to their logs', {
     assert.ok(accusers.length > 0)
     assert.ok(accusers.every(({ by }) => members.some(({ address }) => address === by)))
   }
-  assert.deepEqual(eyewitness.testimony.unread, {})
+  assert.deepEqual(packetObserver.statistics.unread, {})
 })

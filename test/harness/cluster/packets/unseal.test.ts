@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { test } from 'node:test'
-import { memberlist } from '../../../../harness/cluster/eyewitness/memberlist.ts'
-import { unsealWith } from '../../../../harness/cluster/eyewitness/unseal.ts'
+import { MemberlistDecoder } from '../../../../analysis/readers/decoders/memberlist.ts'
+import { unsealWith } from '../../../../harness/cluster/packets/unseal.ts'
 import { SerfCluster, serfMissing } from '../../../support/serf-cluster.ts'
 
 test('members of Serf that encrypt are understood with their key alone', {
@@ -10,11 +10,11 @@ test('members of Serf that encrypt are understood with their key alone', {
 }, async () => {
   const key = randomBytes(32)
   for (const known of [true, false]) {
-    const language = memberlist(unsealWith([randomBytes(16), ...(known ? [key] : [])]))
-    await using cluster = await SerfCluster.start(2, 'local', { language, key })
-    const { eyewitness } = cluster
-    const acked = () => eyewitness.testimony.cycles.acked
-    const unread = () => Object.keys(eyewitness.testimony.unread)
+    const decoder = new MemberlistDecoder(unsealWith([randomBytes(16), ...(known ? [key] : [])]))
+    await using cluster = await SerfCluster.start(2, 'local', { decoder, key })
+    const { packetObserver } = cluster
+    const acked = () => packetObserver.statistics.cycles.acked
+    const unread = () => Object.keys(packetObserver.statistics.unread)
     assert.ok(await cluster.until(() => acked() >= 2 || unread().length > 0, 15_000))
     assert.deepEqual(unread(), known ? [] : ['unreadable, or encrypted'])
     assert.equal(acked() > 0, known)

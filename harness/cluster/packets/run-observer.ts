@@ -1,0 +1,115 @@
+/**
+ * Feeds a virtual network's packets to the packet observer. A run records every implementation through the events of
+ * agent/contract.ts, so this produces them for members that report nothing themselves. Packets do not show when a ping
+ * was due: its intended time is its send time.
+ */
+import { PacketObserver } from '../../../analysis/diagnosis/packets/packet-observer.ts'
+import { cycleOutcome, type Ping } from '../../../analysis/diagnosis/packets/ping.ts'
+import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets/view-tracker.ts'
+import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
+import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
+import type { SeenPacket } from '../../network/packet-reader.ts'
+import type { HeardEvent } from '../member-rows.ts'
+import { PacketStatistics } from './packet-statistics.ts'
+
+export type CycleListener = (ping: Ping, endedNs: number) => void
+
+const MEMBERS_MAX = 4096
+
+export class RunObserver {
+  readonly statistics = new PacketStatistics()
+  readonly #ip = new IpReader()
+  readonly #observer: PacketObserver
+  readonly #views: ViewTracker
+  readonly #events: HeardEvent[] = []
+  #frame = 0
+
+  constructor(decoder: Decoder, onCycle?: CycleListener) {
+    const { statistics } = this
+    const { refutations } = statistics
+    this.#views = new ViewTracker(
+      {
+        onChange: (change) => this.#events.push(...viewEvents(change)),
+        onLeave: (agent, timeNs) => this.#events.push({ event: 'left', agent, timeNs }),
+        onDissemination: (status, ageS) => statistics.updateAges[status].take(ageS),
+        onRefutation: (member) => refutations.set(member, (refutations.get(member) ?? 0) + 1),
+      },
+      MEMBERS_MAX,
+    )
+    this.#observer = new PacketObserver([decoder], {
+      onDatagram: (datagram) => {
+        statistics.addDatagram(datagram)
+        this.#views.add(datagram)
+      },
+      onDirectAck: ({ transit: { arrivesNs } }, ack) => {
+        if (arrivesNs !== null) statistics.answers.take(Math.max(0, ack.sentNs - arrivesNs) / 1e9)
+      },
+      onCycle: (ping, closedNs) => {
+        statistics.addCycle(ping)
+        onCycle?.(ping, ping.answer?.atNs ?? closedNs)
+        this.#events.push(probesEvent(ping, closedNs))
+      },
+    })
+  }
+
+  take({ bytes, sentNs, arrivesNs }: SeenPacket): HeardEvent[] {
+    const packet = this.#ip.read(bytes, sentNs / 1e9)
+    const seen = { sentNs, arrivesNs, capture: 0, frame: ++this.#frame }
+    if (typeof packet === 'string') return []
+    // TCP payloads are kept for reassembly, and `bytes` is valid only during this call.
+    const isKept = packet.protocol === 'tcp'
+    this.#observer.add(
+      isKept ? { ...packet, payload: new Uint8Array(packet.payload) } : packet,
+      seen,
+    )
+    return this.#events.splice(0)
+  }
+
+  /** Returns the cycles that have their ack and would otherwise be reported with the next ping. */
+  report(nowNs: number): HeardEvent[] {
+    this.#observer.probes.closeAnswered(nowNs)
+    return this.#events.splice(0)
+  }
+
+  /** The member's process has ended. */
+  forget(member: string): void {
+    this.#observer.probes.forget(member)
+    this.#views.forget(member)
+  }
+}
+
+function probesEvent(ping: Ping, timeNs: number): HeardEvent {
+  const { sentNs } = ping.transit
+  const row = [
+    ping.cycle ?? 0,
+    0,
+    sentNs,
+    sentNs,
+    ping.answer?.atNs ?? null,
+    cycleOutcome(ping),
+  ] as const
+  return { event: 'probes', agent: ping.prober, timeNs, targets: [ping.target], rows: [row] }
+}
+
+function viewEvents({ observer: agent, update, atNs, reason, previous }: ViewEvent): HeardEvent[] {
+  const { member: peer, status: state, incarnation, by } = update
+  const about = { agent, timeNs: atNs, peer }
+  const change: HeardEvent = {
+    event: 'member',
+    ...about,
+    state,
+    incarnation,
+    why: reason,
+    ...(by !== undefined && { by }),
+  }
+  if (previous?.status !== 'suspect') return [change]
+  const ended: HeardEvent = {
+    event: 'suspicion',
+    ...about,
+    incarnation: previous.incarnation,
+    outcome: state === 'alive' ? 'refuted' : state === 'dead' ? 'confirmed' : 'superseded',
+    startedNs: previous.sinceNs,
+    accusers: previous.reporters.map((by) => ({ by, evidence: by === agent ? 'probe' : 'gossip' })),
+  }
+  return [ended, change]
+}
