@@ -121,7 +121,7 @@ describe('the command line', () => {
       [[...bind, ...config({ probeTimeoutMs: 1000 })], /--config: .*probeTimeoutMs/],
       [[...bind, '--transport', 'quic'], /quic is not one of auto, ffi, dgram/],
       [[...bind, '--realtime', '--transport', 'dgram'], /--realtime.*dgram/],
-      [[...bind, '--realtime', '--one-thread'], /nor with --one-thread/],
+      [[...bind, '--realtime', '--one-thread'], /--realtime.*--one-thread/],
       [[...bind, '--report-ms', '99'], /99 is not between 100 and 60000/],
       [[...bind, '--report-ms', 'often'], /often is not between/],
       [[...bind, '--verbose'], /--verbose/],
