@@ -139,5 +139,5 @@ function completed(draft: Draft, history: History): Finding {
 /** A healthy cluster misses a direct ack now and then, and closes connections early when it shuts down. */
 function isSerious({ signal, traits }: Event): boolean {
   if (traits.kind === 'probe') return traits.isLogged && signal === 'probe:tcp-only'
-  return traits.isLogged || !['stream:closed', 'port-closed'].includes(signal)
+  return traits.isLogged || !['stream:closed', 'port-closed', 'ping-req'].includes(signal)
 }

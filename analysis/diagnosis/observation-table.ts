@@ -75,8 +75,11 @@ export class ObservationTable {
       ...(isLogged ? { line: position } : position > 0 && { packet: position }),
       ...(text !== '' && { text }),
     }
-    const number = shared.kind === 'probe' ? { rttS: value } : { incarnation: value }
-    return { ...shared, ...number, atS, observer, subject, ref }
+    const number =
+      shared.kind === 'probe' || shared.kind === 'late-ack'
+        ? { rttS: value }
+        : { incarnation: value }
+    return { ...shared, ...number, atS, observer, subject, ref } as Observation
   }
 
   /** A new table, without the strings that only dropped rows used. */
@@ -136,7 +139,7 @@ export class ObservationTable {
 }
 
 function numberIn(observation: Observation): number | undefined {
-  if (observation.kind === 'probe') return observation.rttS
+  if ('rttS' in observation) return observation.rttS
   return 'incarnation' in observation ? observation.incarnation : undefined
 }
 

@@ -1,5 +1,5 @@
 /** Lists each suspicion once per reporter and episode, with its outcome and the finding that explains it. */
-import { type Episode, isRestart } from './history/episodes.ts'
+import { type Episode, isConfirmation, isRestart } from './history/episodes.ts'
 import { during, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
@@ -32,7 +32,8 @@ export function suspicionsOf(
     .flatMap((episode) => {
       const { member, suspicions, death, end } = episode
       const ending = death ?? end
-      return (suspicions.length === 0 && death ? [death] : suspicions).map(
+      const raised = suspicions.filter((event, index) => index === 0 || !isConfirmation(event))
+      return (raised.length === 0 && death ? [death] : raised).map(
         (event): Suspicion => ({
           member,
           by: event === death ? '' : event.observer,

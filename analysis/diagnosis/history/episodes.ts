@@ -54,6 +54,10 @@ export function isRestart({ signal, traits }: Event): boolean {
   return signal === 'started' || (traits.kind === 'membership' && traits.isRestart === true)
 }
 
+export function isConfirmation({ traits }: Event): boolean {
+  return traits.kind === 'suspicion' && traits.isConfirmation === true
+}
+
 class Tracker {
   readonly episodes: Episode[] = []
   readonly #member: string
@@ -110,7 +114,7 @@ class Tracker {
         ? last
         : ((isAgain ? undefined : this.#current(event)) ?? this.#open(event))
     if (episode.end === undefined) episode.toS = atS
-    if (episode === this.episodes.at(-1) && !episode.end) this.#incarnation ??= event.value
+    this.#incarnation ??= event.value
     episode.death ??= event
     if (traits.kind === 'membership') {
       episode.confirmations = Math.max(episode.confirmations, traits.confirmations ?? 0)
@@ -191,7 +195,13 @@ class Tracker {
   }
 
   #report(episode: Episode, event: Event): void {
-    if (this.#reporters.has(event.observer)) return
+    if (this.#reporters.has(event.observer)) {
+      const index = episode.suspicions.findIndex(
+        (one) => one.observer === event.observer && isConfirmation(one),
+      )
+      if (index >= 0) episode.suspicions = episode.suspicions.with(index, event)
+      return
+    }
     this.#reporters.add(event.observer)
     // Unlike push, concat reserves no spare room, which matters with many short episodes.
     episode.suspicions = episode.suspicions.concat(event)

@@ -7,6 +7,8 @@ import { isPlanned, symptomsOf } from '../history/symptoms.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import { HubFinder } from './hubs.ts'
 
+const FAILURE_KINDS = new Set(['probe', 'stream', 'port-closed', 'ping-req', 'late-ack'])
+
 export class Investigation {
   readonly history: History
   readonly lifecycle: Lifecycle
@@ -56,7 +58,7 @@ export class Investigation {
 
 /** One member failed to reach another. */
 export function isFailure({ signal, traits: { kind } }: Event): boolean {
-  return kind === 'probe' || kind === 'stream' || kind === 'port-closed' || signal === 'suspicion'
+  return FAILURE_KINDS.has(kind) || signal === 'suspicion'
 }
 
 export function isDeath({ traits }: Event): boolean {

@@ -32,8 +32,12 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   const outages = takeOutages(investigation)
   const { symptoms } = outages
   const take = ({ member, events }: Hub): void => {
+    // Failures on one link belong to the end that is known to be faulty at that time.
+    const [peer = '', ...others] = peersIn(events, member)
+    const ofPeer = others.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
+    const culprit = ofPeer && coincide(ofPeer.sort(byTime), events) ? peer : member
     investigation.explain(events)
-    for (const event of events) append(symptoms, member, event)
+    for (const event of events) append(symptoms, culprit, event)
   }
   dropAftermath(investigation, outages, disruptions)
   for (const burst of burstsOf(investigation.open().filter(isFailure), BURST_GAP_S)) {

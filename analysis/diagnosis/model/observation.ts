@@ -7,7 +7,12 @@ import type { PacketObservation } from './packet-observation.ts'
 type Identity = { readonly kind: 'identity'; readonly address: string }
 
 /** The observer itself suspects `subject`. For a gossiped suspicion the observer is its origin, not the forwarder. */
-type Suspicion = { readonly kind: 'suspicion'; readonly incarnation?: number | undefined }
+type Suspicion = {
+  readonly kind: 'suspicion'
+  readonly incarnation?: number | undefined
+  /** A Lifeguard confirmation of a suspicion learned by gossip: evidence, but not a new suspicion. */
+  readonly isConfirmation?: boolean | undefined
+}
 
 /** The observer refuted a suspicion or death of itself. `subject` is the reporter, if known. */
 type Refutation = { readonly kind: 'refutation'; readonly of: 'suspect' | 'dead' | 'alive' }

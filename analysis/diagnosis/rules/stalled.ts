@@ -10,7 +10,9 @@ export const stalled: Rule = {
     const { inbound, symptoms, outages, isCorroborated } = trouble
     if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined
     const missed = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
-    const late = missed.filter(({ value }) => value !== undefined)
+    const late = only(inbound, 'late-ack', ...MISSED_PINGS).filter(
+      ({ value }) => value !== undefined,
+    )
     const isSuspected = only(inbound, 'suspicion').length > 0
     if (late.length * 3 >= missed.length && late.length >= (isSuspected ? 1 : 3)) {
       return { isCertain: isCorroborated, evidence: late }

@@ -45,8 +45,9 @@ function failsEveryRound(overTcp: readonly Event[], { symptoms, history }: Troub
 }
 
 /** Without a TCP fallback, the member misses all probes and still answers state syncs. */
-function syncsWhileSilent({ member, history, probes, missRate = 0 }: Trouble): boolean {
+function syncsWhileSilent({ member, history, probes, inbound, missRate = 0 }: Trouble): boolean {
   if (missRate < 0.98 || probes.some(({ value }) => value !== undefined)) return false
+  if (only(inbound, 'late-ack').length > 0) return false
   const streams = only(history.of(member, widened(spanOf(probes), -2)), 'stream:ok')
   return streams.filter(({ subject }) => subject === member).length >= 2
 }

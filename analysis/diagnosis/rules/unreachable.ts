@@ -1,5 +1,5 @@
 /** A member is silent, and the evidence does not tell down, stalled and cut off apart. */
-import { burstsOf, only, REFUSALS, spanOf, widened } from '../history/events.ts'
+import { burstsOf, only, spanOf, widened } from '../history/events.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Rule } from './rule.ts'
 
@@ -27,6 +27,6 @@ export const unreachable: Rule = {
 
 function keepsFailing({ symptoms }: Trouble): boolean {
   const silent = only(symptoms, 'stream:connect-timeout', 'stream:no-route')
-  const others = only(symptoms, ...REFUSALS, 'stream:unresolved', 'probe:failed')
+  const others = only(symptoms, 'stream:refused', 'stream:unresolved', 'probe:failed')
   return silent.length > 1 || burstsOf(others, 0.9).length >= ATTEMPTS_MIN
 }

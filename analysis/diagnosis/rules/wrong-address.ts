@@ -12,14 +12,16 @@ export const wrongAddress: Rule = {
     const { member, history, inbound, symptoms } = trouble
     const suspicions = only(inbound, 'suspicion', 'probe:failed')
     const reached = only(history.of(member), 'probe:acked', 'probe:tcp-only', 'probe:indirect')
-    if (suspicions.length === 0 || reached.some(({ subject }) => subject === member)) {
-      return undefined
-    }
+    if (reached.some(({ subject }) => subject === member)) return undefined
     // Behind NAT the source address differs too, but then the advertised address works.
     const sources = only(history.of(member), 'advertises')
-    if (sources.length > 0) {
-      return { isCertain: true, evidence: sources.concat(suspicions).sort(byTime) }
+    if (
+      sources.length > 0 &&
+      (suspicions.length > 0 || only(reached, 'probe:acked').length === 0)
+    ) {
+      return { isCertain: suspicions.length > 0, evidence: sources.concat(symptoms).sort(byTime) }
     }
+    if (suspicions.length === 0) return undefined
     if (advertisesLoopback(trouble)) return { isCertain: true, evidence: suspicions }
     return onlyConnectsOutward(trouble) ? { isCertain: false, evidence: symptoms } : undefined
   },

@@ -30,6 +30,8 @@ const NOUNS: Partial<Record<Signal, string>> = {
   unroutable: 'advertise address warning',
   advertises: 'source address difference',
   'port-closed': 'ICMP port-unreachable message',
+  'late-ack': 'late ack',
+  'ping-req': 'indirect ping request',
   'probe:failed': 'failed probe',
   'probe:no-direct-ack': 'missed direct ack',
   'probe:indirect': 'relay-only ack',

@@ -1,44 +1,40 @@
-/** `swimbench explain`: why was it declared dead? */
+/** `swimbench explain`: why were members suspected or declared dead? */
+import { join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
-import type { Story } from '../../../analysis/figures/explaining/explain.ts'
-import type { Finding } from '../../../analysis/figures/explaining/finding.ts'
-import { parseDuration } from '../../machine/duration.ts'
-import { UserError } from '../../machine/errors.ts'
+import { shellWord } from '../../../analysis/figures/shell-word.ts'
+import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
+import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
+import type { Diagnosed } from '../../inspect/explain/explain-inputs.ts'
+import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
 import { gossipKeyFlag, readGossipKeys } from '../flags/gossip-keys.ts'
-import { foldersOf, outFlag } from '../flags/run-flags.ts'
 
-type Explained = {
-  readonly accusations: number
-  readonly members: number
-  readonly findings: readonly Finding[]
-}
-
-/** More names are not written out again. */
+/** A suggested command abbreviates more inputs than this. */
 const NAMED_MAX = 3
 
 export default class Explain extends ReportCommand {
-  static override summary = 'Say who is behind accusations: in logs, captures and runs.'
+  static override summary = 'Diagnose why members were suspected or declared dead.'
   static override description =
-    'Reads logs of Serf, Consul, Nomad, Docker Swarm, MetalLB, Alertmanager, Loki and swim-rs, of one host or of many in one file, captures of tcpdump and Wireshark, and runs of swimbench, on any machine. Finds the few members that take part in most accusations, and says whether they were down, slow or hard to reach. What a log does not tell, such as who suspected by gossip, stays unknown.'
+    'Reads logs of Serf, Consul, Nomad, Docker Swarm, MetalLB, Alertmanager, Loki, Mimir and swim-rs, packet captures, or a swimbench run. Names the faulty member and the cause, with evidence and advice. If the input shows neither a fault nor a working cluster, the result is "inconclusive".'
   static override usage = 'explain [RUN | FILE...] [FLAGS]'
   static override examples = [
     {
-      description: 'Why does it flap? From the logs of some members, each as old as you like',
+      description: 'From the logs of several members',
       command: '<%= config.bin %> explain consul-*.log',
     },
     {
-      description: 'From packets: tcpdump -i any -w flap.pcap port 8301',
+      description: 'From a capture: tcpdump -i any -w flap.pcap port 8301',
       command: '<%= config.bin %> explain flap.pcap --key-file gossip.key',
     },
     {
-      description: 'All that was said of one member in the last run, with what probes say to it',
+      description: "One member's timeline in the last run, with probe evidence",
       command: '<%= config.bin %> explain latest --member 127.0.0.1:9002',
     },
   ]
   static override args = {
     what: Args.string({
-      description: 'A run (latest by default), or any number of logs or captures; - is stdin.',
+      description:
+        'A run (latest by default), or logs, captures, folders and archives; - is stdin.',
       multiple: true,
       ignoreStdin: true,
     }),
@@ -46,88 +42,87 @@ export default class Explain extends ReportCommand {
   static override flags = {
     member: Flags.string({
       char: 'm',
-      summary: 'Tell the story of this member.',
+      summary: "Show this member's timeline.",
       helpValue: '<name>',
     }),
     at: Flags.string({
-      summary: 'Tell step by step how the accusation nearest to this time came about.',
+      summary: 'Trace the suspicion nearest to this time (UTC unless it has a zone).',
       helpValue: '<time>',
     }),
+    'fail-on': Flags.string({
+      summary: `Exit with ${MISSED_EXIT_CODE} on problems; "inconclusive" also exits with ${INCONCLUSIVE_EXIT_CODE} on that status.`,
+      options: ['problems', 'inconclusive'],
+    }),
     'key-file': gossipKeyFlag,
-    html: Flags.string({ summary: 'Write a page there.', helpValue: '<file>' }),
-    out: outFlag,
+    html: Flags.string({ summary: 'Write a self-contained HTML report.', helpValue: '<file>' }),
+    out: Flags.directory({
+      summary: 'Folder that holds results/.',
+      default: '.',
+      helpValue: '<folder>',
+    }),
   }
 
-  override async run(): Promise<Explained> {
+  override async run(): Promise<ExplainResult> {
     const { args, flags } = await this.parse(Explain)
+    const { 'key-file': keyFile, 'fail-on': failOn, out, member, at, html } = flags
     const asked = args.what ?? []
-    const keys = await readGossipKeys(flags['key-file'])
+    const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')
     await using piped = await receivePiped(asked)
-    const { names } = piped
-    const { findStory } = await import('../../inspect/explain/find-story.ts')
-    const story = await findStory(names, { ...foldersOf(flags.out), keys })
-    const { explain } = await import('../../../analysis/figures/explaining/explain.ts')
-    const { explanationDocument } = await import(
-      '../../../analysis/reports/explanation-document.ts'
-    )
-    const { findingsOf } = await import('../../../analysis/figures/explaining/finding.ts')
-    const { shellWord } = await import('../../../analysis/figures/shell-word.ts')
-    const explanation = explain(story)
-    const member = flags.member && (story.nameOf?.(flags.member) ?? flags.member)
-    if (member !== undefined) refuseUnknown(member, story)
-    const { 'key-file': keyFile, out } = flags
+    const diagnosed = await this.#diagnose(piped.names, keys, out)
+    const { diagnosis, faults } = diagnosed
+    const { parseAt, resolveMember } = await import('../flags/explain-question.ts')
     const again = [
-      ...['swimbench', 'explain'],
-      ...(names !== asked || names.length > NAMED_MAX ? ['…'] : names.map(shellWord)),
+      'swimbench explain',
+      ...(piped.names !== asked || asked.length > NAMED_MAX ? ['…'] : asked.map(shellWord)),
       ...(keyFile === undefined ? [] : ['--key-file', shellWord(keyFile)]),
       ...(out === '.' ? [] : ['--out', shellWord(out)]),
     ].join(' ')
-    const document = explanationDocument(explanation, {
-      member,
-      atS: flags.at === undefined ? undefined : timeIn(flags.at, story),
+    await this.#report(html, {
+      ...diagnosed,
+      member: member === undefined ? undefined : resolveMember(member, diagnosis),
+      atS: at === undefined ? undefined : parseAt(at, diagnosis),
       again,
     })
-    if (flags.html !== undefined) {
+    if (failOn !== undefined && diagnosis.status === 'problems') process.exitCode = MISSED_EXIT_CODE
+    else if (failOn === diagnosis.status) process.exitCode = INCONCLUSIVE_EXIT_CODE
+    const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
+    return explainResult(diagnosis, faults)
+  }
+
+  async #diagnose(
+    inputs: readonly string[],
+    keys: readonly Uint8Array[],
+    out: string,
+  ): Promise<Diagnosed> {
+    const { diagnoseInputs } = await import('../../inspect/explain/explain-inputs.ts')
+    const { readingProgress } = await import('../terminal/reading-progress.ts')
+    using progress = readingProgress(process.stderr)
+    const onProgress = this.jsonEnabled() ? undefined : progress.update
+    return await diagnoseInputs(inputs, { resultsDir: join(out, 'results'), keys, onProgress })
+  }
+
+  async #report(
+    html: string | undefined,
+    { diagnosis, ...options }: Diagnosed & DocumentOptions,
+  ): Promise<void> {
+    const { diagnosisDocument } = await import(
+      '../../../analysis/reports/diagnosis/diagnosis-document.ts'
+    )
+    if (html !== undefined) {
+      const { incidentBlocks } = await import(
+        '../../../analysis/reports/diagnosis/incident-blocks.ts'
+      )
       const { writePage } = await import('../../records/write-page.ts')
-      await writePage(flags.html, document)
+      await writePage(
+        html,
+        diagnosisDocument(diagnosis, { ...options, extras: incidentBlocks(diagnosis) }),
+      )
     }
-    await this.show(document, flags.html === undefined ? [] : [{ label: 'page', path: flags.html }])
-    const { tally, members } = explanation
-    return { accusations: tally.count, members, findings: findingsOf(explanation) }
+    if (this.jsonEnabled()) return
+    await this.show(
+      diagnosisDocument(diagnosis, options),
+      html === undefined ? [] : [{ label: 'page', path: html }],
+    )
   }
-}
-
-/** As times are shown: runs count from their beginning, logs and captures have a clock. */
-function timeIn(text: string, { beganAtS, changes }: Story): number {
-  if (beganAtS !== undefined) {
-    const told = parseDuration(text.replaceAll(' ', ''))
-    if (told.ok) return told.ms / 1000
-    throw new UserError(`--at: ${text} is no time in a run`, {
-      suggestion: 'Count from the beginning of its measured part, as in 12.3s.',
-      exitCode: 2,
-    })
-  }
-  // As `swimbench watch` shows it: local, and of the last day that there is.
-  const [, hours, minutes, seconds] = /^(\d\d):(\d\d):(\d\d)$/.exec(text) ?? []
-  if (hours !== undefined) {
-    const at = new Date((changes.at(-1)?.atS ?? 0) * 1000)
-    return at.setHours(Number(hours), Number(minutes), Number(seconds), 0) / 1000
-  }
-  const atMs = Date.parse(/Z|[+-]\d\d:?\d\d$/.test(text) ? text : `${text}Z`)
-  if (!Number.isNaN(atMs)) return atMs / 1000
-  throw new UserError(`--at: ${text} is no time that a log or a capture has`, {
-    suggestion: "Write it as it is shown, in UTC: '2026-01-31 03:14:15'.",
-    exitCode: 2,
-  })
-}
-
-function refuseUnknown(member: string, { changes, label }: Story): void {
-  const members = new Set(changes.flatMap((change) => [change.agent, change.member]))
-  if (members.has(member)) return
-  const some = [...members].slice(0, NAMED_MAX).join(', ')
-  throw new UserError(`there is no member ${member} in ${label}`, {
-    suggestion: `There are ${members.size}, such as ${some}.`,
-    exitCode: 2,
-  })
 }

@@ -1,0 +1,36 @@
+/** Diagnoses a stored run from its tables. */
+import type { Diagnosis } from '../../../analysis/diagnosis/diagnose.ts'
+import { diagnoseStory } from '../../../analysis/diagnosis/recorded/diagnose-story.ts'
+import { type Story, storyOfRun } from '../../../analysis/diagnosis/recorded/story.ts'
+import type { Fault } from '../../../analysis/records/fault.ts'
+import { UserError } from '../../machine/errors.ts'
+import { readAccusers, readUnanswered } from '../../records/read-rows.ts'
+import { readRunData } from '../../records/read-run.ts'
+import { resolveRun } from '../../records/store/store.ts'
+import { commandOfRun } from '../../records/store/survey-store.ts'
+
+type DiagnosedRun = {
+  readonly diagnosis: Diagnosis
+  readonly label: string
+  readonly details: Story
+  readonly faults: readonly Fault[]
+}
+
+export async function diagnoseRun(name: string, resultsDir: string): Promise<DiagnosedRun> {
+  const { id, folder, record } = await resolveRun(name, resultsDir)
+  const { probes, views, problems } = await readRunData(folder)
+  if (views.length === 0 && record.falsePositives.suspicions !== 0) {
+    throw new UserError(`the run ${id} has no stored membership changes`, {
+      suggestion:
+        record.world === 'simulated'
+          ? `Repeat it to store them: ${await commandOfRun(folder, record)}`
+          : problems.join('; '),
+    })
+  }
+  const [unanswered, accusers] = await Promise.all([readUnanswered(folder), readAccusers(folder)])
+  const tables = { probes, changes: views, unanswered: unanswered.rows, accusers: accusers.rows }
+  const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
+  const doubts = [...failure, ...problems, ...unanswered.problems, ...accusers.problems]
+  const story = { ...storyOfRun(record, tables), doubts }
+  return { diagnosis: diagnoseStory(story), label: id, details: story, faults: record.faults }
+}

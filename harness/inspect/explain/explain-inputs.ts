@@ -1,0 +1,94 @@
+/** Diagnoses logs, captures or a stored run. It only reads: no output, no files, no signal handlers. */
+import { existsSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { type Diagnosis, diagnose } from '../../../analysis/diagnosis/diagnose.ts'
+import { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import type { UnansweredPing } from '../../../analysis/records/unanswered-ping.ts'
+import { describeGaps } from '../../../analysis/reports/diagnosis/describe-gaps.ts'
+import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
+import {
+  type ExplainResult,
+  explainResult,
+} from '../../../analysis/reports/diagnosis/explain-result.ts'
+import { interrupted, UserError } from '../../machine/errors.ts'
+import { type InputOptions, readInputs } from './read-inputs.ts'
+
+export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress'> & {
+  /** Gossip keys, for encrypted captures. */
+  readonly keys?: readonly Uint8Array[] | undefined
+  /** Where runs are looked up. The default is `results`. */
+  readonly resultsDir?: string | undefined
+}
+
+export type Diagnosed = Pick<DocumentOptions, 'label' | 'details' | 'faults'> & {
+  readonly diagnosis: Diagnosis
+}
+
+/** The packets of unanswered pings are kept for the step-by-step view only. */
+const PINGS_MAX = 20_000
+
+/** `inputs`: files, folders and archives, or one run (by default the latest). Returns what `explain --json` prints. */
+export async function explainInputs(
+  inputs: readonly string[],
+  options: ExplainOptions = {},
+): Promise<ExplainResult> {
+  const { diagnosis, faults } = await diagnoseInputs(inputs, options)
+  return explainResult(diagnosis, faults)
+}
+
+export async function diagnoseInputs(
+  inputs: readonly string[],
+  options: ExplainOptions,
+): Promise<Diagnosed> {
+  if (options.signal?.aborted) throw interrupted('interrupted before reading the input')
+  if (!inputs.every(isRun)) return diagnoseFiles(inputs, options)
+  if (inputs.length > 1) {
+    throw new UserError('only one run can be explained at a time', {
+      suggestion: 'Name one run, or any number of logs and captures.',
+      exitCode: 2,
+    })
+  }
+  const { diagnoseRun } = await import('./diagnose-run.ts')
+  return diagnoseRun(inputs[0] ?? 'latest', options.resultsDir ?? 'results')
+}
+
+/** A run's record, its folder, or a name that is not a path. */
+function isRun(name: string): boolean {
+  if (!existsSync(name)) return name !== '-' && !/\.\w+$/.test(name)
+  return statSync(name).isDirectory()
+    ? existsSync(join(name, 'record.json'))
+    : basename(name) === 'record.json'
+}
+
+async function diagnoseFiles(
+  paths: readonly string[],
+  { keys = [], signal, onProgress }: ExplainOptions,
+): Promise<Diagnosed> {
+  const store = new ObservationStore()
+  const pings: UnansweredPing[] = []
+  const coverage = await readInputs(paths, {
+    keys,
+    signal,
+    onProgress,
+    observe: (observation) => store.add(observation),
+    onUnanswered(ping) {
+      if (pings.push(ping) > PINGS_MAX) pings.splice(0, PINGS_MAX / 2)
+    },
+  })
+  const diagnosis = diagnose(store, coverage)
+  const label =
+    coverage.length === 1 ? (coverage[0]?.source ?? '') : plural(coverage.length, 'input')
+  const isUnread = coverage.every((one) => one.understood === 0 && one.unrecognized.length === 0)
+  if (isUnread && diagnosis.findings.length === 0) throw nothingToDiagnose(diagnosis, label)
+  return { diagnosis, label, details: { unanswered: { pings, seesArrivals: false } } }
+}
+
+function nothingToDiagnose(diagnosis: Diagnosis, label: string): UserError {
+  const [reason] = diagnosis.gaps[0]?.kind === 'blind-spot' ? describeGaps(diagnosis) : []
+  return new UserError(reason?.message ?? `no gossip or membership events in ${label}`, {
+    suggestion:
+      reason?.advice ??
+      'Pass a capture of the gossip port, or info-level logs of Serf, Consul, Nomad, Docker, MetalLB, Loki, Mimir or swim-rs. Alertmanager needs debug level.',
+  })
+}
