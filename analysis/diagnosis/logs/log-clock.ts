@@ -14,15 +14,8 @@ export class LogClock {
   readonly #offsetsS = new Map<number, number>()
   #lastUndatedS: number | undefined
 
-  /** A log without years is taken to be from the twelve months before `nowS`. */
-  constructor(nowS: number) {
-    this.#nearS = nowS - 180 * DAY_S
-  }
-
-  /** Forgets what applied only to the previous file. */
-  startFile(): void {
-    this.#offsetsS.clear()
-    this.#lastUndatedS = undefined
+  constructor(nearS: number) {
+    this.#nearS = nearS
   }
 
   learn({ time, outerTime }: LogRecord): void {

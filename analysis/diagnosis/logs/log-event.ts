@@ -1,5 +1,6 @@
 /** A message of the gossip layer on its way to becoming observations. */
 import type { LogRecord } from '../../readers/logs/log-record.ts'
+import type { Product } from '../model/coverage.ts'
 import type { Fact } from './products/message-table.ts'
 
 export type LogEvent = {
@@ -7,6 +8,7 @@ export type LogEvent = {
   readonly line: number
   readonly text: string
   readonly isWan: boolean
+  readonly product: Product | undefined
   facts: readonly Fact[]
   /** NaN until the clock has been applied, and afterwards if there is no timestamp. */
   atS: number

@@ -21,24 +21,26 @@ const BATCH_CHARS = 2 ** 20
 /** Unrelated lines only supply the time span and log level: the first ones, a sample and the last one are parsed. */
 const SAMPLE_EVERY = 500
 
+/** Several entries whose line breaks were lost. Only one of them is matched. */
+const RUN_TOGETHER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /
+
 /** What the files of one input share. */
 type Context = {
   readonly observe: ObservationSink
-  readonly clock: LogClock
+  readonly nearS: number
   readonly writers: Map<string, Writers>
 }
 
 export class LogReader {
   readonly #context: Context
 
-  /** `nowS` supplies the year for logs that have none. */
-  constructor(observe: ObservationSink, nowS: number) {
-    this.#context = { observe, clock: new LogClock(nowS), writers: new Map() }
+  /** A timestamp without a year is placed in the year closest to `nearS`. */
+  constructor(observe: ObservationSink, nearS: number) {
+    this.#context = { observe, nearS, writers: new Map() }
   }
 
   /** Files are read one at a time. `label` names the writer of lines that do not state their origin. */
   open(source: string, label: string): LogFile {
-    this.#context.clock.startFile()
     return new LogFile(source, label, this.#context)
   }
 }
@@ -46,6 +48,7 @@ export class LogReader {
 export class LogFile {
   readonly #source: string
   readonly #context: Context
+  readonly #clock: LogClock
   readonly #origins: Origins
   readonly #coverage: LogCoverage
   readonly #entries = new EntryReader({
@@ -62,6 +65,7 @@ export class LogFile {
   constructor(source: string, label: string, context: Context) {
     this.#source = source
     this.#context = context
+    this.#clock = new LogClock(context.nearS)
     this.#origins = new Origins(label)
     this.#coverage = new LogCoverage(source)
   }
@@ -97,15 +101,16 @@ export class LogFile {
     // The concatenation copies the entry. In V8 a substring keeps the whole chunk that it came from alive.
     const record = unwrap(` ${entry}`)
     const match = isCandidate ? matchMessage(record) : undefined
-    this.#context.clock.learn(record)
+    this.#clock.learn(record)
     this.#batchChars += entry.length
     if (match === undefined) {
       this.#coverage.skip('unrelated')
       this.#unrelated.push(record)
     } else {
-      const { facts = [], text, isWan } = match
-      this.#coverage.addMessage(match, line)
-      this.#events.push({ record, line, text, isWan, facts, atS: Number.NaN })
+      const { facts = [], text, isWan, product } = match
+      if (record.level !== undefined && RUN_TOGETHER.test(text)) this.#coverage.skip('malformed')
+      else this.#coverage.addMessage(match, line)
+      this.#events.push({ record, line, text, isWan, product, facts, atS: Number.NaN })
     }
     if (this.#batchChars < BATCH_CHARS) return
     // A banner stays with the lines that follow it.
@@ -113,7 +118,7 @@ export class LogFile {
   }
 
   #flush(): void {
-    const { clock } = this.#context
+    const clock = this.#clock
     const events = this.#events
     for (const event of events) {
       event.atS = clock.secondsOf(event.record.time)

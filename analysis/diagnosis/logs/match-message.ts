@@ -21,6 +21,8 @@ const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipL
 const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
 const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB)\b/i
 const TROUBLE = /\b(?:fail|err\b|error|warn|unable|cannot|invalid|unexpected|drop|reject|timeout)/i
+/** What a pager or a line wrap leaves of the info messages that report a failure. */
+const CUT_OFF = /^(?:Susp|Mark|EventMemberF)/
 const ROWS: readonly { row: Row; product?: Product }[] = MESSAGE_TABLES.flatMap(
   ({ product, rows, sharedRows = [] }) => [
     ...rows.map((row) => ({ row, product })),
@@ -37,10 +39,14 @@ export function mayBeGossip(entry: string): boolean {
 export function matchMessage(record: LogRecord): MessageMatch | undefined {
   const { fields, logger, level } = record
   const error = fields?.get('err') || fields?.get('error') || fields?.get('last_error')
-  const text = (error ? `${record.message}: ${error}` : record.message).slice(0, MESSAGE_CHARS_MAX)
+  const text = (record.message + (record.message && error ? ': ' : '') + (error ?? '')).slice(
+    0,
+    MESSAGE_CHARS_MAX,
+  )
   let quoted = text
   const message: Message = {
     text,
+    isGossipLogger: GOSSIP_LOGGER.test(logger) || GOSSIP_MESSAGE.test(text),
     field(name) {
       const value = parseLogfmt(record.message).get(name) ?? fields?.get(name) ?? ''
       if (!quoted.includes(value)) quoted += ` ${name}=${value}`
@@ -59,8 +65,9 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
     if (facts) return result('kind' in facts ? [facts] : facts, product)
   }
   const isWarning = level === 'warn' || level === 'error'
-  if (GOSSIP_LOGGER.test(logger) || GOSSIP_MESSAGE.test(text)) {
-    return result(isWarning || (level === undefined && TROUBLE.test(text)) ? undefined : [])
+  if (message.isGossipLogger) {
+    const isTrouble = isWarning || CUT_OFF.test(text) || (level === undefined && TROUBLE.test(text))
+    return result(isTrouble ? undefined : [])
   }
   return isWarning && GOSSIP_TOPIC.test(record.message) ? result(undefined) : undefined
 }

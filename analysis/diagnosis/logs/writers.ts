@@ -48,7 +48,10 @@ export class Writers {
 }
 
 function differ(one: string, other: string): boolean {
-  return one !== '' && other !== '' && one !== other
+  // Consul's `web1` and Nomad's `web1.global` share a host's journal.
+  return (
+    one !== '' && other !== '' && !`${one}.`.startsWith(`${other}.`) && !other.startsWith(`${one}.`)
+  )
 }
 
 function splitAtStarts(events: readonly LogEvent[]): LogEvent[][] {
@@ -75,7 +78,11 @@ function markOwnJoin(run: readonly LogEvent[]): void {
   const selves = run.filter(isBanner).flatMap((event) => factOf(event, 'self') ?? [])
   const name = selves.find(({ subject }) => subject !== '')?.subject
   const rest = run.filter(
-    (event) => event.facts.length > 0 && !isBanner(event) && !factOf(event, 'unroutable'),
+    (event) =>
+      event.facts.length > 0 &&
+      !isBanner(event) &&
+      !factOf(event, 'unroutable') &&
+      [start.product, 'serf', 'memberlist'].includes(event.product),
   )
   const event =
     name === undefined

@@ -21,6 +21,7 @@ const MESSAGE = [
   'memberlist',
   'received',
 ]
+const PROGRAM_MESSAGE = ['@message', 'msg', 'received', 'caller']
 const TIME = [
   'ts',
   '@timestamp',
@@ -57,7 +58,6 @@ const HOST = [
   'instance_id',
   'nodename',
   'node_name',
-  'labels.node',
 ]
 const TAG = [
   'container_name',
@@ -139,7 +139,7 @@ export function isMessageField(name: string): boolean {
 /** Undefined if there is no message. */
 export function layerOf(
   fields: Fields,
-  message: string | undefined = first(fields, MESSAGE),
+  message: string | undefined = messageOf(fields),
 ): Layer | undefined {
   if (message === undefined) return undefined
   return {
@@ -149,10 +149,19 @@ export function layerOf(
     level: parseLevel(first(fields, LEVEL)),
     logger: LOGGER.flatMap((name) => fields.get(name) ?? []).join(' '),
     pod: first(fields, POD),
-    host: first(fields, HOST),
+    // In a program's own entry, `node` is a peer.
+    host: first(fields, HOST) ?? (first(fields, PROGRAM_MESSAGE) ? undefined : fields.get('node')),
     tag: first(fields, TAG),
     file: first(fields, FILE),
   }
+}
+
+/** Under an unknown name, the message is recognized by the prefix of the gossip libraries. */
+function messageOf(fields: Fields): string | undefined {
+  return (
+    first(fields, MESSAGE) ??
+    [...fields.values()].find((value) => /(?:^|[\]:] +)(?:memberlist|serf): /.test(value))
+  )
 }
 
 function first(fields: Fields, names: readonly string[]): string | undefined {

@@ -4,7 +4,7 @@ const QUOTE_CHARS_MAX = 400
 const SECRETS = new RegExp(
   [
     // dockerd prints its keyring as lists of bytes.
-    String.raw`(\bKeys?:)\[[\d [\]]*`,
+    String.raw`(\bKeys?:)\[(?: ?[\d[\]])*`,
     String.raw`(\b(?:Bearer|Basic) )\S+`,
     String.raw`((?:token|secret|passw(?:or)?d|credential|encrypt(?![a-z])|(?:\b|_|api|access)key(?![a-z]))\w{0,20}\\?"?(?:=|: ?))(?:\\?"[^"]*"?|'[^']*'?|[^\s,&]+)`,
     String.raw`(://)[^\s/@]+(?=@)`,

@@ -30,7 +30,7 @@ const LEADING = [
   String.raw`(?<month>[01]\d)-?(?<day>[0-3]\d) ${CLOCK}`,
   // 03/09/2026 is March or September; only the time of day is certain.
   String.raw`(?:\d\d?/\d\d?/\d{2,4},? )?${CLOCK}`,
-].map((format) => new RegExp(`^${format}`, 'i'))
+].map((format) => new RegExp(`^${format}`))
 const ANYWHERE = DATED.map((format) => new RegExp(format))
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. */
 const EPOCH = /^([12]\d{9})(?:\.(\d{1,9})|((?:\d{3}){0,3}))(?![\w.])/
@@ -69,13 +69,12 @@ export function inNearestYear(atS: number, nearS: number): number {
 
 function fromParts(parts: Readonly<Record<string, string | undefined>>): Timestamp | undefined {
   const { year, month, day, hour, minute, second = '', half, zone } = parts
-  const hours = half ? (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0) : Number(hour)
+  const hours = half ? (Number(hour) % 12) + (half === 'PM' ? 12 : 0) : Number(hour)
   const wholeS = hours * 3600 + Number(minute) * 60 + Number(second.slice(0, 2))
   const fractionS = Number(`0.${second.slice(3)}`)
   if (hours > 23 || Number(minute) > 59) return undefined
   if (month === undefined) return { atS: wholeS + fractionS, completeness: COMPLETENESS.noDate }
-  const number =
-    Number(month) || MONTHS.findIndex((name) => name.toLowerCase() === month.toLowerCase()) + 1
+  const number = Number(month) || MONTHS.indexOf(month) + 1
   if (number < 1 || number > 12 || Number(day) < 1 || Number(day) > 31) return undefined
   // Go prints an unset time as the year 1.
   if (Number(year) < 1970) return undefined

@@ -1,8 +1,11 @@
 /** Reads logs and captures from files, folders, archives and pipes into observations. */
 import { LogReader } from '../../../analysis/diagnosis/logs/log-reader.ts'
+import { mayBeGossip } from '../../../analysis/diagnosis/logs/match-message.ts'
 import type { SourceCoverage } from '../../../analysis/diagnosis/model/coverage.ts'
 import type { CaptureOptions } from '../../../analysis/diagnosis/packets/observe-captures.ts'
 import { labelFiles } from '../../../analysis/readers/logs/file-labels.ts'
+import { COMPLETENESS, findTimestamp } from '../../../analysis/readers/logs/timestamps.ts'
+import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import type { Chunks } from './inputs/byte-stream.ts'
 import { findSources, type Source } from './inputs/find-sources.ts'
@@ -15,6 +18,9 @@ export type InputOptions = Pick<CaptureOptions, 'observe' | 'onUnanswered'> & {
   /** Called for every chunk, with the decompressed bytes read from all inputs so far. */
   readonly onProgress?: ((progress: { source: string; bytes: number }) => void) | undefined
 }
+
+/** Without any date, logs are taken to be from the last twelve months. */
+const HALF_YEAR_S = 180 * 86_400
 
 /** An input by its position in its source. */
 type Listed = Pick<Input, 'kind' | 'name'> & { readonly source: Source; readonly index: number }
@@ -68,6 +74,8 @@ class InputReading {
   readonly unreadable = new Map<string, Unreadable>()
   readonly #options: InputOptions
   #bytes = 0
+  /** The latest date at the start of a gossip log, for the logs that state no year. */
+  #datedS: number | undefined
 
   constructor(options: InputOptions) {
     this.#options = options
@@ -84,6 +92,7 @@ class InputReading {
       }
       for await (const input of this.#unpack(source)) {
         if (input.kind === 'unreadable') this.unreadable.set(input.name, input)
+        else if (input.kind === 'text') this.#noteDate(decodeText(input.head))
         listed.push({ kind: input.kind, name: input.name, source, index: index++ })
       }
     }
@@ -91,7 +100,10 @@ class InputReading {
   }
 
   async readLogs(logs: readonly Listed[]): Promise<SourceCoverage[]> {
-    const reader = new LogReader(this.#options.observe, Date.now() / 1000)
+    const reader = new LogReader(
+      this.#options.observe,
+      this.#datedS ?? Date.now() / 1000 - HALF_YEAR_S,
+    )
     const labels = labelFiles(logs.map(({ name }) => name))
     const coverages: SourceCoverage[] = []
     for (const source of new Set(logs.map((log) => log.source))) {
@@ -112,6 +124,12 @@ class InputReading {
       captures.map((capture) => ({ name: capture.name, open: () => this.#reopen(capture) })),
       this.#options,
     )
+  }
+
+  #noteDate(head: string): void {
+    const time = mayBeGossip(head) ? findTimestamp(head) : undefined
+    if (time && time.completeness > COMPLETENESS.noYear)
+      this.#datedS = Math.max(this.#datedS ?? 0, time.atS)
   }
 
   async *#reopen({ source, index }: Listed): Chunks {

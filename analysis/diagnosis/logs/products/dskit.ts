@@ -21,6 +21,14 @@ export const dskit: MessageTable = {
       /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher/,
       own('overload'),
     ],
+    [
+      /^FinalAdvertiseAddr/,
+      (_, { field }) => ({
+        kind: 'self',
+        subject: '',
+        address: field('advertiseaddr') || undefined,
+      }),
+    ],
     [/WriteTo failed/, (_, { field, text }) => streamFailure('packet', field('addr'), text)],
     [
       /joined memberlist cluster|joining memberlist cluster succeeded|memberlist fast-join finished/,

@@ -31,7 +31,7 @@ function identity(subject: string, address: string): Fact[] {
 
 export const memberlist: MessageTable = {
   product: 'memberlist',
-  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|from=/,
+  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|unacceptable|Decrypt|msgType/,
   gossipLogger: /[mM]ember[lL]ist/,
   rows: [
     [/Suspect (\S.{0,255}?) has failed/, ([subject]) => ({ kind: 'suspicion', subject })],
@@ -81,8 +81,12 @@ export const memberlist: MessageTable = {
       ([subject, ...addresses]) => ({ kind: 'name-conflict', subject, addresses }),
     ],
     [
-      /[Ff]ailed to join \S{0,300}[\d\]]: |(?:^|\* )(?:Failed to (?:join|resolve)|failed to join) \S{0,300}: |\* failed to resolve /,
+      /failed to join [\d[]\S{0,60}: |^failed to resolve \S{0,300}: lookup |\* failed to (?:join|resolve) \S{0,300}: |^failed to join \S{0,300}: dial /i,
       joinFailures,
+    ],
+    [
+      /^failed to (?:join|resolve) \S{0,300}: /i,
+      (groups, message) => (message.isGossipLogger ? joinFailures(groups, message) : undefined),
     ],
     [/handler queue full|Too many pending push\/pull|Remote node state size/, own('overload')],
     [

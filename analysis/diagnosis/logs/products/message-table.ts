@@ -10,6 +10,8 @@ export type Fact = WithoutContext<Observation>
 export type Message = {
   /** The message, followed by its `err` or `error` field. */
   readonly text: string
+  /** Whether it is known to come from the gossip layer, for wording that any program could use. */
+  readonly isGossipLogger: boolean
   /** Empty if the message has no such field. */
   field(name: string): string
 }

@@ -7,6 +7,10 @@ export const nomad: MessageTable = {
   logger: /\bnomad\b/,
   rows: [
     [/Starting Nomad agent/, own('started')],
-    [/retry join completed/, joined],
+    [
+      /retry join completed/,
+      (groups, message) =>
+        message.field('agent_mode') === 'client' ? undefined : joined(groups, message),
+    ],
   ],
 }

@@ -57,7 +57,7 @@ export const serf: MessageTable = {
     ],
   ],
   sharedRows: [
-    [/Node name: ['"]?([^'"\s]+)/, ([subject]) => ({ kind: 'self', subject })],
+    [/(?:^Node name: |Node name: ['"])([^'"\s]+)/, ([subject]) => ({ kind: 'self', subject })],
     [/^joined: [1-9]\d* nodes|^Join (?:\w+ )?completed/, joined],
     [
       /^error joining: |^[Jj]oin (?:\w+ )?failed|maximum retry join|max join.{0,5} retry exhausted/,

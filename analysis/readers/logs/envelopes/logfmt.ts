@@ -2,6 +2,11 @@
 import { layerOf, parseLogfmt } from '../fields.ts'
 import type { Layer } from '../log-record.ts'
 
+const LEADING_PAIRS = /^(?:[\w@.-]{1,64}=(?:"[^"\\]*(?:\\.[^"\\]*)*"|\S*)\s*)+/
+
 export function logfmt(text: string): Layer | undefined {
-  return /^[\w@.-]{1,64}=/.test(text) ? layerOf(parseLogfmt(text)) : undefined
+  const pairs = LEADING_PAIRS.exec(text)?.[0]
+  if (pairs === undefined) return undefined
+  // Without a message field, the message is whatever follows the pairs.
+  return layerOf(parseLogfmt(text)) ?? layerOf(parseLogfmt(pairs), text.slice(pairs.length))
 }

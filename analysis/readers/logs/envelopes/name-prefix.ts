@@ -6,9 +6,9 @@ import { type Layer, parseLevel } from '../log-record.ts'
 import { leadingTimestamp } from '../timestamps.ts'
 
 const BRACKETED = /^\[(\w[\w./-]*)(?: [\w.-]+)?\]:?\s/
-const NAME = /^(\w[\w./@-]*)(?::\s*|\s+)/
+const NAME = /^(\w[\w./@-]*)(?:[:,;]\s*|\s+(?:› )?)/
 const LINE_START =
-  /^(?:\{"|(?:ts|t|time|level|caller)=|\[[A-Z]{3,5}\]|[IWE]\d{4} |==> |(?:\|\s+)?\* Failed|(?:memberlist|serf): |(?:Node name|Datacenter|(?:Cluster|Bind|Advertise) [Aa]ddrs?): )/
+  /^(?:\{"|"\d{4}|(?:ts|t|time|level|caller)=|\[[A-Z]{3,5}\]|(?:DEBU|INFO|WARN|ERRO)\[|[IWE]\d{4} |==> |(?:\|\s+)?\* Failed|(?:memberlist|serf): |(?:Node name|Datacenter|(?:Cluster|Bind|Advertise) [Aa]ddrs?): )/
 const NAMES_MAX = 3
 
 export function namePrefix(text: string): Layer | undefined {

@@ -34,6 +34,7 @@ const SIGNATURES: readonly (readonly [Format, signature: string, offset?: number
 
 type Identified = {
   readonly format: Format
+  readonly head: Uint8Array
   /** The whole stream, including the bytes that identified it. */
   readonly chunks: Chunks
   close(): Promise<unknown> | undefined
@@ -60,6 +61,7 @@ export async function identify(stream: Chunks): Promise<Identified> {
   }
   return {
     format: formatOf(head.subarray(0, HEAD_BYTES)),
+    head,
     chunks: whole(),
     close: () => rest.return?.(),
   }

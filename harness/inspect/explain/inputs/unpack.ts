@@ -16,7 +16,12 @@ export type Unreadable = {
 /** `chunks` is valid until the next input is requested. */
 export type Input =
   | Unreadable
-  | { readonly kind: 'text' | 'capture' | 'binary'; readonly name: string; readonly chunks: Chunks }
+  | {
+      readonly kind: 'text' | 'capture' | 'binary'
+      readonly name: string
+      readonly head: Uint8Array
+      readonly chunks: Chunks
+    }
 
 const CONVERSIONS = {
   xz: 'Decompress it with xz -d.',
@@ -44,7 +49,7 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
     let close: (() => unknown) | undefined
     try {
       const opened = await identify(metered(stream, layer))
-      const { format, chunks } = opened
+      const { format, head, chunks } = opened
       close = opened.close
       if (format === 'gzip' || format === 'zstd')
         yield* visit(name, decompress(name, format, chunks), layer + 1)
@@ -60,7 +65,7 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
             yield* visit(`${name}/${entry.name.replace(/^\.?\//, '')}`, entry.chunks, layer + 1)
         }
       } else if (format === 'text' || format === 'capture' || format === 'binary')
-        yield { kind: format, name, chunks }
+        yield { kind: format, name, head, chunks }
       else
         yield {
           kind: 'unreadable',

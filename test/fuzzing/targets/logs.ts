@@ -1,0 +1,26 @@
+/** The log reader, seeded with every message table and every envelope. */
+import assert from 'node:assert/strict'
+import { COLLECTORS, type Entry, PROGRAMS, START_S } from '../../support/log-formats.ts'
+import { readLogs } from '../../support/read-logs.ts'
+import { fileText, target, withLines } from '../target.ts'
+
+const ENTRY: Entry = { atS: START_S, host: 'ash', level: 'info', message: 'Suspect fir has failed' }
+const LINES = Object.values(PROGRAMS).map((write) => ({ ...ENTRY, text: write(ENTRY) }))
+
+export const log = target({
+  samples: [
+    fileText('test/fixtures/flapping/serf-4.log'),
+    fileText('test/fixtures/swarm/node3.log'),
+    ...Object.values(COLLECTORS).map((collect) => collect(LINES)),
+    ...withLines(fileText('test/fixtures/log-messages.txt')),
+  ],
+  read: (input) => readLogs({ input }),
+  holds: (result, input) => {
+    assert.deepEqual(readLogs({ input }, 61), result, 'the result depends on the chunk size')
+    for (const { atS, observer, ref } of result.observations) {
+      assert.notEqual(Math.abs(atS), Number.POSITIVE_INFINITY)
+      assert.notEqual(observer, '')
+      assert.doesNotMatch(ref.text ?? '', /\p{Cc}/u)
+    }
+  },
+})
