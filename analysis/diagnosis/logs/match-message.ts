@@ -16,7 +16,9 @@ export type MessageMatch = {
 }
 
 const MESSAGE_CHARS_MAX = 8192
-const HINT = anyOf(MESSAGE_TABLES.map(({ hint }) => hint))
+/** journald's array of bytes hides the text from the hints. */
+const ENCODED = /"MESSAGE" ?: ?\[/
+const HINT = anyOf([ENCODED, ...MESSAGE_TABLES.map(({ hint }) => hint)])
 const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipLogger ?? []))
 const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
 const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB)\b/i

@@ -36,8 +36,14 @@ export const memberlist: MessageTable = {
   rows: [
     [/Suspect (\S.{0,255}?) has failed/, ([subject]) => ({ kind: 'suspicion', subject })],
     [
-      /Marking (\S.{0,255}?) as failed, suspect/,
-      ([subject]) => ({ kind: 'membership', state: 'dead', isTimeout: true, subject }),
+      /Marking (\S.{0,255}?) as failed, suspect(?: timeout reached \((\d+) peer)?/,
+      ([subject, count]) => ({
+        kind: 'membership',
+        state: 'dead',
+        isTimeout: true,
+        confirmations: count === '' ? undefined : Number(count),
+        subject,
+      }),
     ],
     [
       /Refuting a (suspect|dead) message(?: \(from: ([^)]{0,256})\))?/,

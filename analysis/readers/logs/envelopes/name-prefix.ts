@@ -20,6 +20,7 @@ export function namePrefix(text: string): Layer | undefined {
     const [prefix, name = ''] = NAME.exec(message) ?? []
     // A capitalized word starts a sentence.
     if (prefix === undefined || /^[A-Z][a-z]+ /.test(prefix)) return undefined
+    if (text.startsWith(`${names[0]}:`)) return undefined
     names.push(name)
     message = message.slice(prefix.length)
     if (!LINE_START.test(message) && !leadingTimestamp(message)) continue

@@ -22,7 +22,7 @@ const MESSAGES = [
   [
     'info',
     'Marking % as failed, suspect timeout reached (2 peer confirmations)',
-    'membership % isTimeout dead',
+    'membership % 2 isTimeout dead',
   ],
   ['warn', 'Refuting a suspect message (from: %)', 'refutation % suspect'],
   ['warn', 'Was able to connect to % over TCP but UDP probes failed', 'probe % tcp-only'],
