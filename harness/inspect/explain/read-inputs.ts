@@ -1,4 +1,4 @@
-/** Reads logs and captures from files, folders, archives and pipes into observations. */
+/** Reads logs and captures from files, folders and archives into observations. */
 import { LogReader } from '../../../analysis/diagnosis/logs/log-reader.ts'
 import { mayBeGossip } from '../../../analysis/diagnosis/logs/match-message.ts'
 import type { SourceCoverage } from '../../../analysis/diagnosis/model/coverage.ts'
@@ -14,6 +14,8 @@ import { type Input, type Unreadable, unpack, untilDamage } from './inputs/unpac
 export type InputOptions = Pick<CaptureOptions, 'observe' | 'onUnanswered'> & {
   /** Gossip keys, for encrypted captures. */
   readonly keys: readonly Uint8Array[]
+  /** Names to show in place of paths, such as `stdin` for its temporary copy. */
+  readonly names?: ReadonlyMap<string, string> | undefined
   readonly signal?: AbortSignal | undefined
   /** Called for every chunk, with the decompressed bytes read from all inputs so far. */
   readonly onProgress?: ((progress: { source: string; bytes: number }) => void) | undefined
@@ -25,13 +27,13 @@ const HALF_YEAR_S = 180 * 86_400
 /** An input by its position in its source. */
 type Listed = Pick<Input, 'kind' | 'name'> & { readonly source: Source; readonly index: number }
 
-/** `-` is stdin. A damaged or unsupported file becomes a warning, unless nothing else can be read. */
+/** A damaged or unsupported file becomes a warning, unless nothing else can be read. */
 export async function readInputs(
   paths: readonly string[],
   options: InputOptions,
 ): Promise<SourceCoverage[]> {
   const reading = new InputReading(options)
-  const listed = await reading.list(await findSources(paths))
+  const listed = await reading.list(await findSources(paths, options.names))
   const logs = listed.filter(({ kind }) => kind === 'text')
   const captures = listed.filter(({ kind }) => kind === 'capture')
   if (logs.length + captures.length === 0) {
@@ -39,7 +41,7 @@ export async function readInputs(
     throw new UserError(
       first
         ? `cannot read ${first.name}: ${first.problem}`
-        : `no text logs or packet captures in ${paths.join(', ')}`,
+        : `no text logs or packet captures in ${paths.map((path) => options.names?.get(path) ?? path).join(', ')}`,
       {
         suggestion:
           first?.advice ??
@@ -86,10 +88,6 @@ class InputReading {
     const listed: Listed[] = []
     for (const source of sources) {
       let index = 0
-      if (source.sizeBytes === undefined) {
-        listed.push({ kind: 'text', name: source.name, source, index })
-        continue
-      }
       for await (const input of this.#unpack(source)) {
         if (input.kind === 'unreadable') this.unreadable.set(input.name, input)
         else if (input.kind === 'text') this.#noteDate(decodeText(input.head))

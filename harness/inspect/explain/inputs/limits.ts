@@ -31,8 +31,8 @@ export function checkExpansion(name: string, packedBytes: number, unpackedBytes:
 export function checkBuffered(name: string, bytes: number): void {
   if (bytes > BUFFERED_MIB_MAX * 2 ** 20) {
     refuse(
-      `${name} must be held in memory and is larger than ${BUFFERED_MIB_MAX} MiB`,
-      'Save it as a file and pass its path.',
+      `${name} is a zip file inside another archive and larger than ${BUFFERED_MIB_MAX} MiB`,
+      EXTRACT,
     )
   }
 }

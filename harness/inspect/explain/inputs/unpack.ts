@@ -1,4 +1,5 @@
 /** Walks through the compression and archives of a source to the logs and captures inside. */
+import { createReadStream } from 'node:fs'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { tarEntries, zipEntries } from './archives.ts'
 import { buffered, type Chunks, identify } from './byte-stream.ts'
@@ -39,7 +40,7 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
     for await (const chunk of chunks) {
       checkInterrupted()
       bytesByLayer[layer] = (bytesByLayer[layer] ?? 0) + chunk.length
-      if (layer > 0) checkExpansion(source.name, source.sizeBytes ?? 0, bytesByLayer[layer])
+      if (layer > 0) checkExpansion(source.name, source.sizeBytes, bytesByLayer[layer])
       yield chunk
     }
   }
@@ -80,7 +81,7 @@ export function unpack(source: Source, checkInterrupted: () => void): AsyncGener
     }
   }
 
-  return visit(source.name, source.open(), 0)
+  return visit(source.name, createReadStream(source.path), 0)
 }
 
 /** Ends at a read error instead of throwing it, so that what came before is kept. */
