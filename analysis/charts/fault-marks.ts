@@ -1,5 +1,5 @@
 /** What was done to the cluster, as spans of time behind a chart: a line where each begins, shaded for as long as it lasts. */
-import { whomText } from '../figures/fault-text.ts'
+import { filterText, whomText } from '../figures/fault-text.ts'
 import type { TimeRange } from '../figures/latency/time-buckets.ts'
 import type { Fault } from '../records/fault.ts'
 import { round } from './axes.ts'
@@ -27,7 +27,7 @@ export function faultMarks(
   const lines: Json[] = faults.map((fault) => ({
     xAxis: round(fault.startedAtS),
     label: { show: hasRoom(fault.startedAtS) },
-    name: `${fault.kind} ${whomText(fault, short)}`,
+    name: `${fault.kind} ${whomText(fault, short)} ${filterText(fault)}`.trimEnd(),
   }))
   const spans: Json[] = faults.map(({ startedAtS, endedAtS }) => [
     { xAxis: round(Math.max(fromS, startedAtS)) },

@@ -1,10 +1,25 @@
 /** What was done to a cluster, in words. */
-import type { Fault, FaultKind } from '../records/fault.ts'
+import {
+  affectsAllPackets,
+  type Fault,
+  type FaultKind,
+  type UntimedFault,
+} from '../records/fault.ts'
 import { formatBytes, formatDuration, formatPercent, plural } from './format.ts'
 
 const NAMED_MEMBERS_MAX = 2
-/** What befalls members; the others befall packets on their way. */
-const OF_MEMBERS: ReadonlySet<FaultKind> = new Set(['crash', 'died', 'leave', 'pause', 'starve'])
+/** Faults of a member; the others affect packets in transit. */
+const OF_MEMBERS: ReadonlySet<FaultKind> = new Set([
+  'crash',
+  'died',
+  'leave',
+  'pause',
+  'starve',
+  'interface-down',
+  'wrong-key',
+  'wrong-name',
+  'wrong-address',
+])
 const SHARES: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', 'reordering'])
 
 /** `:9002`, or `:9000 → :9002` where it was about packets between them. */
@@ -21,11 +36,19 @@ export function whomText(
   return isOfPackets ? `${names(from)} → ${names(to)}` : names(to)
 }
 
-/** `loss 5.00 %: all`, `cut: 4 members → 4 members`. */
-export function faultText(fault: Pick<Fault, 'kind' | 'from' | 'to' | 'amount'>): string {
-  const { kind, amount } = fault
-  const much = amount === null ? '' : ` ${amountText(kind, amount)}`
-  return `${kind}${much}: ${whomText(fault)}`
+/** `loss 5.00 %: all`, `cut (UDP packets): 4 members → 4 members`. */
+export function faultText(fault: UntimedFault): string {
+  const { kind, amount, value } = fault
+  const words = [kind, amount === null ? value : amountText(kind, amount), filterText(fault)]
+  return `${words.filter(Boolean).join(' ')}: ${whomText(fault)}`
+}
+
+/** `(TCP packets over 576 bytes)`; empty if the fault affects all packets. */
+export function filterText(fault: UntimedFault): string {
+  if (affectsAllPackets(fault)) return ''
+  const protocol = fault.protocol === undefined ? '' : `${fault.protocol.toUpperCase()} `
+  const size = fault.largerThanBytes === undefined ? '' : ` over ${fault.largerThanBytes} bytes`
+  return `(${protocol}packets${size})`
 }
 
 function amountText(kind: FaultKind, amount: number): string {

@@ -28,6 +28,14 @@ const FAULT_KINDS = [
   'reordering',
   /** The amount is how many bytes a second get through in each direction between two members. */
   'rate',
+  /** The member receives nothing, and its sends fail. */
+  'interface-down',
+  /** The member runs with a different gossip key, which is never recorded. */
+  'wrong-key',
+  /** The member runs under the name in `value`. */
+  'wrong-name',
+  /** The member advertises the address in `value`. */
+  'wrong-address',
 ] as const
 
 const members = z.array(z.string()).nullable()
@@ -40,6 +48,12 @@ export const fault = z.object({
   to: members,
   /** Null for kinds of which there is no more or less. */
   amount: z.number().nullable(),
+  /** Present if only this protocol was affected. */
+  protocol: z.enum(['udp', 'tcp']).exactOptional(),
+  /** Present if only IP packets above this size were affected. */
+  largerThanBytes: z.number().exactOptional(),
+  /** The name or address of a misconfigured member. */
+  value: z.string().exactOptional(),
   /** From the start of the measured part. */
   startedAtS: z.number(),
   /** Null: it lasted until the end. */
@@ -50,3 +64,9 @@ export const fault = z.object({
 
 export type Fault = z.infer<typeof fault>
 export type FaultKind = Fault['kind']
+export type UntimedFault = Omit<Fault, 'startedAtS' | 'endedAtS' | 'agreedAtS'>
+
+/** False if the fault was limited to one protocol or to large packets. */
+export function affectsAllPackets({ protocol, largerThanBytes }: UntimedFault): boolean {
+  return protocol === undefined && largerThanBytes === undefined
+}

@@ -4,6 +4,7 @@
  */
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Disturbance } from '../network/virtual-network.ts'
+import type { MemberOverrides, Overridable } from './implementations/implementation.ts'
 import type { MemberViews } from './views.ts'
 
 /** Members go by their addresses. */
@@ -44,7 +45,9 @@ export interface Cluster extends AsyncDisposable {
   /** Has a member say goodbye and end; returns when it was told to. */
   leave(member: string): Promise<number>
   /** Starts a member that has ended again, on its old address. */
-  restart(member: string): Promise<void>
+  restart(member: string, overrides?: MemberOverrides): Promise<void>
+  /** The overrides that `restart` supports; none if undefined. */
+  readonly overridable?: readonly Overridable[] | undefined
   /** Starts one more member. */
   join(): Promise<string>
   pause(member: string): void

@@ -1,6 +1,6 @@
 /**
  * Does every scenario to members of every implementation that is here, once: `npm run bench:implementations`, about
- * ten minutes. What it prints is no benchmark of them: each run is short, and the machine may be busy.
+ * fifteen minutes. What it prints is no benchmark of them: each run is short, and the machine may be busy.
  */
 import { parseArgs } from 'node:util'
 import { runDocument } from '../../analysis/index.ts'
@@ -8,7 +8,7 @@ import { measuredProgram } from '../../harness/cli/flags/measured-program.ts'
 import type { Column } from '../../harness/cli/terminal/table.ts'
 import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
-import { messageOf } from '../../harness/machine/errors.ts'
+import { messageOf, UserError } from '../../harness/machine/errors.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import { SCENARIOS } from '../../harness/run/scenarios/registry.ts'
 import { shortRun } from '../support/short-run.ts'
@@ -55,6 +55,7 @@ async function outcomeOf(scenario: string, name: string): Promise<string> {
     const record = await recordRun(options, { progress() {}, note() {} })
     return `${record.outcome}: ${runDocument(record).verdict?.text}`
   } catch (error) {
+    if (error instanceof UserError && error.exitCode === 2) return `refused: ${error.message}`
     process.exitCode = 1
     return `failed: ${messageOf(error)}`
   }

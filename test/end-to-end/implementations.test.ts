@@ -145,7 +145,7 @@ describe('a release of memberlist', async () => {
       const program = await memberlist.at?.('v0.9.1').open('local', () => {})
       assert.match(await readyLine(program ?? assert.fail()), /"version":"v0\.9\.1"/)
       await assert.rejects(async () => memberlist.at?.('v0.9.2').open('local', () => {}), {
-        message: /Go finds no v0\.9\.2 of memberlist/,
+        message: /memberlist@v0\.9\.2/,
       })
     } finally {
       execFileSync('go', ['clean', '-modcache'])

@@ -13,6 +13,11 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const withoutNetwork = await networkMissing()
 const own = fileURLToPath(new URL('../fixtures/scenarios/half-deaf.ts', import.meta.url))
 
+/** Our agent has no separate name or advertise address; misconfiguration.test.ts covers those with Serf. */
+const SUPPORTED = Object.entries(SCENARIOS).filter(
+  ([, { needs = [] }]) => !needs.includes('name') && !needs.includes('advertise'),
+)
+
 /** By then something is being done to somebody. */
 const AMID_MS = 400
 
@@ -31,11 +36,16 @@ const SHORT: Readonly<
   churn: { options: { every: 300, awayFor: 500 }, does: ['crash', 'leave'] },
   'rolling-restart': { does: ['leave'] },
   'restart-all': { does: ['crash'] },
+  'udp-blocked': { does: ['cut'] },
+  'tcp-blocked': { does: ['cut'] },
+  mtu: { does: ['cut'] },
+  'interface-down': { does: ['interface-down'] },
+  'wrong-key': { does: ['wrong-key'] },
   [own]: { options: { deafFor: 1000 }, does: ['cut'] },
 }
 
 describe('a scenario ends in order, with the faults that it is about:', { concurrency: 2 }, () => {
-  for (const name of [...Object.keys(SCENARIOS), own]) {
+  for (const name of [...SUPPORTED.map(([builtIn]) => builtIn), own]) {
     const isDisturbing = SCENARIOS[name]?.needs?.includes('network') ?? name === own
     test(name, { skip: isDisturbing && withoutNetwork }, async () => {
       await using base = await temporaryFolder()
@@ -55,7 +65,7 @@ describe('a scenario ends in order, with the faults that it is about:', { concur
 })
 
 describe('a scenario that is interrupted leaves no member behind:', { concurrency: 2 }, () => {
-  for (const [name, { needs = [] }] of Object.entries(SCENARIOS)) {
+  for (const [name, { needs = [] }] of SUPPORTED) {
     const skip = needs.includes('network') && withoutNetwork
     test(name, { skip }, async () => {
       await using base = await temporaryFolder()

@@ -2,7 +2,7 @@
  * Who could not reach whom because packets between them were cut: neither directly nor through any one relay. As in
  * SWIM, a member is reached when a ping gets there and its ack gets back.
  */
-import type { Fault } from '../../records/fault.ts'
+import { affectsAllPackets, type Fault } from '../../records/fault.ts'
 import type { Outage } from './outages.ts'
 
 /** Members to whom the same cuts apply. */
@@ -17,7 +17,7 @@ type Stretch = { readonly fromS: number; readonly toS: number; readonly cuts: re
 export function isolationsOf(faults: readonly Fault[], members: readonly string[]): Outage[] {
   const isolations: Outage[] = []
   const newest = new Map<string, Outage>()
-  for (const { fromS, toS, cuts } of stretchesOf(faults.filter(({ kind }) => kind === 'cut'))) {
+  for (const { fromS, toS, cuts } of stretchesOf(faults.flatMap(completeCuts))) {
     for (const { group, unseenBy, kind } of partsOf(groupsOf(cuts, members), cuts)) {
       if (unseenBy.size === 0) continue
       for (const member of group) {
@@ -33,6 +33,12 @@ export function isolationsOf(faults: readonly Fault[], members: readonly string[
     }
   }
   return isolations
+}
+
+/** A member that some packets still reach is not isolated. */
+function completeCuts(fault: Fault): Fault[] {
+  if (fault.kind === 'interface-down') return [fault, { ...fault, from: fault.to, to: null }]
+  return fault.kind === 'cut' && affectsAllPackets(fault) ? [fault] : []
 }
 
 function partsOf(groups: readonly Group[], cuts: readonly Fault[]) {

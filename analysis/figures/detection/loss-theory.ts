@@ -2,6 +2,7 @@
  * How many healthy members are suspected because packets get lost, by the SWIM paper (§3.1): a probe fails when the
  * ping or its ack is lost, and one of the four messages on the way through each relay.
  */
+import { affectsAllPackets } from '../../records/fault.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { poissonInterval } from '../statistics/poisson.ts'
 
@@ -27,7 +28,10 @@ export function lossTheory({
   const { relayCount } = implementation.settings
   if (loss?.kind !== 'loss' || loss.amount === null || others.length > 0) return undefined
   const isPartial =
-    loss.from !== null || loss.to !== null || (loss.endedAtS ?? durationS) < durationS
+    !affectsAllPackets(loss) ||
+    loss.from !== null ||
+    loss.to !== null ||
+    (loss.endedAtS ?? durationS) < durationS
   if (isPartial || typeof relayCount !== 'number' || probes.sent === null) return undefined
   const arrives = 1 - loss.amount
   // Neither the prober nor its target can be asked.

@@ -23,6 +23,10 @@ const OUTAGES: Readonly<Partial<Record<FaultKind, OutageKind>>> = {
   died: 'crash',
   pause: 'pause',
   leave: 'leave',
+  // A misconfigured member has left, and is absent under its own identity until it is repaired.
+  'wrong-key': 'leave',
+  'wrong-name': 'leave',
+  'wrong-address': 'leave',
 }
 
 export function outagesOf(faults: readonly Fault[]): Outage[] {
@@ -32,7 +36,15 @@ export function outagesOf(faults: readonly Fault[]): Outage[] {
     const toS = endedAtS ?? Number.POSITIVE_INFINITY
     return to.map((member) => ({ kind: outage, member, fromS: startedAtS, toS }))
   })
-  return outages.sort((a, b) => a.fromS - b.fromS)
+  // A member that exits while it is absent, as Serf does after a name conflict, leaves its peers nothing to detect.
+  const absences = outages.filter(({ kind }) => kind === 'leave')
+  return outages
+    .filter(
+      ({ kind, member, fromS }) =>
+        kind !== 'crash' ||
+        !absences.some((o) => o.member === member && o.fromS < fromS && fromS < o.toS),
+    )
+    .sort((a, b) => a.fromS - b.fromS)
 }
 
 /** Whether the member ran at that moment, whoever could reach it. A simulated one may be back in no time. */

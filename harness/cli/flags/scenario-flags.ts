@@ -15,7 +15,7 @@ const FLAGS = {
 }
 
 export const scenarioFlag = Flags.string({
-  summary: 'What happens to the cluster: one of these, or a file of yours (see README).',
+  summary: 'Faults to inject: a built-in scenario or your own file (docs/fault-injection.md).',
   description: Object.entries(SCENARIOS)
     .map(([name, { summary }]) => `${name}: ${summary}`)
     .join('\n'),
@@ -39,7 +39,7 @@ export async function flagsOfOwnScenario(
   const own = flagsOf(scenarioName(named), await findScenario(named))
   const taken = Object.keys(own).find((name) => name in others && !(name in scenarioOptionFlags))
   if (taken === undefined) return own
-  throw new UserError(`scenario ${named}: --${taken} means something else already`, {
+  throw new UserError(`scenario ${named}: --${taken} is already a built-in flag`, {
     suggestion: 'Give that option another name.',
     exitCode: 2,
   })
@@ -58,7 +58,7 @@ export async function scenarioOptionsFrom(
     const others = Object.keys(SCENARIOS).filter(
       (name) => foreign in flagsOf(name, SCENARIOS[name]),
     )
-    throw new UserError(`--${foreign} means nothing to scenario ${flags.scenario}`, {
+    throw new UserError(`--${foreign} does not apply to scenario ${flags.scenario}`, {
       suggestion: `Add --scenario ${others.join(' or ')}.`,
       exitCode: 2,
     })

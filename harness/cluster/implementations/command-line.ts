@@ -2,6 +2,7 @@
  * Any program that speaks the agent contract, as the command that starts one member:
  * `./mine --bind {address} --join {seeds}`. No shell reads it.
  */
+import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
@@ -9,9 +10,12 @@ import { findProgram } from '../../machine/command.ts'
 import { commandWords } from '../../machine/command-words.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
-import type { Implementation, MemberOptions, Setting } from './implementation.ts'
+import { identityOf } from './identity.ts'
+import type { Implementation, MemberOptions, Overridable, Setting } from './implementation.ts'
 
 const PLACES = /\{(\w+)\}/g
+const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
+const KEY_BYTES = 32
 
 /** `folder`: where members run, and where the files are that the command names; that of this process when left out. */
 export function commandLine(text: string, folder?: string): Implementation {
@@ -22,6 +26,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   refuseUnfound(words[0] ?? '', folder)
   const name = basename(words[0] ?? '')
   const file = words.find((word) => word.includes('/') && existsSync(word))
+  const clusterKey = randomBytes(KEY_BYTES).toString('base64')
   return {
     name,
     presets: [],
@@ -29,10 +34,11 @@ export function commandLine(text: string, folder?: string): Implementation {
     open: async () => ({
       name,
       isOurs: false,
+      overridable: OVERRIDABLE.filter((setting) => places.includes(setting)),
       settings,
       ...(file !== undefined && { files: [file], checkout: dirname(file) }),
       start: (member) => ({
-        ...filled(words, member),
+        ...filled(words, member, clusterKey),
         ...(folder !== undefined && { cwd: folder }),
       }),
     }),
@@ -47,13 +53,15 @@ function inFolder(word: string, folder: string | undefined): string {
 }
 
 /** A word with `{seeds}` is there once for each of them, and an option before it, too: the first member has none. */
-function filled(words: readonly string[], { addresses, join, protocol }: MemberOptions) {
-  const [address = ''] = addresses
+function filled(words: readonly string[], member: MemberOptions, clusterKey: string): CommandLine {
+  const { join, protocol, overrides } = member
+  const { address, advertise, name } = identityOf(member)
+  const key = overrides?.key?.base64 ?? clusterKey
   const colon = address.lastIndexOf(':')
   const [host, port] = [address.slice(0, colon), address.slice(colon + 1)]
-  const values = new Map(Object.entries({ ...protocol, address, host, port }))
+  const values = new Map(Object.entries({ ...protocol, address, host, port, advertise, name, key }))
   const fill = (word: string, seed = '') =>
-    word.replaceAll(PLACES, (_, name) => String(values.get(name) ?? seed))
+    word.replaceAll(PLACES, (_, place) => String(values.get(place) ?? seed))
   const [file = '', ...args] = words.flatMap((word, index) => {
     const next = words[index + 1]
     if (word.startsWith('-') && next === '{seeds}') return []
@@ -62,30 +70,37 @@ function filled(words: readonly string[], { addresses, join, protocol }: MemberO
     const option = word === '{seeds}' && before.startsWith('-') ? [before] : []
     return join.flatMap((seed) => [...option, fill(word, seed)])
   })
-  return { file, args } satisfies CommandLine
+  return { file, args }
 }
 
 /** A file that lies here and not on the PATH, where a command without a folder is looked for. */
 function refuseUnfound(program: string, folder = '.'): void {
   if (program.includes('/') || findProgram(program) !== undefined) return
   if (!existsSync(resolve(folder, program))) return
-  const suggestion = `The one that lies here is ./${program}.`
+  const suggestion = `To run the file in this directory, write ./${program}.`
   throw new UserError(`${program} is not on the PATH`, { suggestion, exitCode: 2 })
 }
 
 function refuseUnusable(text: string, places: readonly string[]): void {
-  const known = new Set(['address', 'host', 'port', 'seeds', ...Object.keys(PRESETS.default)])
+  const known = new Set([
+    'address',
+    'host',
+    'port',
+    'seeds',
+    ...OVERRIDABLE,
+    ...Object.keys(PRESETS.default),
+  ])
   const unknown = places.find((name) => !known.has(name))
   const hasAddress = places.includes('address') || places.includes('port')
   const problem = !hasAddress
-    ? 'does not say {address}, where a member is to listen'
+    ? 'is missing {address}, the address to listen on'
     : !places.includes('seeds')
-      ? 'does not say {seeds}, the members to join through'
+      ? 'is missing {seeds}, the members to join through'
       : unknown && `has an unknown {${unknown}}`
   if (problem === undefined) return
   throw new UserError(`the command ${JSON.stringify(text)} ${problem}`, {
     suggestion:
-      "Write it as './mine --bind {address} --join {seeds}'; there are {host}, {port} and settings such as {probeIntervalMs}, too.",
+      "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {name}, {advertise}, {key} and settings such as {probeIntervalMs}.",
     exitCode: 2,
   })
 }

@@ -22,7 +22,7 @@ const HEARD_NS_MAX = 60e9
 /** What can be told besides, what a run has without it, and a line that tells it. */
 const BONUSES = [
   ['suspect', 'when a crash was first suspected', '"state": "suspect", "by": "10.77.0.2:9000"'],
-  ['incarnation', 'which life of a member is meant', '"incarnation": 1'],
+  ['incarnation', 'incarnation numbers', '"incarnation": 1'],
   ['probes', 'round trips', '{"event": "probes", …}'],
   ['stats', 'messages and counters', '{"event": "stats", …}'],
 ] as const
@@ -63,22 +63,22 @@ export async function examineProgram(
     return [needed('ready', false, messageOf(error), advice ?? '{"event": "ready"}')]
   }
   await using _ = cluster
-  const findings = [needed('ready', true, 'a member says that it listens', '')]
+  const findings = [needed('ready', true, 'members report that they are listening', '')]
   findings.push(...(await examineVerdicts(cluster, signal)))
   const [unread] = cluster.processes.flatMap(({ problems }) => problems)
   if (unread !== undefined) {
-    const advice = 'Write one JSON object a line to stdout, and everything else to stderr.'
-    findings.push(finding('other lines', 'warn', `no event: ${unread}`, advice))
+    const advice = 'Write one JSON object per line to stdout, and everything else to stderr.'
+    findings.push(finding('other lines', 'warn', `not an event: ${unread}`, advice))
   }
   if (isOtherClock) {
     const advice = 'CLOCK_MONOTONIC, in nanoseconds; or leave timeNs out.'
-    findings.push(finding('timeNs', 'warn', 'times are of another clock', advice))
+    findings.push(finding('timeNs', 'warn', 'timestamps come from a different clock', advice))
   }
   const told = texts.join('\n')
   for (const [word, what, line] of BONUSES) {
     const isTold = told.includes(`"${word}"`)
     findings.push(
-      isTold ? finding(word, 'ok', what) : finding(word, 'warn', `not told: ${what}`, line),
+      isTold ? finding(word, 'ok', what) : finding(word, 'warn', `not reported: ${what}`, line),
     )
   }
   return findings
@@ -105,15 +105,15 @@ async function examineVerdicts(cluster: ProcessCluster, signal: AbortSignal): Pr
     alive,
     needed('dead', isDead, 'a member that is killed is declared dead', member('dead')),
     isGone && isSeen(leaving, 'left')
-      ? finding('left', 'ok', 'a member that leaves is no dead one')
-      : finding('left', 'warn', 'a member that leaves is taken for dead', member('left')),
+      ? finding('left', 'ok', 'a graceful leave is reported as left')
+      : finding('left', 'warn', 'a graceful leave is not reported as left', member('left')),
     hasObeyed
       ? finding('commands', 'ok', 'a member leaves when it is told to')
       : finding(
           'commands',
           'warn',
           'a member does not leave when it is told to, and is killed',
-          'Read stdin: {"command": "leave"} means to say goodbye and exit, and so does its end.',
+          'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
         ),
   ]
 }
@@ -121,5 +121,5 @@ async function examineVerdicts(cluster: ProcessCluster, signal: AbortSignal): Pr
 function needed(name: string, isThere: boolean, detail: string, line: string): Finding {
   return isThere
     ? { ...finding(name, 'ok', detail), required: true }
-    : { ...finding(name, 'missing', `not so: ${detail}`, line), required: true }
+    : { ...finding(name, 'missing', `check failed: ${detail}`, line), required: true }
 }

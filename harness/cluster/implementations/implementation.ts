@@ -53,6 +53,8 @@ export interface MemberProgram {
   readonly checkout?: string | undefined
   /** Those of our settings that are in force in it. Members may tell others, which are its own defaults. */
   readonly settings: readonly Setting[]
+  /** The overrides that `start` applies; none if omitted. */
+  readonly overridable?: readonly Overridable[]
   /** Files of this machine that its command line names, and that other hosts need, too. */
   readonly files?: readonly string[]
   /** The folder of a build of ours, which other hosts need whole. */
@@ -72,6 +74,17 @@ export interface MemberProgram {
 /** Who said it, and when that was heard. */
 export type Said = { readonly agent: string; readonly timeNs: number }
 
+/** Settings in which a deliberately misconfigured member differs from its cluster. */
+export type MemberOverrides = {
+  /** A throwaway gossip key, and a local file that holds it. */
+  readonly key?: { readonly base64: string; readonly path: string } | undefined
+  readonly name?: string | undefined
+  /** `host:port` */
+  readonly advertise?: string | undefined
+}
+
+export type Overridable = keyof MemberOverrides
+
 /** What the members in a process are to be. */
 export type MemberOptions = {
   readonly addresses: readonly string[]
@@ -80,6 +93,7 @@ export type MemberOptions = {
   readonly clusterName: string
   /** What only members can read; undefined for a cluster without a key, and for agents that know none. */
   readonly keyFile?: string | undefined
+  readonly overrides?: MemberOverrides | undefined
   readonly seed: number
   readonly protocol: ProtocolConfig
   readonly spans: boolean

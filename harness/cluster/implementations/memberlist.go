@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"encoding/base64"
 	"encoding/json"
 	"flag"
 	"log"
@@ -66,6 +67,9 @@ func milliseconds(duration time.Duration) float64 {
 func main() {
 	var seeds []string
 	bind := flag.String("bind", "", "host:port")
+	advertise := flag.String("advertise", "", "host:port that peers are told")
+	name := flag.String("name", "", "node name")
+	key := flag.String("key", "", "gossip key in base64; empty for no encryption")
 	preset := flag.String("preset", "lan", "lan, wan or local")
 	version := flag.String("version", "", "the library's")
 	flag.Func("join", "host:port of a member", func(seed string) error {
@@ -81,12 +85,12 @@ func main() {
 	// An older library may lack one.
 	settings.DisallowUnknownFields()
 	check(settings.Decode(config))
-	host, port, err := net.SplitHostPort(*bind)
+	config.Name = *name
+	config.BindAddr, config.BindPort = splitAddress(*bind)
+	config.AdvertiseAddr, config.AdvertisePort = splitAddress(*advertise)
+	secret, err := base64.StdEncoding.DecodeString(*key)
 	check(err)
-	config.Name, config.BindAddr = *bind, host
-	config.BindPort, err = strconv.Atoi(port)
-	check(err)
-	config.AdvertisePort = config.BindPort
+	config.SecretKey = secret
 	config.Events = delegate{}
 	list, err := memberlist.Create(config)
 	check(err)
@@ -99,6 +103,14 @@ func main() {
 	}
 	go join(list, seeds)
 	obey(list, *patience)
+}
+
+func splitAddress(address string) (string, int) {
+	host, portText, err := net.SplitHostPort(address)
+	check(err)
+	port, err := strconv.Atoi(portText)
+	check(err)
+	return host, port
 }
 
 func write() {

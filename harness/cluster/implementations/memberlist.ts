@@ -11,6 +11,7 @@ import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { buildMember, MODULE, releaseNamed, type Source } from './build-memberlist.ts'
+import { identityOf } from './identity.ts'
 import type { KnownImplementation, MemberOptions, Setting } from './implementation.ts'
 import { MEMBERLIST_SETTINGS } from './memberlist-settings.ts'
 import { debianVersion, installedVersion } from './versions.ts'
@@ -51,6 +52,7 @@ function memberlistOf(source: Source): KnownImplementation {
       return {
         name: 'memberlist',
         isOurs: false,
+        overridable: ['key', 'name', 'advertise'],
         checkout: source.from === 'checkout' ? source.folder : undefined,
         settings: [...ALWAYS, ...itself.knobs.filter((one) => turned.includes(one))],
         files: [file],
@@ -71,7 +73,7 @@ function versionOf(source: Source, machine: Machine): Promise<string | undefined
 async function versionOfRelease(name: string): Promise<string> {
   const found = await releaseNamed(name)
   if ('version' in found) return found.version
-  throw new UserError(`Go finds no ${name} of memberlist: ${found.problem}`, {
+  throw new UserError(`Go cannot find memberlist@${name}: ${found.problem}`, {
     suggestion:
       'Name a release, a branch or a commit (memberlist@v0.5.0), or the folder of a checkout (memberlist@../memberlist).',
   })
@@ -97,7 +99,8 @@ export function configure(preset: PresetName, turned: Partial<ProtocolConfig>): 
   for (const [flag, times] of Object.entries(parts)) {
     if (Number.isInteger(times)) continue
     throw new UserError(`${flag}: memberlist takes whole multiples only, not ${times}`, {
-      suggestion: '--suspicion is a multiple of --probe-interval, its stretch one of --suspicion.',
+      suggestion:
+        'Make --suspicion a multiple of --probe-interval, and --suspicion-stretch an integer.',
       exitCode: 2,
     })
   }
@@ -148,12 +151,15 @@ function wholeNs(durationMs: number): number {
 }
 
 function memberFlags(
-  { addresses, join: seeds, protocol }: MemberOptions,
+  member: MemberOptions,
   preset: PresetName,
   turned: readonly Setting[],
 ): string[] {
+  const { join: seeds, protocol, overrides } = member
+  const { address, advertise, name } = identityOf(member)
   return [
-    ...addresses.flatMap((address) => ['--bind', address]),
+    ...['--bind', address, '--advertise', advertise, '--name', name],
+    ...(overrides?.key === undefined ? [] : ['--key', overrides.key.base64]),
     ...seeds.flatMap((seed) => ['--join', seed]),
     '--config',
     JSON.stringify(turnedSettings(preset, protocol, turned)),

@@ -12,6 +12,7 @@ import type { Implementation, MemberOptions, MemberProgram, Setting } from './im
  */
 const CROWD_NODE_FLAGS = ['--max-semi-space-size=8']
 
+const DAY_MS = 86_400_000
 const ALL_SETTINGS = Object.keys(PRESETS.default) as Setting[]
 
 export const swimbench: Implementation = {
@@ -26,6 +27,8 @@ export function ownAgent(build?: CommandLine & { readonly cwd?: string }): Membe
   return {
     name: 'swimbench',
     isOurs: true,
+    // An agent's identity is its address: with another name or advertise address it would be another member.
+    overridable: ['key'],
     settings: ALL_SETTINGS,
     decoder: () => swimbenchDecoder,
     start(member) {
@@ -34,9 +37,16 @@ export function ownAgent(build?: CommandLine & { readonly cwd?: string }): Membe
         file: process.execPath,
         args: [...nodeFlags, agentEntry()],
       }
-      return { ...rest, args: [...args, ...agentFlags(member)] }
+      return { ...rest, args: [...args, ...agentFlags(withOverrides(member))] }
     },
   }
+}
+
+/** An agent with the wrong key keeps trying to join for as long as the fault lasts. */
+function withOverrides(member: MemberOptions): MemberOptions {
+  const keyFile = member.overrides?.key?.path
+  if (keyFile === undefined) return member
+  return { ...member, keyFile, protocol: { ...member.protocol, joinTimeoutMs: DAY_MS } }
 }
 
 function agentFlags(member: MemberOptions): string[] {

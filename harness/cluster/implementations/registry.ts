@@ -47,10 +47,10 @@ export function findImplementation(asked: string): Implementation {
   if (OF_COMMANDS.test(asked)) return commandLine(asked)
   const names = ALL.map(({ name }) => name)
   const near = closest(asked, names)
-  throw new UserError(`there is no implementation ${asked}`, {
+  throw new UserError(`unknown implementation ${asked}`, {
     suggestion:
       near === undefined
-        ? `There are ${names.join(', ')}, and commands: './mine --bind {address} --join {seeds}'.`
+        ? `Use ${names.join(', ')}, or a command such as './mine --bind {address} --join {seeds}'.`
         : `Did you mean ${near}?`,
     exitCode: 2,
   })

@@ -7,6 +7,7 @@ import type { AgentEvent } from '../../../agent/contract.ts'
 import type { PresetName } from '../../../agent/protocol/presets.ts'
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
+import { identityOf } from './identity.ts'
 import type { KnownImplementation, MemberOptions, Said } from './implementation.ts'
 import { MEMBERLIST_SETTINGS } from './memberlist-settings.ts'
 import { debianVersion, installedVersion, versionIn } from './versions.ts'
@@ -33,6 +34,7 @@ export const serf: KnownImplementation = {
     return {
       name: 'serf',
       isOurs: false,
+      overridable: ['key', 'name', 'advertise'],
       settings: MEMBERLIST_SETTINGS,
       start: (member) => ({ file: 'serf', args: agentFlags(member, preset) }),
       translate: (line, said) =>
@@ -43,13 +45,15 @@ export const serf: KnownImplementation = {
   },
 }
 
-function agentFlags({ addresses, join }: MemberOptions, preset: PresetName): string[] {
-  const [address = ''] = addresses
+function agentFlags(member: MemberOptions, preset: PresetName): string[] {
+  const { join, overrides } = member
+  const { address, advertise, name } = identityOf(member)
   return [
     'agent',
-    // Named by its address, because that is what others call it in their logs.
-    `-node=${address}`,
+    `-node=${name}`,
     `-bind=${address}`,
+    ...(advertise === address ? [] : [`-advertise=${advertise}`]),
+    ...(overrides?.key === undefined ? [] : [`-encrypt=${overrides.key.base64}`]),
     `-profile=${preset}`,
     // Any free one: several may be on one host.
     '-rpc-addr=127.0.0.1:0',

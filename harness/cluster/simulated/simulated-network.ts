@@ -1,7 +1,8 @@
 /** Carries what simulated members send to each other, as conditions allow. */
 import type { Input } from '../../../agent/protocol/input.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import type { Conditions } from '../../network/conditions/conditions.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Conditions, Protocol } from '../../network/conditions/conditions.ts'
 import { type Inbox, InFlight } from '../../network/conditions/in-flight.ts'
 import { NetworkConditions } from '../../network/conditions/network-conditions.ts'
 import { type Fate, fateAlone, Link } from '../../network/conditions/packet-fate.ts'
@@ -44,6 +45,7 @@ export class SimulatedNetwork {
   }
 
   begin(conditions: Conditions, nowMs: number): number {
+    if (conditions.largerThanBytes !== undefined) refusePacketSizes()
     return this.#conditions.begin(conditions, nowMs)
   }
 
@@ -68,7 +70,7 @@ export class SimulatedNetwork {
   }
 
   send(from: SimulatedMember, packet: Packet, nowMs: number): void {
-    const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs)
+    const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
     if (!fate.arrives) return
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
@@ -83,8 +85,8 @@ export class SimulatedNetwork {
       fail(REFUSED, 2 * LOCAL_NETWORK.delayMs)
       return
     }
-    const there = this.#fate(from, packet.to, 0, nowMs)
-    const back = this.#fate(packet.to, from, 0, nowMs)
+    const there = this.#fate(from, packet.to, 0, nowMs, 'tcp')
+    const back = this.#fate(packet.to, from, 0, nowMs, 'tcp')
     const isCut = [there, back].some((fate) => !fate.arrives && fate.because === 'cut')
     if (isCut) fail('deadline', STREAM_DEADLINE_MS)
     else this.#add(packet, there.arrives ? there.atMs : nowMs + SENT_AGAIN_MS)
@@ -123,7 +125,7 @@ export class SimulatedNetwork {
 
   /** Undefined where a packet would have to wait, for others or at the door. */
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
-    const conditions = this.#conditions.between(from.address, to.address)
+    const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
     if (isWaiting || !this.#isOpen(to)) return undefined
     return fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
@@ -147,13 +149,19 @@ export class SimulatedNetwork {
     return inbox
   }
 
-  #fate(from: SimulatedMember, to: SimulatedMember, sizeBytes: number, nowMs: number): Fate {
-    const conditions = this.#conditions.between(from.address, to.address)
+  #fate(
+    from: SimulatedMember,
+    to: SimulatedMember,
+    sizeBytes: number,
+    nowMs: number,
+    protocol: Protocol,
+  ): Fate {
+    const conditions = this.#conditions.between(from.address, to.address, protocol)
     // Without a limited rate, packets could only pass each other, and hardly ever are there two between two members.
     const fate =
       conditions.bytesPerSecond === Number.POSITIVE_INFINITY
         ? fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
-        : this.#link(from, to, nowMs).fate(sizeBytes, nowMs)
+        : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
     this.#count(from, to, nowMs)
     return fate
   }
@@ -172,7 +180,7 @@ export class SimulatedNetwork {
     if (known !== undefined) return known
     if (this.#links.size >= this.#sweptAt) this.#sweep(nowMs)
     const link = new Link(
-      () => this.#conditions.between(from.address, to.address),
+      (protocol) => this.#conditions.between(from.address, to.address, protocol),
       (sentMs) => this.#luck(from, to, sentMs),
     )
     this.#links.set(pair, link)
@@ -193,6 +201,16 @@ export class SimulatedNetwork {
     for (const [name, link] of this.#links) if (link.isIdle(nowMs)) this.#links.delete(name)
     this.#sweptAt = Math.max(SWEPT_MIN, 2 * this.#links.size)
   }
+}
+
+export function refusePacketSizes(): never {
+  throw new UserError(
+    'the simulator cannot select packets by size: it does not model TCP segments',
+    {
+      suggestion: 'Use swimbench run for this scenario.',
+      exitCode: 2,
+    },
+  )
 }
 
 function pairOf(from: SimulatedMember, to: SimulatedMember): number {

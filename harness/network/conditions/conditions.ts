@@ -5,14 +5,23 @@
  *     { loss: 0.05, delayMs: 20, jitterMs: 5 }      everywhere
  *     { from: a, to: [b, c], cut: true }            b and c hear nothing of a
  *     { to: a, starvedMs: 200 }                     a reads its packets late
+ *     { to: a, protocol: 'udp', cut: true }         a receives TCP only
  */
 
 /** One member, several, or, when left out, all: those that come later, too. */
 export type Members = string | readonly string[] | undefined
 
+export type Protocol = 'udp' | 'tcp'
+
 export type Conditions = Partial<LinkConditions> & {
   readonly from?: Members
   readonly to?: Members
+  /** Applies the conditions to this protocol only. */
+  readonly protocol?: Protocol
+  /** Applies the conditions only to IP packets above this size, headers included. */
+  readonly largerThanBytes?: number
+  /** Takes down the network interface of the members in `to`: they receive nothing, and their sends fail. */
+  readonly interfaceDown?: boolean
   /**
    * The members in `to` get too little CPU to read packets, while their timers run on time: each packet waits for
    * this long before its receiver sees it, and they keep their order. When it ends, all that wait are seen at once.
@@ -65,33 +74,59 @@ function either(one: number, other = 0): number {
   return one + other - one * other
 }
 
-type Bounds = { readonly min: number; readonly max: number; readonly is: string }
+type Rule = { readonly accepts: (value: unknown) => boolean; readonly expected: string }
 
-const SHARE: Bounds = { min: 0, max: 1, is: 'a share from 0 to 1' }
-const TIME: Bounds = { min: 0, max: 86_400_000, is: 'milliseconds, a day at most' }
-const RATE: Bounds = { min: 1, max: Number.MAX_SAFE_INTEGER, is: 'bytes a second' }
-const BOUNDS: { [Name in keyof Conditions]?: Bounds } = {
+const range = (min: number, max: number, expected: string): Rule => ({
+  accepts: (value) => typeof value === 'number' && min <= value && value <= max,
+  expected,
+})
+const SHARE = range(0, 1, 'a fraction from 0 to 1')
+const TIME = range(0, 86_400_000, 'milliseconds, from 0 to one day')
+const BOOLEAN: Rule = {
+  accepts: (value) => value === undefined || typeof value === 'boolean',
+  expected: 'true or false',
+}
+const RULES: Record<Exclude<keyof Conditions, 'from' | 'to'>, Rule> = {
+  cut: BOOLEAN,
   loss: SHARE,
   delayMs: TIME,
   jitterMs: TIME,
   duplicates: SHARE,
   reordering: SHARE,
-  bytesPerSecond: RATE,
+  bytesPerSecond: range(1, Number.MAX_SAFE_INTEGER, 'at least 1 byte per second'),
   starvedMs: TIME,
+  interfaceDown: BOOLEAN,
+  protocol: { accepts: (value) => value === 'udp' || value === 'tcp', expected: "'udp' or 'tcp'" },
+  largerThanBytes: range(0, 65_535, 'bytes, from 0 to 65535'),
 }
 
-/** What is wrong with conditions, one sentence each. Empty when they are valid. */
+/** Whether the conditions select packets by protocol or size. */
+export function isFiltered({ protocol, largerThanBytes }: Conditions): boolean {
+  return protocol !== undefined || largerThanBytes !== undefined
+}
+
+/** Whether the conditions act on packets in transit, as opposed to a whole host. */
+export function affectsLinks(conditions: Conditions): boolean {
+  return Object.keys(conditions).some((name) => name in CALM)
+}
+
+/** One sentence per problem; empty when the conditions are valid. */
 export function conditionsProblems(conditions: Conditions): readonly string[] {
-  const { from, to: _, cut: __, ...amounts } = conditions
-  const problems = Object.entries(amounts).flatMap(([name, amount]) => {
-    const bounds = BOUNDS[name as keyof Conditions]
-    if (bounds === undefined) {
-      return [`${name} is no condition: there are cut, ${Object.keys(BOUNDS).join(', ')}`]
+  const { from, to: _, ...values } = conditions
+  const problems = Object.entries(values).flatMap(([name, value]) => {
+    if (!Object.hasOwn(RULES, name)) {
+      return [`unknown condition ${name}: expected ${Object.keys(RULES).join(', ')}`]
     }
-    const fits = typeof amount === 'number' && bounds.min <= amount && amount <= bounds.max
-    return fits ? [] : [`${name} is ${amount}: it takes ${bounds.is}`]
+    const { accepts, expected } = RULES[name as keyof typeof RULES]
+    return accepts(value) ? [] : [`invalid ${name} ${value}: expected ${expected}`]
   })
-  return from !== undefined && conditions.starvedMs !== undefined
-    ? [...problems, 'starvedMs is about members that receive: leave `from` out']
-    : problems
+  const hostWide = ['starvedMs', 'interfaceDown'].find((name) => name in values)
+  if (hostWide !== undefined && (from !== undefined || isFiltered(conditions))) {
+    problems.push(`${hostWide} applies to whole members: select them with \`to\` only`)
+  } else if (isFiltered(conditions) && !affectsLinks(conditions)) {
+    problems.push(
+      'protocol and largerThanBytes only select packets: add an effect such as cut: true',
+    )
+  }
+  return problems
 }

@@ -5,13 +5,22 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { CALM, type Conditions, type LinkConditions, type Members, together } from './conditions.ts'
+import {
+  affectsLinks,
+  CALM,
+  type Conditions,
+  isFiltered,
+  type Members,
+  type Protocol,
+  together,
+} from './conditions.ts'
 import { Inbox } from './in-flight.ts'
-import { Link } from './packet-fate.ts'
+import { Link, type PacketConditions } from './packet-fate.ts'
 
 type Active = {
   readonly conditions: Conditions
   readonly isEverywhere: boolean
+  readonly singlesOut: boolean
   readonly isFrom: (member: string) => boolean
   readonly isTo: (member: string) => boolean
 }
@@ -23,6 +32,7 @@ export class NetworkConditions<Packet> {
   /** What holds between all members, and the conditions that hold between some. */
   #everywhere = CALM
   #somewhere: readonly Active[] = []
+  #interfacesDown: readonly Active[] = []
   /** How long any packet is under way at most; Infinity while it can meet more than a delay. */
   longestMs = 0
   /** Whether anybody reads packets late. */
@@ -37,9 +47,16 @@ export class NetworkConditions<Packet> {
   /** Returns the number to end them by. */
   begin(conditions: Conditions, nowMs: number): number {
     const id = ++this.#newest
-    const { from, to } = conditions
-    const isEverywhere = from === undefined && to === undefined
-    this.#active.set(id, { conditions, isEverywhere, isFrom: oneOf(from), isTo: oneOf(to) })
+    const { from, to, delayMs, jitterMs, bytesPerSecond } = conditions
+    const isEverywhere = from === undefined && to === undefined && !isFiltered(conditions)
+    const singlesOut = isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
+    this.#active.set(id, {
+      conditions,
+      isEverywhere,
+      singlesOut,
+      isFrom: oneOf(from),
+      isTo: oneOf(to),
+    })
     this.#changed(nowMs)
     return id
   }
@@ -57,7 +74,7 @@ export class NetworkConditions<Packet> {
     // The n-th packet has the same luck in every run with the same seed, whatever others send.
     const chance = seededRandom(this.#seed, numberOf(name))
     const link = new Link(
-      () => this.between(from, to),
+      (protocol, sizeBytes) => this.between(from, to, protocol, sizeBytes),
       () => chance,
     )
     this.#links.set(name, link)
@@ -73,17 +90,29 @@ export class NetworkConditions<Packet> {
     return inbox
   }
 
-  /** What packets between them meet now. */
-  between(from: string, to: string): LinkConditions {
+  /** The current conditions for a packet. `protocol` is undefined if it is neither UDP nor TCP. */
+  between(from: string, to: string, protocol?: Protocol, sizeBytes = 0): PacketConditions {
+    if (this.isInterfaceDown(from) || this.isInterfaceDown(to)) return { ...CALM, cut: true }
     let conditions = this.#everywhere
+    let isSingledOut = false
     for (const one of this.#somewhere) {
-      if (one.isFrom(from) && one.isTo(to)) conditions = together(conditions, one.conditions)
+      if (!one.isFrom(from) || !one.isTo(to) || !selects(one.conditions, protocol, sizeBytes))
+        continue
+      conditions = together(conditions, one.conditions)
+      isSingledOut ||= one.singlesOut
     }
-    return conditions
+    return isSingledOut ? { ...conditions, isSingledOut } : conditions
+  }
+
+  isInterfaceDown(member: string): boolean {
+    for (const { isTo } of this.#interfacesDown) if (isTo(member)) return true
+    return false
   }
 
   #changed(nowMs: number): void {
-    const active = [...this.#active.values()].filter(({ conditions }) => isOfLinks(conditions))
+    const all = [...this.#active.values()]
+    this.#interfacesDown = all.filter(({ conditions }) => conditions.interfaceDown)
+    const active = all.filter(({ conditions }) => affectsLinks(conditions))
     this.#somewhere = active.filter(({ isEverywhere }) => !isEverywhere)
     this.#everywhere = active
       .filter(({ isEverywhere }) => isEverywhere)
@@ -91,11 +120,10 @@ export class NetworkConditions<Packet> {
     const { delayMs, jitterMs } = this.#everywhere
     const isDelayAlone =
       this.#somewhere.length === 0 &&
+      this.#interfacesDown.length === 0 &&
       isDeepStrictEqual(this.#everywhere, { ...CALM, delayMs, jitterMs })
     this.longestMs = isDelayAlone ? delayMs + jitterMs : Number.POSITIVE_INFINITY
-    this.isAnybodyStarved = [...this.#active.values()].some(
-      ({ conditions }) => conditions.starvedMs,
-    )
+    this.isAnybodyStarved = all.some(({ conditions }) => conditions.starvedMs)
     for (const [member, inbox] of this.#inboxes) {
       const starvedMs = this.#starvedMs(member)
       if (starvedMs !== inbox.starvedMs) inbox.starve(starvedMs, nowMs)
@@ -109,9 +137,9 @@ export class NetworkConditions<Packet> {
   }
 }
 
-/** Whether they are about more than how late members read. */
-function isOfLinks(conditions: Conditions): boolean {
-  return Object.keys(conditions).some((name) => name in CALM)
+function selects(filter: Conditions, protocol: Protocol | undefined, sizeBytes: number): boolean {
+  if (filter.protocol !== undefined && filter.protocol !== protocol) return false
+  return filter.largerThanBytes === undefined || sizeBytes > filter.largerThanBytes
 }
 
 function oneOf(members: Members): (member: string) => boolean {

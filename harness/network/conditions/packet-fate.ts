@@ -2,7 +2,14 @@
  * One direction between two members: what becomes of each packet, and when it arrives. It has no clock and no
  * chance of its own. Whatever the conditions are, and were for the packets before, a packet has the same luck.
  */
-import type { LinkConditions } from './conditions.ts'
+import type { LinkConditions, Protocol } from './conditions.ts'
+
+export type PacketConditions = LinkConditions & {
+  /** The packet is delayed for its protocol or size, and must not hold up the packets behind it. */
+  readonly isSingledOut?: boolean
+}
+
+type ConditionsFor = (protocol: Protocol | undefined, sizeBytes: number) => PacketConditions
 
 export type Fate =
   | { readonly arrives: false; readonly because: 'cut' | 'lost' | 'queue full' }
@@ -41,14 +48,14 @@ export function fateAlone(conditions: LinkConditions, chance: () => number, nowM
 }
 
 export class Link {
-  readonly #conditions: () => LinkConditions
+  readonly #conditions: ConditionsFor
   readonly #chanceAt: (nowMs: number) => () => number
   /** When the last packet with a limited rate has left. */
   #freeMs = Number.NEGATIVE_INFINITY
   #lastArrivalMs = Number.NEGATIVE_INFINITY
 
   /** `chanceAt`: the chance of a packet that is sent then, uniform in [0, 1). It belongs to this link alone. */
-  constructor(conditions: () => LinkConditions, chanceAt: (nowMs: number) => () => number) {
+  constructor(conditions: ConditionsFor, chanceAt: (nowMs: number) => () => number) {
     this.#conditions = conditions
     this.#chanceAt = chanceAt
   }
@@ -59,13 +66,15 @@ export class Link {
   }
 
   /** The fate of the next packet, which is sent at `nowMs`. */
-  fate(sizeBytes: number, nowMs: number): Fate {
-    const conditions = this.#conditions()
+  fate(sizeBytes: number, nowMs: number, protocol?: Protocol): Fate {
+    const conditions = this.#conditions(protocol, sizeBytes)
     const alone = fateAlone(conditions, this.#chanceAt(nowMs), nowMs)
     if (!alone.arrives) return alone
     const waitsMs = this.#leavesMs(sizeBytes, nowMs, conditions.bytesPerSecond) - nowMs
     if (waitsMs > QUEUE_MS_MAX) return QUEUE_FULL
-    if (alone.isHeldBack) return { ...alone, atMs: alone.atMs + waitsMs }
+    if (alone.isHeldBack || conditions.isSingledOut) {
+      return { ...alone, atMs: alone.atMs + waitsMs, isHeldBack: true }
+    }
     const atMs = Math.max(alone.atMs + waitsMs, this.#lastArrivalMs + APART_MS)
     this.#lastArrivalMs = atMs
     return { ...alone, atMs }

@@ -4,7 +4,15 @@
  * threads: ours is in the new one only until this returns, and nothing may run in between.
  */
 import { openSync } from 'node:fs'
-import { defaultRoute, errorOf, LOOPBACK_INDEX, linkUp, newAddress, newLink } from './netlink.ts'
+import {
+  defaultRoute,
+  errorOf,
+  LOOPBACK_INDEX,
+  linkDown,
+  linkUp,
+  newAddress,
+  newLink,
+} from './netlink.ts'
 import {
   AF_INET,
   AF_NETLINK,
@@ -62,6 +70,18 @@ export function makeHost(link: HostLink, switchNamespace: number): number {
   }
   ask(linkUp(link.switchIndex))
   return namespace
+}
+
+/** Brings a host's interface up or down. */
+export function setInterface(namespace: number, isUp: boolean, switchNamespace: number): void {
+  checked(setns(namespace, CLONE_NEWNET), 'setns')
+  try {
+    ask(isUp ? linkUp(INTERFACE_INDEX) : linkDown(INTERFACE_INDEX))
+    // The kernel removes the routes of an interface that goes down.
+    if (isUp) ask(defaultRoute(INTERFACE_INDEX))
+  } finally {
+    checked(setns(switchNamespace, CLONE_NEWNET), 'setns')
+  }
 }
 
 /** Asks the kernel for something in the current namespace. */

@@ -6,7 +6,7 @@
 import { readSync, writeSync } from 'node:fs'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import type { HostNamespace, Replies, Reply, Request, WireOptions } from '../messages.ts'
-import { makeHost, openNamespace } from './host-namespace.ts'
+import { makeHost, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
 import { linkAddress } from './send-batch.ts'
@@ -48,6 +48,7 @@ const log =
 const wire = new Switch({ ring, clock, seed, log, tunnel })
 const waiting = new Waiting(REQUESTS, ring.fd, tunnel?.fd)
 let interfaceIndex = FIRST_INTERFACE
+const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 
 type Asked<Ask extends Request['ask']> = Extract<Request, { ask: Ask }>
 
@@ -61,6 +62,8 @@ const ANSWERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
     const descriptor = makeHost({ address: bytes, hardwareAddress, switchIndex, mtu }, namespace)
     const link = linkAddress(switchIndex, hardwareAddress)
     wire.addHost({ address, interfaceIndex: switchIndex, link, isAside })
+    if (!isAside) hosts.push({ address, descriptor, isUp: true })
+    updateInterfaces()
     return { pid: process.pid, descriptor, isRoot: process.geteuid?.() === 0 }
   },
   join({ wires, own, key }: Asked<'join'>) {
@@ -74,14 +77,25 @@ const ANSWERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
   },
   begin({ conditions }: Asked<'begin'>) {
     const nowMs = clock.nowMs()
-    return { id: wire.conditions.begin(conditions, nowMs), atNs: nanoseconds(nowMs) }
+    const id = wire.conditions.begin(conditions, nowMs)
+    updateInterfaces()
+    return { id, atNs: nanoseconds(nowMs) }
   },
   end({ id }: Asked<'end'>) {
     const nowMs = clock.nowMs()
     wire.conditions.end(id, nowMs)
+    updateInterfaces()
     return nanoseconds(nowMs)
   },
   usage: () => wire.usage(),
+}
+
+function updateInterfaces(): void {
+  for (const host of hosts) {
+    const isUp = !wire.conditions.isInterfaceDown(host.address)
+    if (isUp !== host.isUp) setInterface(host.descriptor, isUp, namespace)
+    host.isUp = isUp
+  }
 }
 
 function answer(line: string): Reply<unknown> {

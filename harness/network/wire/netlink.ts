@@ -66,6 +66,10 @@ export function linkUp(index: number): Uint8Array {
   return message(RTM_NEWLINK, REQUEST_ONLY, [linkHeader(index, IFF_UP)])
 }
 
+export function linkDown(index: number): Uint8Array {
+  return message(RTM_NEWLINK, REQUEST_ONLY, [linkHeader(index, 0, IFF_UP)])
+}
+
 /** An IPv4 address that is alone in its subnet. */
 export function newAddress(index: number, address: Uint8Array): Uint8Array {
   return message(RTM_NEWADDR, FLAGS, [
@@ -91,8 +95,8 @@ export function errorOf(answer: Buffer): number {
   return -answer.readInt32LE(HEADER_BYTES)
 }
 
-function linkHeader(index: number, flags: number): Buffer {
-  return Buffer.concat([u32(0), u32(index), u32(flags), u32(flags)])
+function linkHeader(index: number, flags: number, changed = flags): Buffer {
+  return Buffer.concat([u32(0), u32(index), u32(flags), u32(changed)])
 }
 
 function message(type: number, flags: number, parts: readonly Uint8Array[]): Uint8Array {

@@ -3,6 +3,7 @@
  * when its time has come. One turn deals with what is there; between turns the thread sleeps. What becomes of a packet
  * to a host on another wire is decided here, and that wire lets it wait for as long as it is told.
  */
+import type { Protocol } from '../conditions/conditions.ts'
 import { describeFate } from '../conditions/describe-fate.ts'
 import { type Inbox, InFlight } from '../conditions/in-flight.ts'
 import { NetworkConditions } from '../conditions/network-conditions.ts'
@@ -18,9 +19,11 @@ import type { WireClock } from './wire-clock.ts'
 
 /** As many as one system call sends: more would keep the first of them waiting. */
 const TURN_PACKETS = SENDS_MAX
-/** Where an IPv4 header has the addresses. */
+/** Offsets in an IPv4 header. */
+const PROTOCOL = 9
 const SOURCE = 12
 const DESTINATION = 16
+const PROTOCOLS: Readonly<Record<number, Protocol>> = { 6: 'tcp', 17: 'udp' }
 
 export type Host = {
   readonly address: string
@@ -185,7 +188,8 @@ export class Switch {
       link = this.conditions.link(from.address, to.address)
       from.links[to.number] = link
     }
-    const fate = link.fate(ring.sizeBytes, sentMs)
+    const protocol = PROTOCOLS[ring.bytes.readUInt8(ring.start + PROTOCOL)]
+    const fate = link.fate(ring.sizeBytes, sentMs, protocol)
     const comment = describeFate(fate, sentMs, to.inbox.starvedMs)
     let crossing: number | undefined
     if (!fate.arrives) this.#counts.lost++
@@ -240,6 +244,8 @@ export class Switch {
   }
 
   #add(to: Port, { pointer, sizeBytes }: Pick<Packet, 'pointer' | 'sizeBytes'>, dueMs: number) {
+    // The kernel would reject the packet, which would count as an overrun of the switch.
+    if (this.conditions.isInterfaceDown(to.address)) return
     if (this.#batch.isFull) this.#send()
     this.#batch.add(to.link, pointer, sizeBytes, dueMs)
   }

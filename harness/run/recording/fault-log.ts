@@ -1,7 +1,7 @@
 /** What was done to members and their packets, on the cluster's clock, until a record places it in the measured part. */
-import type { Fault } from '../../../analysis/records/fault.ts'
+import type { Fault, UntimedFault } from '../../../analysis/records/fault.ts'
 
-export type NewFault = Pick<Fault, 'kind' | 'from' | 'to' | 'amount'> & {
+export type NewFault = UntimedFault & {
   readonly startedAtNs: number
 }
 
@@ -22,6 +22,13 @@ export class FaultLog {
     return (atNs) => {
       fault.endedAtNs = atNs
       fault.agreedAtNs = undefined
+    }
+  }
+
+  /** Ends the outage of a member that had exited by itself. */
+  restarted(member: string, atNs: number): void {
+    for (const fault of this.#faults) {
+      if (fault.kind === 'died' && fault.to?.includes(member)) fault.endedAtNs ??= atNs
     }
   }
 

@@ -1,8 +1,12 @@
 /** Conditions of a network, as the faults of a record: one for each thing that is done to packets. */
-import type { Fault, FaultKind } from '../../../analysis/records/fault.ts'
+import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Conditions, Members } from '../../network/conditions/conditions.ts'
 
-const KINDS: Readonly<Record<Exclude<keyof Conditions, 'from' | 'to' | 'cut'>, FaultKind>> = {
+type Effect = Exclude<keyof Conditions, 'from' | 'to' | 'protocol' | 'largerThanBytes'>
+
+const KINDS: Readonly<Record<Effect, FaultKind>> = {
+  cut: 'cut',
+  interfaceDown: 'interface-down',
   loss: 'loss',
   delayMs: 'delay',
   jitterMs: 'jitter',
@@ -12,19 +16,19 @@ const KINDS: Readonly<Record<Exclude<keyof Conditions, 'from' | 'to' | 'cut'>, F
   starvedMs: 'starve',
 }
 
-export function packetFaults({
-  from,
-  to,
-  cut,
-  ...amounts
-}: Conditions): Pick<Fault, 'kind' | 'from' | 'to' | 'amount'>[] {
-  const whose = { from: listOf(from), to: listOf(to) }
-  const others = Object.entries(amounts).map(([name, amount]) => ({
-    ...whose,
-    kind: KINDS[name as keyof typeof KINDS],
-    amount: name.endsWith('Ms') ? amount / 1000 : amount,
-  }))
-  return cut === true ? [{ ...whose, kind: 'cut', amount: null }, ...others] : others
+export function packetFaults(conditions: Conditions): UntimedFault[] {
+  const { from, to, protocol, largerThanBytes, cut, ...effects } = conditions
+  const selection = {
+    from: listOf(from),
+    to: listOf(to),
+    ...(protocol !== undefined && { protocol }),
+    ...(largerThanBytes !== undefined && { largerThanBytes }),
+  }
+  return Object.entries({ cut, ...effects }).flatMap(([name, value]): UntimedFault[] => {
+    const fault = { ...selection, kind: KINDS[name as Effect] }
+    if (typeof value !== 'number') return value ? [{ ...fault, amount: null }] : []
+    return [{ ...fault, amount: name.endsWith('Ms') ? value / 1000 : value }]
+  })
 }
 
 function listOf(members: Members): string[] | null {

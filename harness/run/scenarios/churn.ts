@@ -2,11 +2,10 @@
 import type { Scenario } from './scenario.ts'
 
 export const churn: Scenario<'every' | 'awayFor'> = {
-  summary:
-    'Members leave or crash all the time, and come back; measures whether the others keep up.',
+  summary: 'Members keep leaving or crashing and rejoining; measures whether membership keeps up.',
   options: {
-    every: { unit: 'duration', summary: 'How often one goes, on average.', default: 3000, min: 1 },
-    awayFor: { unit: 'duration', summary: 'How long it stays away.', default: 5000 },
+    every: { unit: 'duration', summary: 'Mean time between departures.', default: 3000, min: 1 },
+    awayFor: { unit: 'duration', summary: 'Time until a member rejoins.', default: 5000 },
   },
   needs: ['processes'],
   membersMin: 3,

@@ -9,7 +9,8 @@ import { starve } from './starve.ts'
 const SETTLE_INTERVALS = 5
 
 export const crashAndStarve: Scenario<'crashes' | 'starved' | 'late'> = {
-  summary: 'Kills members while others read packets late; measures speed beside mistakes.',
+  summary:
+    'Kills members while others read packets late; measures detection time and false positives.',
   options: { ...crash.options, ...starve.options } as NonNullable<
     Scenario<'crashes' | 'starved' | 'late'>['options']
   >,

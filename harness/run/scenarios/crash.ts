@@ -8,11 +8,11 @@ import type { Member, Scenario, Stage } from './scenario.ts'
 const RESTART_MS = 1000
 
 export const crash: Scenario<'crashes'> = {
-  summary: 'Kills members one after the other; measures how the survivors learn of it.',
+  summary: 'Kills members one at a time; measures detection time.',
   options: {
     crashes: {
       unit: 'count',
-      summary: 'End after this many, whatever the duration.',
+      summary: 'Stop after this many crashes, ignoring --duration.',
       default: Number.POSITIVE_INFINITY,
       min: 1,
       endsRun: true,

@@ -2,12 +2,18 @@
 import type { Scenario } from './scenario.ts'
 
 export const flipFlop: Scenario<'deaf' | 'deafFor'> = {
-  summary: 'Some members hear nothing for 20 s in every 40; measures whether views ever settle.',
+  summary: 'Drops inbound packets at some members for 20 s in every 40; measures flapping.',
   options: {
-    deaf: { unit: 'count', summary: 'How many members.', default: 1, min: 1, isOfMembers: true },
+    deaf: {
+      unit: 'count',
+      summary: 'Number of affected members.',
+      default: 1,
+      min: 1,
+      isOfMembers: true,
+    },
     deafFor: {
       unit: 'duration',
-      summary: 'How long they hear nothing, and hear again.',
+      summary: 'Length of each outage and of the gap after it.',
       default: 20_000,
     },
   },

@@ -2,9 +2,10 @@
 import type { Scenario } from './scenario.ts'
 
 export const loss: Scenario<'lost'> = {
-  summary: 'Some packets get lost; measures false accusations beside what the SWIM paper expects.',
+  summary:
+    'Drops packets at random; compares false positives with the rate the SWIM paper predicts.',
   options: {
-    lost: { unit: 'share', summary: 'The share of packets that gets lost.', default: 0.05 },
+    lost: { unit: 'share', summary: 'Packet loss rate.', default: 0.05 },
   },
   needs: ['network'],
   async run(stage, { lost }) {

@@ -2,9 +2,9 @@
 import type { Scenario } from './scenario.ts'
 
 export const oneWay: Scenario<'cutFor'> = {
-  summary: 'A member is not heard by the others, then one does not hear them, and so on.',
+  summary: 'Alternately drops all outbound or all inbound packets of a random member.',
   options: {
-    cutFor: { unit: 'duration', summary: 'How long each of them lasts.', default: 10_000, min: 1 },
+    cutFor: { unit: 'duration', summary: 'Length of each outage.', default: 10_000, min: 1 },
   },
   needs: ['network'],
   membersMin: 3,

@@ -2,15 +2,15 @@
 import type { Scenario } from './scenario.ts'
 
 export const partition: Scenario<'cutFor' | 'minority'> = {
-  summary: 'Cuts the cluster in two and heals it; measures how long until all agree again.',
+  summary: 'Splits the cluster in two and heals it; measures convergence time.',
   options: {
     cutFor: {
       unit: 'duration',
-      summary: 'How long the parts are cut off.',
+      summary: 'Length of each partition.',
       default: 15_000,
       min: 1,
     },
-    minority: { unit: 'share', summary: 'The share of members in the smaller part.', default: 0.5 },
+    minority: { unit: 'share', summary: 'Fraction of members on the smaller side.', default: 0.5 },
   },
   needs: ['network'],
   async run(stage, { cutFor, minority }) {

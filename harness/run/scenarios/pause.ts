@@ -4,11 +4,11 @@ import type { Scenario } from './scenario.ts'
 const LENGTHS_MS = [100, 300, 1000, 3000, 10_000]
 
 export const pause: Scenario<'pauseFor'> = {
-  summary: 'Stops members for 0.1 to 10 s; measures from what length on they are accused for it.',
+  summary: 'Pauses members for 0.1 to 10 s; measures which pauses cause a suspicion.',
   options: {
     pauseFor: {
       unit: 'duration',
-      summary: 'How long every pause lasts; 0 takes 0.1, 0.3, 1, 3 and 10 s in turns.',
+      summary: 'Length of each pause; 0 cycles through 0.1, 0.3, 1, 3 and 10 s.',
       default: 0,
     },
   },

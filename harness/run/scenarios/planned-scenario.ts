@@ -1,10 +1,13 @@
 /** A scenario together with what this run asks of it, once it is certain that the cluster can have it done to it. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { ownAgent } from '../../cluster/implementations/own-agent.ts'
+import { refusePacketSizes } from '../../cluster/simulated/simulated-network.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
-import type { Scenario } from './scenario.ts'
+import { refuseUnsupported } from './misconfiguration.ts'
+import type { Need, Scenario } from './scenario.ts'
 
 export type PlannedScenario = {
   readonly name: string
@@ -17,6 +20,9 @@ export type PlannedScenario = {
   /** How long one crash takes until the next; undefined where nobody crashes. */
   readonly crashMs: number | undefined
 }
+
+const NETWORK_NEEDS: readonly Need[] = ['network', 'packet-sizes', 'advertise']
+const PROCESS_NEEDS: readonly Need[] = ['processes', 'key', 'name', 'advertise']
 
 export async function plannedScenario(run: RunOptions): Promise<PlannedScenario> {
   const scenario = await findScenario(run.scenario)
@@ -54,7 +60,9 @@ function isCarried(scenario: Scenario, run: RunOptions): boolean {
 }
 
 function disturbsPackets({ needs = [] }: Scenario, { weather, packets }: RunOptions): boolean {
-  return weather !== undefined || packets === true || needs.includes('network')
+  return (
+    weather !== undefined || packets === true || needs.some((need) => NETWORK_NEEDS.includes(need))
+  )
 }
 
 /** Members of other implementations want a host of their own, with the ports that they are used to. */
@@ -64,9 +72,9 @@ function needsHosts({ program }: RunOptions): boolean {
 
 function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): void {
   const { needs = [], membersMin = 2 } = scenario
-  if (needs.includes('processes') && run.agentsPerProcess > 1) {
+  if (needs.some((need) => PROCESS_NEEDS.includes(need)) && run.agentsPerProcess > 1) {
     throw new UserError(
-      `scenario ${name} needs a process for each agent: what it does to one would befall ${run.agentsPerProcess}`,
+      `scenario ${name} needs a process for each agent: a fault would hit all ${run.agentsPerProcess} agents of a process`,
       { suggestion: 'Leave out --agents-per-process, or set it to 1.', exitCode: 2 },
     )
   }
@@ -80,11 +88,21 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
     const count = run.scenarioOptions[option] ?? 0
     if (isOfMembers !== true || count < run.nodes) continue
     throw new UserError(`--${option} ${count} is too many for ${run.nodes} members`, {
-      suggestion: `At most ${run.nodes - 1}: one has to be as it should.`,
+      suggestion: `Use at most ${run.nodes - 1}: one member must stay healthy.`,
       exitCode: 2,
     })
   }
+  if (run.isSimulated && needs.includes('packet-sizes')) refusePacketSizes()
+  refuseMisconfiguration(scenario, run)
   refuseNetwork(name, scenario, run)
+}
+
+function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void {
+  const { name, overridable, isOurs } = run.program ?? ownAgent()
+  if (run.isSimulated) refuseUnsupported(needs, [], 'simulated members')
+  refuseUnsupported(needs, overridable, `${name} members`)
+  // They read their key from a file, which exists on this machine only.
+  if (isOurs && run.hosts !== undefined) refuseUnsupported(needs, [], `${name} members on --hosts`)
 }
 
 function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void {
@@ -93,21 +111,21 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
     throw new UserError(problem, { suggestion, exitCode: 2 })
   }
   if (network === 'loopback' && hosts !== undefined) {
-    refuse('many hosts have no loopback between them', 'Use --network real, or virtual.')
+    refuse('--network loopback cannot connect several hosts', 'Use --network real, or virtual.')
   }
   if (network === 'real' && hosts === undefined) {
-    refuse('--network real is the one between --hosts', 'Say which hosts, or leave it out.')
+    refuse('--network real needs --hosts', 'Add --hosts, or remove --network real.')
   }
   if (network === 'loopback' && needsHosts(run)) {
     refuse(
-      `members of ${program?.name} need a host each, and loopback is one`,
+      `members of ${program?.name} need a host each and cannot share loopback`,
       'Leave out --network loopback.',
     )
   }
   if (!isCarried(scenario, run) && disturbsPackets(scenario, run)) {
     refuse(
-      `with --network ${network} nobody can do anything to packets, or keep them`,
-      `Leave it out: scenario ${name} with these options needs a virtual one.`,
+      `--network ${network} cannot inject network faults or capture packets`,
+      `Remove it: scenario ${name} with these options needs the virtual network.`,
     )
   }
   if (agentsPerProcess > 1 && isCarried(scenario, run)) {

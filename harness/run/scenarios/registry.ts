@@ -3,6 +3,15 @@ import { churn } from './churn.ts'
 import { crash } from './crash.ts'
 import { crashAndStarve } from './crash-and-starve.ts'
 import { flipFlop } from './flip-flop.ts'
+import {
+  duplicateName,
+  interfaceDown,
+  mtu,
+  tcpBlocked,
+  udpBlocked,
+  wrongAddress,
+  wrongKey,
+} from './host-faults.ts'
 import { loss } from './loss.ts'
 import { oneWay } from './one-way.ts'
 import { partition } from './partition.ts'
@@ -26,4 +35,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
   churn,
   'rolling-restart': rollingRestart,
   'restart-all': restartAll,
+  'udp-blocked': udpBlocked,
+  'tcp-blocked': tcpBlocked,
+  mtu,
+  'interface-down': interfaceDown,
+  'wrong-key': wrongKey,
+  'duplicate-name': duplicateName,
+  'wrong-address': wrongAddress,
 }

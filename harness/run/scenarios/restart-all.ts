@@ -2,7 +2,7 @@
 import type { Scenario } from './scenario.ts'
 
 export const restartAll: Scenario = {
-  summary: 'Kills all members at once and starts them again; measures how long until all agree.',
+  summary: 'Kills all members at once and restarts them; measures convergence time.',
   needs: ['processes'],
   async run(stage) {
     const starts = await Promise.all(stage.members.map((member) => stage.crash(member)))

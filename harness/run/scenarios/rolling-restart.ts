@@ -2,7 +2,8 @@
 import type { Scenario } from './scenario.ts'
 
 export const rollingRestart: Scenario = {
-  summary: 'Restarts every member in its turn; measures what the others make of it.',
+  summary:
+    'Gracefully restarts each member in turn; measures false positives and convergence time.',
   needs: ['processes'],
   membersMin: 3,
   async run(stage) {

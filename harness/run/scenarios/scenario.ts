@@ -9,11 +9,11 @@ import type { Conditions } from '../../network/conditions/conditions.ts'
 
 /** `Option` names its own options, if it has any. */
 export interface Scenario<Option extends string = string> {
-  /** One sentence for people who choose. */
+  /** One sentence, shown in --help. */
   readonly summary: string
   /** `deafFor` is the flag --deaf-for. */
   readonly options?: Readonly<Record<Option, ScenarioOption>>
-  /** `network`: it does things to packets. `processes`: it does to one member what can only be done to a whole process. */
+  /** Checked before the cluster starts. */
   readonly needs?: readonly Need[]
   /** 2 when left out. */
   readonly membersMin?: number
@@ -37,12 +37,26 @@ export type ScenarioOption = {
   readonly endsRun?: boolean
 }
 
-export type Need = 'network' | 'processes'
+/**
+ * `network`: the scenario calls `disturb`. `packet-sizes`: it does so with `largerThanBytes`.
+ * `processes`: it kills, pauses or restarts single members. `key`, `name`,
+ * `advertise`: it passes that setting to `misconfigure`.
+ */
+export type Need = 'network' | 'packet-sizes' | 'processes' | keyof Misconfiguration
+
+export type Misconfiguration = {
+  /** A new gossip key that no other member has. */
+  readonly key?: 'random'
+  /** Pass another member to cause a name conflict. */
+  readonly name?: string
+  /** The IPv4 address and port at which peers are told to reach the member. */
+  readonly advertise?: string
+}
 
 /** The address of a member, which is also its name. */
 export type Member = string
 
-/** Ends what was done. */
+/** Ends a fault. */
 export type End = () => Promise<void>
 
 /**
@@ -65,16 +79,18 @@ export interface Stage {
   /** So many of them, chosen at random. */
   pick(from: readonly Member[], count: number): Member[]
 
-  /** Kills a member without a word. What it returns starts it again. */
+  /** Kills a member with SIGKILL. The returned function restarts it. */
   crash(member: Member): Promise<End>
-  /** Has a member say goodbye and end. What it returns starts it again. */
+  /** Makes a member leave gracefully. The returned function restarts it. */
   leave(member: Member): Promise<End>
-  /** Stops a member, with all its timers, as a long garbage collection would. What it returns lets it go on. */
+  /** Pauses a member and its timers, like a long garbage collection. The returned function resumes it. */
   pause(member: Member): Promise<End>
+  /** Makes a member leave and restarts it with wrong settings. The returned function restarts it with the right ones. */
+  misconfigure(member: Member, settings: Misconfiguration): Promise<End>
 
   /**
-   * Does something to packets: `{ loss: 0.05 }` to everybody's, `{ from: a, to: b, cut: true }` to those from a to b,
-   * `{ to: a, starvedMs: 200 }` has a read them late. What it returns ends it.
+   * Injects a network fault: `{ loss: 0.05 }`, `{ from: a, to: b, protocol: 'udp', cut: true }`,
+   * `{ to: a, interfaceDown: true }`. The returned function removes it.
    */
   disturb(conditions: Conditions): Promise<End>
 
@@ -83,7 +99,7 @@ export interface Stage {
   /** Waits until all other members have declared this one dead; false when that takes too long. */
   declaredDead(member: Member): Promise<boolean>
 
-  /** Tells the person who watches. */
+  /** Prints a progress message. */
   note(text: string): void
 }
 

@@ -7,15 +7,20 @@ import { sample } from '../../../agent/protocol/chance.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { faultText } from '../../../analysis/figures/fault-text.ts'
-import type { FaultKind } from '../../../analysis/records/fault.ts'
+import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { conditionsProblems } from '../../network/conditions/conditions.ts'
-import type { FaultLog } from '../recording/fault-log.ts'
+import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import { packetFaults } from '../recording/packet-faults.ts'
+import {
+  checkMisconfiguration,
+  misconfigurationFaults,
+  restartMisconfigured,
+} from './misconfiguration.ts'
 import type { Act } from './perform.ts'
-import type { End, Member, Stage } from './scenario.ts'
+import type { End, Member, Misconfiguration, Stage } from './scenario.ts'
 
 export type StageParts = {
   readonly cluster: Cluster
@@ -73,6 +78,40 @@ export function stageOn(parts: StageParts, act: Act): Stage {
       return begun(kind, member, atNs, () => cluster.restart(member))
     })
 
+  /** Announces and records faults that start and end together. */
+  const record = (injected: readonly UntimedFault[], startedAtNs: number): EndFault => {
+    const ends = injected.map((fault) => {
+      note(faultText(fault))
+      return faults.add({ ...fault, startedAtNs })
+    })
+    return (atNs) => {
+      for (const ended of ends) ended(atNs)
+    }
+  }
+
+  const misconfigure = (member: Member, settings: Misconfiguration): Promise<End> =>
+    act(async () => {
+      checkMisconfiguration(cluster, settings)
+      if (!cluster.running.includes(member)) {
+        throw new UserError(`cannot misconfigure ${member}: it is not a running member`, {
+          exitCode: 2,
+        })
+      }
+      await cluster.report(FLUSH_MS, signal, [member])
+      const ended = record(misconfigurationFaults(member, settings), await cluster.leave(member))
+      await restartMisconfigured(cluster, member, settings)
+      return () =>
+        act(async () => {
+          // A graceful leave under a duplicate name would announce the other member's departure.
+          await cluster.kill(member)
+          const atNs = cluster.nowNs()
+          ended(atNs)
+          faults.restarted(member, atNs)
+          await cluster.restart(member)
+          agreedStill()
+        })
+    })
+
   /** Waits for what members should come to think, and warns when they do not. */
   const expect = (isSo: () => boolean, missing: string, advice: string) =>
     act(async () => {
@@ -100,25 +139,21 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         note(`${member} is paused`)
         return begun('pause', member, cluster.nowNs(), () => cluster.resume(member))
       }),
+    misconfigure,
     disturb: (conditions) =>
       act(async () => {
         if (cluster.disturb === undefined) {
-          throw new UserError('nobody stands between these members, to do anything to packets', {
+          throw new UserError('network faults need the virtual network', {
             suggestion: "Add needs: ['network'] to the scenario.",
           })
         }
         const [problem] = conditionsProblems(conditions)
         if (problem !== undefined) throw new UserError(problem)
         const disturbance = await cluster.disturb(conditions)
-        const { atNs: startedAtNs } = disturbance
-        const ended = packetFaults(conditions).map((fault) => {
-          note(faultText(fault))
-          return faults.add({ ...fault, startedAtNs })
-        })
+        const ended = record(packetFaults(conditions), disturbance.atNs)
         return () =>
           act(async () => {
-            const endedAtNs = await disturbance.end()
-            for (const end of ended) end(endedAtNs)
+            ended(await disturbance.end())
             agreedStill()
           })
       }),
@@ -126,13 +161,13 @@ export function stageOn(parts: StageParts, act: Act): Stage {
       expect(
         () => cluster.convergedAtNs !== undefined,
         'not all members saw each other alive',
-        'What comes after it was measured on a cluster that was not whole.',
+        'Later measurements come from a cluster that had not converged.',
       ),
     declaredDead: (member) =>
       expect(
         () => cluster.views.isGoneForAll(member),
-        `not everybody had declared ${member} dead`,
-        'Look at the views over time in the report: who learned of it, and when.',
+        `not all members had declared ${member} dead`,
+        'The views over time in the report show which members detected the failure, and when.',
       ),
     note,
   }

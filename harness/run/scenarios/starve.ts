@@ -5,16 +5,16 @@
 import type { Scenario } from './scenario.ts'
 
 export const starve: Scenario<'starved' | 'late'> = {
-  summary: 'Some members read their packets late; measures how many healthy ones they accuse.',
+  summary: 'Some members read their packets late; measures how many healthy members they suspect.',
   options: {
     starved: {
       unit: 'count',
-      summary: 'How many members are starved.',
+      summary: 'Number of slow receivers.',
       default: 1,
       min: 1,
       isOfMembers: true,
     },
-    late: { unit: 'duration', summary: 'How late they read each packet.', default: 1500 },
+    late: { unit: 'duration', summary: 'Delay before they read each packet.', default: 1500 },
   },
   needs: ['network'],
   membersMin: 3,

@@ -82,6 +82,38 @@ describe('a virtual network', { skip }, () => {
     assert.equal((await network.usage()).packets, 0)
   })
 
+  test('drops by protocol and size, and takes an interface down and up', async () => {
+    await using network = await VirtualNetwork.open({ seed: 1 })
+    const [one, other] = [await network.addHost(), await network.addHost()]
+    await using _ = await startEcho(other)
+    const send = (payloadBytes: number) =>
+      runIn(one, [
+        '-e',
+        `const socket = require('node:dgram').createSocket('udp4')
+        socket.send(Buffer.alloc(${payloadBytes}), 1, '${other.address}', (error) => {
+          console.log(error?.code ?? 'sent')
+          socket.close()
+        })`,
+      ])
+    const filters = [
+      await network.disturb({ protocol: 'tcp', cut: true }),
+      await network.disturb({ protocol: 'udp', largerThanBytes: 128, cut: true }),
+    ]
+    // IP and UDP headers add 28 bytes.
+    await send(100)
+    assert.equal((await network.usage()).lost, 0)
+    await send(101)
+    assert.equal((await network.usage()).lost, 1)
+    for (const filter of filters) await filter.end()
+
+    const first = await network.disturb({ to: one.address, interfaceDown: true })
+    const second = await network.disturb({ to: one.address, interfaceDown: true })
+    await first.end()
+    assert.equal(await send(1), 'ENETUNREACH')
+    await second.end()
+    assert.equal(await runIn(one, [...HELLO, other.address]), 'hello by UDP, hello by TCP')
+  })
+
   test('cuts one direction and heals it again', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
     const [one, other] = [await network.addHost(), await network.addHost()]
@@ -292,7 +324,7 @@ describe('a virtual network', { skip }, () => {
     await assert.rejects(network.addHost(address), UserError)
     await assert.rejects(network.addHost('member-1'), UserError)
     await assert.rejects(network.disturb({ to: `${address}:9000`, cut: true }), /there is no host/)
-    await assert.rejects(network.disturb({ loss: 5 }), /a share from 0 to 1/)
+    await assert.rejects(network.disturb({ loss: 5 }), /a fraction from 0 to 1/)
   })
 
   test('says how long packets between machines were held on either of them', async () => {

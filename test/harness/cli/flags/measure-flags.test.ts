@@ -31,7 +31,7 @@ describe('the flags of a measurement', () => {
     const crashes = ['--scenario', 'crash', '--crashes', '3', '--loss', '5 %', '--delay', '20ms']
     const { scenarioOptions, weather } = await optionsOf(...crashes)
     assert.deepEqual([scenarioOptions, weather], [{ crashes: 3 }, { loss: 0.05, delayMs: 20 }])
-    await assert.rejects(optionsOf('--crashes', '3'), /means nothing to scenario steady/)
+    await assert.rejects(optionsOf('--crashes', '3'), /does not apply to scenario steady/)
   })
 
   test('refuse runs that measure nothing', async () => {

@@ -63,8 +63,8 @@ describe('a command that starts members', () => {
   })
 
   test('is refused when it does not say where a member listens, or whom it joins', () => {
-    assert.throws(() => commandLine('./mine --join {seeds}'), /does not say \{address\}/)
-    assert.throws(() => commandLine('./mine {address}'), /does not say \{seeds\}/)
+    assert.throws(() => commandLine('./mine --join {seeds}'), /is missing \{address\}/)
+    assert.throws(() => commandLine('./mine {address}'), /is missing \{seeds\}/)
     assert.throws(() => commandLine('./mine {address} {seeds} {mood}'), /unknown \{mood\}/)
   })
 

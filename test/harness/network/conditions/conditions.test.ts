@@ -9,14 +9,23 @@ test('conditions in their bounds have no problems', () => {
   assert.deepEqual(conditionsProblems({ to: 'a', starvedMs: 200 }), [])
 })
 
-test('conditions that make no sense are told what would', () => {
-  assert.deepEqual(conditionsProblems({ loss: 5, delayMs: -1 }), [
-    'loss is 5: it takes a share from 0 to 1',
-    'delayMs is -1: it takes milliseconds, a day at most',
-  ])
-  assert.match(
-    conditionsProblems({ lag: 5 } as object)[0] ?? '',
-    /^lag is no condition: there are cut, loss, /,
-  )
-  assert.match(conditionsProblems({ from: 'a', starvedMs: 200 })[0] ?? '', /leave `from` out$/)
+test('each invalid condition is reported by name', () => {
+  const cases: [string, object][] = [
+    ['loss', { loss: 5 }],
+    ['delayMs', { delayMs: -1 }],
+    ['lag', { lag: 5 }],
+    ['constructor', { constructor: 5 }],
+    ['cut', { cut: 'yes' }],
+    ['protocol', { protocol: 'icmp', cut: true }],
+    ['protocol', { protocol: 'udp' }],
+    ['largerThanBytes', { largerThanBytes: Number.NaN, cut: true }],
+    ['starvedMs', { from: 'a', starvedMs: 200 }],
+    ['starvedMs', { protocol: 'udp', starvedMs: 200 }],
+    ['interfaceDown', { from: 'a', interfaceDown: true }],
+  ]
+  for (const [name, conditions] of cases) {
+    const named = conditionsProblems(conditions).map((problem) => problem.includes(name))
+    assert.deepEqual(named, [true], JSON.stringify(conditions))
+  }
+  assert.equal(conditionsProblems({ loss: 5, delayMs: -1 }).length, 2)
 })

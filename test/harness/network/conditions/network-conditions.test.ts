@@ -92,3 +92,30 @@ describe('the conditions of a network', () => {
     assert.deepEqual(starved(['a', 'b', 'c']), [100, 100, 100])
   })
 })
+
+test('a filter selects packets by protocol and size together', () => {
+  const network = new NetworkConditions(1)
+  network.begin({ protocol: 'tcp', largerThanBytes: 576, cut: true }, 0)
+  const link = network.link('a', 'b')
+  const fates = [
+    link.fate(577, 0, 'tcp'),
+    link.fate(576, 0, 'tcp'),
+    link.fate(577, 0, 'udp'),
+    link.fate(577, 0),
+  ]
+  assert.deepEqual(
+    fates.map(({ arrives }) => arrives),
+    [false, true, true, true],
+  )
+})
+
+test('delayed TCP does not hold up UDP on the same link', () => {
+  const network = new NetworkConditions(1)
+  network.begin({ protocol: 'tcp', delayMs: 500 }, 0)
+  const link = network.link('a', 'b')
+  const fates = [link.fate(60, 0, 'tcp'), link.fate(60, 1, 'udp')]
+  assert.deepEqual(
+    fates.map((fate) => fate.arrives && fate.atMs),
+    [500, 1],
+  )
+})

@@ -1,0 +1,91 @@
+/** Validates a misconfiguration, restarts a member with it, and describes it for the record. */
+import { readFile } from 'node:fs/promises'
+import { isIPv4 } from 'node:net'
+import { z } from 'zod'
+import type { UntimedFault } from '../../../analysis/records/fault.ts'
+import type { Cluster } from '../../cluster/cluster.ts'
+import type { Overridable } from '../../cluster/implementations/implementation.ts'
+import { makeKeyFile } from '../../cluster/key-file.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Member, Misconfiguration } from './scenario.ts'
+
+const SETTINGS = {
+  key: { kind: 'wrong-key', noun: 'gossip key' },
+  name: { kind: 'wrong-name', noun: 'name' },
+  advertise: { kind: 'wrong-address', noun: 'advertise address' },
+} as const
+
+const shape = z
+  .strictObject({
+    key: z.literal('random').exactOptional(),
+    name: z
+      .string()
+      .regex(/^\w[\w.:-]{0,127}$/, 'expected up to 128 letters, digits and . : - _')
+      .exactOptional(),
+    advertise: z.string().refine(isAddress, 'expected an IPv4 address and a port').exactOptional(),
+  })
+  .refine((settings) => Object.keys(settings).length > 0, 'no setting is given')
+
+function isAddress(text: string): boolean {
+  const [, host = '', port] = /^(.+):([1-9]\d*)$/.exec(text) ?? []
+  return isIPv4(host) && Number(port) <= 65_535
+}
+
+function isSetting(name: string): name is Overridable {
+  return Object.hasOwn(SETTINGS, name)
+}
+
+/** `subject` names the members in the message. Entries of `wanted` that are not settings are ignored. */
+export function refuseUnsupported(
+  wanted: readonly string[],
+  supported: readonly Overridable[] | undefined,
+  subject: string,
+): void {
+  const missing = wanted.filter(isSetting).find((setting) => !supported?.includes(setting))
+  if (missing === undefined) return
+  throw new UserError(`${subject} cannot be started with a different ${SETTINGS[missing].noun}`, {
+    suggestion: `Use swimbench run with serf, memberlist, or a command that contains {${missing}}.`,
+    exitCode: 2,
+  })
+}
+
+export function checkMisconfiguration(cluster: Cluster, settings: Misconfiguration): void {
+  const [issue] = shape.safeParse(settings).error?.issues ?? []
+  if (issue !== undefined) {
+    throw new UserError(['misconfigure', ...issue.path, issue.message].join(': '), {
+      suggestion:
+        "Pass { key: 'random' }, { name: otherMember } or { advertise: '192.0.2.1:9000' }.",
+      exitCode: 2,
+    })
+  }
+  refuseUnsupported(Object.keys(settings), cluster.overridable, "this cluster's members")
+  if (settings.advertise !== undefined && cluster.disturb === undefined) {
+    throw new UserError(
+      'on a real network, a wrong advertise address would send gossip to another host',
+      {
+        suggestion: 'Use --network virtual.',
+        exitCode: 2,
+      },
+    )
+  }
+}
+
+export async function restartMisconfigured(
+  cluster: Cluster,
+  member: Member,
+  settings: Misconfiguration,
+): Promise<void> {
+  await using file = settings.key && (await makeKeyFile())
+  const key = file && { path: file.path, base64: (await readFile(file.path, 'utf8')).trim() }
+  await cluster.restart(member, { ...settings, key })
+}
+
+export function misconfigurationFaults(member: Member, settings: Misconfiguration): UntimedFault[] {
+  return Object.entries(settings).map(([setting, value]) => ({
+    kind: SETTINGS[setting as Overridable].kind,
+    from: null,
+    to: [member],
+    amount: null,
+    ...(setting !== 'key' && { value }),
+  }))
+}

@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { PRESETS } from '../../agent/protocol/presets.ts'
+import type {
+  Implementation,
+  MemberProgram,
+} from '../../harness/cluster/implementations/implementation.ts'
+import { memberlist } from '../../harness/cluster/implementations/memberlist.ts'
+import { swimbench } from '../../harness/cluster/implementations/own-agent.ts'
+import { serf } from '../../harness/cluster/implementations/serf.ts'
+import { recordRun } from '../../harness/run/run.ts'
+import { implementationMissing } from '../support/implementation-missing.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { shortRun } from '../support/short-run.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const scenario = join(import.meta.dirname, '../fixtures/scenarios/misconfigured.ts')
+const VICTIM = '10.77.0.3:9000'
+const FAULTS = [
+  { kind: 'wrong-key', value: undefined },
+  { kind: 'wrong-name', value: '10.77.0.1:9000' },
+  { kind: 'wrong-address', value: '192.0.2.1:9000' },
+]
+const [noNetwork, noSerf, noMemberlist] = await Promise.all([
+  networkMissing(),
+  implementationMissing(serf),
+  implementationMissing(memberlist),
+])
+
+/** Checks the recorded fault, the recovery and that no key was stored. Returns everything the members wrote. */
+async function misconfigure(implementation: Implementation, setting: number): Promise<string> {
+  await using base = await temporaryFolder()
+  const opened = await implementation.open('local', () => {})
+  const keys: string[] = []
+  const program: MemberProgram = {
+    ...opened,
+    start(member) {
+      if (member.overrides?.key) keys.push(member.overrides.key.base64)
+      return opened.start(member)
+    },
+  }
+  const options = shortRun(base.path, {
+    scenario,
+    scenarioOptions: { setting },
+    program,
+    preset: 'local',
+    protocol: PRESETS.local,
+  })
+  const record = await recordRun(options, { progress() {}, note() {} })
+  const { kind, value, to, agreedAtS } = record.faults[0] ?? assert.fail('no fault')
+  assert.deepEqual({ kind, value, to }, { ...FAULTS[setting], to: [VICTIM] })
+  assert.notEqual(agreedAtS, null)
+  const output = await readFile(join(options.tracesDir, record.id, 'events.jsonl'), 'utf8')
+  const stored = output + JSON.stringify(record)
+  assert.deepEqual(
+    keys.map((key) => stored.includes(key)),
+    kind === 'wrong-key' ? [false] : [],
+  )
+  return output
+}
+
+describe('a misconfigured member is recorded, and rejoins when repaired', {
+  concurrency: 3,
+}, () => {
+  const serfSymptoms = [
+    /encryption is not configured/,
+    /Conflicting address/,
+    /EventMemberJoin: \S+ 192\.0\.2\.1/,
+  ]
+  for (const [setting, symptom] of serfSymptoms.entries()) {
+    test(`serf: ${FAULTS[setting]?.kind}`, { skip: noSerf }, async () => {
+      assert.match(await misconfigure(serf, setting), symptom)
+    })
+  }
+
+  for (const [implementation, skip] of [
+    [swimbench, noNetwork],
+    [memberlist, noMemberlist],
+  ] as const) {
+    test(`${implementation.name}: wrong-key`, { skip }, async () => {
+      const lines = (await misconfigure(implementation, 0)).trim().split('\n')
+      const events = lines.map(
+        (text) => JSON.parse(text) as { process: number; line: { event?: string } },
+      )
+      const joined = events.filter(({ line }) => line.event === 'joined').map((one) => one.process)
+      // Process 3 has the wrong key, and process 4 replaces it.
+      assert.deepEqual([joined.includes(3), joined.includes(4)], [false, true])
+    })
+  }
+})
