@@ -1,9 +1,11 @@
 /** The cluster's size as its members see it: where the lines part, they disagree. */
+
 import { plural } from '../figures/format.ts'
 import type { ClusterSizes } from '../figures/views/cluster-sizes.ts'
 import type { Fault } from '../records/fault.ts'
 import { axisEnd, linearAxis, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
 import type { ColorName } from './palette.ts'
 import { shortNames } from './short-names.ts'
@@ -34,12 +36,15 @@ export function clusterSizeChart(
     title: 'Cluster size reported by members',
     summary: `The smallest view had ${least} of ${plural(members.length, 'member')}, including the observer.${faultSummary(faults)}`,
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: timeAxis(0, durationS),
-      yAxis: sizeAxis(least, members.length),
-      series: [...series, ...faultMarks(faults, shortNames(members), range)],
-    }),
+    option: titledOption(
+      { x: 'Time', y: 'Members seen alive' },
+      {
+        legend: legend(series),
+        xAxis: timeAxis(0, durationS),
+        yAxis: sizeAxis(least, members.length),
+        series: [...series, ...faultMarks(faults, shortNames(members), range)],
+      },
+    ),
     table: {
       columns: ['at', 'fewest', 'median', 'most'],
       rows: sizes.map(({ atS, least, median, most }) => [

@@ -4,7 +4,8 @@ import { plural } from '../figures/format.ts'
 import { changeIntervalText, changeText, isTooWide } from '../figures/metric-text.ts'
 import type { MetricComparison } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, color, fn, type Json } from './chart.ts'
 import { idOf } from './comparison-runs.ts'
 
 /** Undefined where runs are not paired, or the change is not a relative one. */
@@ -28,40 +29,43 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
       `${changeText(metric, change)} (95 % interval: ${changeIntervalText(metric, interval)}). ` +
       'Dashed lines are the margin.',
     heightPx: 280,
-    option: baseOption({
-      legend: { show: false },
-      grid: { left: 4, right: 18, top: 12, bottom: 8, outerBoundsMode: 'same' },
-      xAxis: {
-        type: 'category',
-        data: blocks.map(({ block }) => String(block)),
-        ...axisLook(),
-        splitLine: { show: false },
-      },
-      yAxis: fromAnywhere,
-      series: [
-        {
-          name: 'change',
-          type: 'line',
-          symbol: 'circle',
-          symbolSize: 8,
-          data: blocks.map((block) => round(block.change)),
-          lineStyle: { width: 1, opacity: 0.5 },
-          itemStyle: { color: color('first') },
-          tooltip: { valueFormatter: fn('percent') },
-          markArea: {
-            silent: true,
-            itemStyle: { color: color('first'), opacity: 0.15 },
-            data: band,
-          },
-          markLine: {
-            silent: true,
-            symbol: 'none',
-            label: { show: false },
-            data: [{ yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } }, ...ends],
-          },
+    option: titledOption(
+      { x: 'Block', y: 'Change from base' },
+      {
+        legend: { show: false },
+        grid: { left: 4, right: 18, top: 12, bottom: 8, outerBoundsMode: 'same' },
+        xAxis: {
+          type: 'category',
+          data: blocks.map(({ block }) => String(block)),
+          ...axisLook(),
+          splitLine: { show: false },
         },
-      ],
-    }),
+        yAxis: fromAnywhere,
+        series: [
+          {
+            name: 'change',
+            type: 'line',
+            symbol: 'circle',
+            symbolSize: 8,
+            data: blocks.map((block) => round(block.change)),
+            lineStyle: { width: 1, opacity: 0.5 },
+            itemStyle: { color: color('first') },
+            tooltip: { valueFormatter: fn('percent') },
+            markArea: {
+              silent: true,
+              itemStyle: { color: color('first'), opacity: 0.15 },
+              data: band,
+            },
+            markLine: {
+              silent: true,
+              symbol: 'none',
+              label: { show: false },
+              data: [{ yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } }, ...ends],
+            },
+          },
+        ],
+      },
+    ),
     table: {
       columns: ['block', 'change'],
       rows: blocks.map((block) => [String(block.block), changeText(metric, block.change)]),

@@ -1,10 +1,12 @@
 /** How the round trips of both sides are distributed: cumulated, and the tail by nines. All runs of a side together. */
+
 import type { Histogram } from 'hdr-histogram-js'
 import type { RunHistogram } from '../figures/comparison/shift-function.ts'
 import { formatDuration, plural } from '../figures/format.ts'
 import { mergeHistograms } from '../figures/latency/rtt-histogram.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 /** Of the runs of each side. */
 export type RttHistograms = {
@@ -54,15 +56,18 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
       `${plural(base.of.totalCount, 'round trip')} of the base and ${plural(candidate.of.totalCount, 'round trip')} of the candidate, all runs together. ` +
       'The curve further left is faster, provided that machine load was the same.',
     heightPx: 280,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: logDurationAxis(
-        logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 0.99)])),
-      ),
-      yAxis: { ...linearAxis('percent-short'), max: 1 },
-      tooltip: { trigger: 'item', confine: true },
-      series,
-    }),
+    option: titledOption(
+      { x: 'RTT (log scale)', y: 'Cumulative share' },
+      {
+        legend: legend(series),
+        xAxis: logDurationAxis(
+          logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 0.99)])),
+        ),
+        yAxis: { ...linearAxis('percent-short'), max: 1 },
+        tooltip: { trigger: 'item', confine: true },
+        series,
+      },
+    ),
     table: quantileTable(curves),
   }
 }
@@ -88,14 +93,17 @@ function tailChart(curves: readonly [Curve, Curve]): Chart {
     summary:
       'Each step to the right is ten times rarer. The right end rests on a few samples and varies even between identical builds.',
     heightPx: 280,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: tailAxis(nines),
-      yAxis: logDurationAxis(
-        logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 1 - 10 ** -nines)])),
-      ),
-      series,
-    }),
+    option: titledOption(
+      { x: 'Percentile', y: 'RTT (log scale)' },
+      {
+        legend: legend(series),
+        xAxis: tailAxis(nines),
+        yAxis: logDurationAxis(
+          logRange(curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 1 - 10 ** -nines)])),
+        ),
+        series,
+      },
+    ),
     table: quantileTable(curves),
   }
 }

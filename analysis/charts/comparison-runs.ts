@@ -5,7 +5,8 @@ import { plural } from '../figures/format.ts'
 import { metricText } from '../figures/metric-text.ts'
 import type { CompareOptions, MetricComparison, RunValues, Side } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 export type Sides = { readonly base: Side; readonly candidate: Side }
 
@@ -57,22 +58,25 @@ export function runsChart(
         ? 'Runs are in measurement order. When both sides move together, the cause is the machine.'
         : 'The measurement order is unknown, so runs are shown side by side.'),
     heightPx: 280,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: {
-        type: 'value',
-        min: 0,
-        max: Math.max(1, ...all.map(({ place }) => place)) + 1,
-        minInterval: 1,
-        ...axisLook(),
-        splitLine: { show: false },
-        axisLine: { show: true, lineStyle: { color: color('grid') } },
-        axisLabel: { show: false },
+    option: titledOption(
+      { x: 'Run', y: metric.title },
+      {
+        legend: legend(series),
+        xAxis: {
+          type: 'value',
+          min: 0,
+          max: Math.max(1, ...all.map(({ place }) => place)) + 1,
+          minInterval: 1,
+          ...axisLook(),
+          splitLine: { show: false },
+          axisLine: { show: true, lineStyle: { color: color('grid') } },
+          axisLabel: { show: false },
+        },
+        yAxis: { ...fromAnywhere, scale: true },
+        tooltip: { trigger: 'item', confine: true },
+        series,
       },
-      yAxis: { ...fromAnywhere, scale: true },
-      tooltip: { trigger: 'item', confine: true },
-      series,
-    }),
+    ),
     table: {
       columns: ['run', 'side', 'block', metric.title],
       rows: all.map(({ run, value }) => [

@@ -1,9 +1,11 @@
 /** The quantile-difference plot: how much slower or faster each quantile is, with its band over runs. */
+
 import type { ShiftFunction, ShiftPoint } from '../figures/comparison/shift-function.ts'
 import { formatDuration } from '../figures/format.ts'
 import { changeIntervalText, changeText } from '../figures/metric-text.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 const RELATIVE = { scale: 'ratio', unit: 'seconds' } as const
 
@@ -46,18 +48,21 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
           : 'Too few runs for bands. ') +
         `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isCut ? ' Bands that reach the edge are truncated.' : ''}`,
       heightPx: 280,
-      option: baseOption({
-        legend: legend(hasBands ? series.slice(1) : series.slice(2)),
-        xAxis: {
-          type: 'category',
-          boundaryGap: false,
-          data: points.map(({ quantile }) => nameOf(quantile)),
-          ...axisLook(),
-          splitLine: { show: false },
+      option: titledOption(
+        { x: 'Percentile', y: 'Change in RTT' },
+        {
+          legend: legend(hasBands ? series.slice(1) : series.slice(2)),
+          xAxis: {
+            type: 'category',
+            boundaryGap: false,
+            data: points.map(({ quantile }) => nameOf(quantile)),
+            ...axisLook(),
+            splitLine: { show: false },
+          },
+          yAxis: { ...fromAnywhere, scale: true },
+          series: hasBands ? series : series.slice(2),
         },
-        yAxis: { ...fromAnywhere, scale: true },
-        series: hasBands ? series : series.slice(2),
-      }),
+      ),
       table: {
         columns: ['quantile', 'base', 'candidate', 'change', '95 % band'],
         rows: points.map(({ quantile, baseS, candidateS, change, changeBand }) => [

@@ -1,9 +1,11 @@
 /** How soon crashes were noticed: the measured times as steps, over what the protocol promises. */
+
 import { checkDetection } from '../figures/detection/agreement.ts'
 import { formatDuration, formatPercent, plural } from '../figures/format.ts'
 import type { Detection, RunRecord } from '../records/run-record.ts'
 import { axisEnd, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 const THEORY_POINTS = 120
 
@@ -70,17 +72,20 @@ export function detectionChart(
     title: 'Time to detection',
     summary: `Share of ${plural(crashes.length, 'crash', 'crashes')} noticed within a time. ${agreementText(check)}`,
     heightPx: 320,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: {
-        ...linearAxis('duration-short'),
-        max: longestS,
-        splitLine: { show: false },
-        axisPointer: { label: { formatter: fn('duration') } },
+    option: titledOption(
+      { x: 'Time since the crash', y: 'Share of crashes' },
+      {
+        legend: legend(series),
+        xAxis: {
+          ...linearAxis('duration-short'),
+          max: longestS,
+          splitLine: { show: false },
+          axisPointer: { label: { formatter: fn('duration') } },
+        },
+        yAxis: { ...linearAxis('percent-short'), max: 1 },
+        series,
       },
-      yAxis: { ...linearAxis('percent-short'), max: 1 },
-      series,
-    }),
+    ),
     table: crashTable(crashes),
   }
 }

@@ -6,8 +6,8 @@ import { withinOthers } from '../figures/history/strays.ts'
 import { changeText, extentText, metricText, rangeText } from '../figures/metric-text.ts'
 import type { Quantity } from '../records/quantity.ts'
 import { axisLook, round } from './axes.ts'
+import { titledOption } from './axis-titles.ts'
 import {
-  baseOption,
   type Chart,
   type ChartOption,
   color,
@@ -39,19 +39,22 @@ export function historyChart(history: History, series: HistorySeries): Chart {
     title: series.title === series.id ? series.id : `${series.title} (${series.id})`,
     summary: summarize(history, series),
     heightPx: 320,
-    option: baseOption({
-      legend: legend(drawn),
-      xAxis: {
-        type: 'category',
-        data: points.map(({ label }) => label),
-        ...axisLook(),
-        splitLine: { show: false },
-        axisLine: { show: true, lineStyle: { color: color('grid') } },
-        axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
+    option: titledOption(
+      { x: history.order === 'commits' ? 'Commit' : 'Run', y: series.title },
+      {
+        legend: legend(drawn),
+        xAxis: {
+          type: 'category',
+          data: points.map(({ label }) => label),
+          ...axisLook(),
+          splitLine: { show: false },
+          axisLine: { show: true, lineStyle: { color: color('grid') } },
+          axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
+        },
+        yAxis: valueAxis(series),
+        series: drawn,
       },
-      yAxis: valueAxis(series),
-      series: drawn,
-    }),
+    ),
     table: pointTable(history, series),
   }
 }

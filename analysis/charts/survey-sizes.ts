@@ -1,10 +1,12 @@
 /** The cluster's size as its members see it, over all runs of a survey. */
+
 import { formatNumber, formatPercent, plural } from '../figures/format.ts'
 import type { MeasuredPoint } from '../figures/survey.ts'
 import { changesOf } from '../figures/views/cluster-sizes.ts'
 import { type SizesOverRuns, sizesOverRuns } from '../figures/views/sizes-over-runs.ts'
 import { linearAxis, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, fn, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, fn, legend } from './chart.ts'
 import { axisStart, sizeAxis, sizeLine } from './cluster-size.ts'
 import { HUES } from './speed-and-mistakes.ts'
 
@@ -96,12 +98,15 @@ function chartOf(
     title: 'Cluster size reported by members',
     summary,
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: timeAxis(0, endOf(sizes)),
-      yAxis,
-      series: [...series],
-    }),
+    option: titledOption(
+      { x: 'Time', y: 'Members seen alive' },
+      {
+        legend: legend(series),
+        xAxis: timeAxis(0, endOf(sizes)),
+        yAxis,
+        series: [...series],
+      },
+    ),
     table,
   }
 }

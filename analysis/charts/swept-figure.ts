@@ -1,9 +1,11 @@
 /** One figure over the values of a flag that were tried: a line for each implementation and each other setting. */
+
 import type { RunsFigure, RunsFigureName } from '../figures/repeated-runs.ts'
 import { figureText } from '../figures/runs-figure-text.ts'
 import type { MeasuredPoint } from '../figures/survey.ts'
 import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { HUES } from './speed-and-mistakes.ts'
 
 const AXES = { seconds: 'duration-short', count: 'number', bytes: 'bytes-short' } as const
@@ -60,12 +62,15 @@ export function sweptFigureChart(
     title: `${name.charAt(0).toUpperCase()}${name.slice(1)}, by ${flag}`,
     summary: 'Means over runs, with 95 % intervals.',
     heightPx: 260,
-    option: baseOption({
-      legend: legend(series.filter(({ type }) => type === 'line')),
-      xAxis: { type: 'category', data: values, ...axisLook(), splitLine: { show: false } },
-      yAxis: { ...linearAxis(AXES[unit]), max: round(axisEnd(most)) },
-      series,
-    }),
+    option: titledOption(
+      { x: flag, y: short },
+      {
+        legend: legend(series.filter(({ type }) => type === 'line')),
+        xAxis: { type: 'category', data: values, ...axisLook(), splitLine: { show: false } },
+        yAxis: { ...linearAxis(AXES[unit]), max: round(axisEnd(most)) },
+        series,
+      },
+    ),
     table: {
       columns: [flag, '', 'mean', '95 %'],
       rows: told.map(({ point, figure }) => {

@@ -60,8 +60,7 @@ function when(holds: boolean, code: string, message: string, advice: string): Wa
 
 function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
   return when(
-    // A cluster that failed to form has a warning of its own.
-    outcome === 'interrupted' || (outcome === 'failed' && durationS > 0),
+    outcome !== 'complete',
     `run-${outcome}`,
     `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
     'What was measured until then is whole; run it again for the rest.',

@@ -8,7 +8,7 @@ export function countDownFrom(remainingS: number | undefined): void {
   const endsAtMs = performance.now() + remainingS * 1000
   const tick = () => {
     const seconds = Math.max(0, Math.ceil((endsAtMs - performance.now()) / 1000))
-    label.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} remaining`
+    label.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} left`
   }
   tick()
   timer = setInterval(tick, 250)

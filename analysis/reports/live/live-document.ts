@@ -138,7 +138,7 @@ function crashesOf({ detection, members }: LiveState): Table | undefined {
       { text: short(member), leadsTo: evidencePath(member) },
       ...[firstSuspectS, firstDeadS, allDeadS].map(after),
     ])
-  const columns = ['crashed', 'suspected after', 'declared dead after', 'full detection']
+  const columns = ['crashed', 'suspected after', 'dead after', 'full detection']
   return tableOf('Crash detection times', { columns, rows })
 }
 

@@ -45,9 +45,10 @@ const STYLE = `
 :is(.hands, #about) > button { cursor: pointer; }
 :is(.hands, #about) > button:hover { border-color: var(--first); }
 .hands [data-deed=crash] { color: var(--bad); font-weight: 600; }
-.hands [data-deed=finish] { font-weight: 600; }
+.hands [data-deed=finish] { font-weight: 600; cursor: pointer; }
 .hands :disabled { opacity: .5; pointer-events: none; }
-#remaining { margin-left: auto; color: var(--muted); font-variant-numeric: tabular-nums; }
+.finish { margin-left: auto; white-space: nowrap; }
+#remaining { margin-right: .3rem; color: var(--muted); font-variant-numeric: tabular-nums; }
 .hands input { width: 4rem; padding: .35rem .4rem; }
 .hands ul { display: flex; flex-wrap: wrap; gap: .4rem; flex-basis: 100%; margin: 0; padding: 0; list-style: none; }
 .hands li { background: var(--attention-tint); border-radius: 7px; padding: .2rem .2rem .2rem .7rem; }
@@ -78,8 +79,8 @@ ${DEEDS.map(([deed, name]) => html`<button type="button" data-deed="${deed}">${n
 <label>Loss <input id="loss" type="number" min="0" max="100" step="1" value="0"> %</label>
 <label>Delay <input id="delay" type="number" min="0" max="5000" step="5" value="0"> ms</label>
 <a href="scenario.ts" download>Save scenario</a>
-<span id="remaining" role="timer"></span>
-<button type="button" data-deed="finish" title="End the run now and show its report">Finish</button>
+<span class="finish"><span id="remaining" role="timer"></span>
+<button type="button" data-deed="finish" title="End the run now and show its report">Finish</button></span>
 <ul id="under-way"></ul>
 <p role="status" id="problem"></p>
 </form>`

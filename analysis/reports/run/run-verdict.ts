@@ -100,5 +100,5 @@ export function subjectOf({ config, durationS, implementation, world }: RunRecor
 }
 
 function allOf(crashes: number): string {
-  return crashes === 1 ? 'the crash' : crashes === 2 ? 'both crashes' : `all ${crashes} crashes`
+  return crashes === 1 ? 'the crash was' : crashes === 2 ? 'both crashes' : `all ${crashes} crashes`
 }
