@@ -36,7 +36,7 @@ export type ClusterOptions = {
 
 export function launchOptions(
   { name = 'swimbench', seed, reportMs, program, ...shared }: ClusterOptions,
-  own: Pick<LaunchOptions, 'number' | 'addresses' | 'join' | 'run'>,
+  own: Pick<LaunchOptions, 'number' | 'addresses' | 'join' | 'run' | 'overrides'>,
 ): LaunchOptions {
   return {
     ...shared,

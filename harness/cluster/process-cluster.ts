@@ -6,6 +6,7 @@ import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
 import type { Cluster } from './cluster.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
+import type { MemberOverrides } from './implementations/implementation.ts'
 import { inParallel } from './in-parallel.ts'
 import { Incarnations } from './incarnations.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
@@ -138,6 +139,10 @@ export class ProcessCluster implements Cluster {
     return this.#place.disturb
   }
 
+  get overridable(): Cluster['overridable'] {
+    return this.processes[0]?.program.overridable
+  }
+
   get slots(): readonly Slot[] {
     return [...this.#slots.values()]
   }
@@ -192,10 +197,10 @@ export class ProcessCluster implements Cluster {
     return toldAtNs
   }
 
-  async restart(member: string): Promise<void> {
+  async restart(member: string, overrides?: MemberOverrides): Promise<void> {
     const slot = this.#slot(member)
     if (isRunning(slot)) throw new UserError(`${member} is running`, { exitCode: 2 })
-    slot.process = await this.#launch([member])
+    slot.process = await this.#launch([member], undefined, overrides)
     slot.hasLeft = false
     await slot.process.ready(READY_DEADLINE_MS)
   }
@@ -263,12 +268,14 @@ export class ProcessCluster implements Cluster {
   async #launch(
     addresses: readonly string[],
     seeds = seedsFor(addresses, this.slots),
+    overrides?: MemberOverrides,
   ): Promise<LaunchedProcess> {
     const run = this.#place.at(addresses[0] ?? '')
     const options = launchOptions(this.#options, {
       number: this.#launches++,
       addresses,
       join: seeds,
+      overrides,
       run,
     })
     const started = await LaunchedProcess.start(options, {
