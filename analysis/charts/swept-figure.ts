@@ -23,7 +23,7 @@ export function sweptFigureChart(
   const values = [...new Set(told.map(({ point }) => point.settings[flag] ?? ''))]
   const [first] = told
   if (first === undefined || values.length < 2) return undefined
-  const { name, unit } = first.figure
+  const { name, short, unit } = first.figure
   const lineOf = ({ side, settings }: MeasuredPoint) =>
     [
       side,
