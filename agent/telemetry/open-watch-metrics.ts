@@ -1,16 +1,13 @@
-/** The door to `watch-metrics.ts`, which is loaded when somebody wants metrics: that takes half a second. */
-import type { Environment } from './environment.ts'
-import { isTelemetryWanted } from './environment.ts'
+/** Loads `watch-metrics.ts` only when metrics are wanted, because that takes half a second. */
+import { exportersOf } from './environment.ts'
 import type { WatchMetrics, WatchMetricsOptions } from './watch-metrics.ts'
 
-/** Undefined where nobody wants any. Rejects where the port is taken. */
+/** Resolves to undefined if no destination is configured. Rejects if the port is in use. */
 export async function openWatchMetrics(
-  options: Omit<WatchMetricsOptions, 'isExported'> & { readonly environment: Environment },
+  options: Omit<WatchMetricsOptions, 'isExported'>,
 ): Promise<WatchMetrics | undefined> {
-  const { environment, ...rest } = options
-  const isExported =
-    isTelemetryWanted(environment) && environment['OTEL_METRICS_EXPORTER'] !== 'none'
+  const isExported = exportersOf(options.environment, 'metrics').length > 0
   if (!isExported && options.prometheus === undefined) return undefined
   const { startWatchMetrics } = await import('./watch-metrics.ts')
-  return startWatchMetrics({ ...rest, isExported })
+  return startWatchMetrics({ ...options, isExported })
 }

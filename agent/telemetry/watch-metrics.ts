@@ -1,21 +1,28 @@
-/**
- * Metrics of members that somebody watches from outside, by their packets: for Prometheus, and for wherever the standard
- * `OTEL_*` variables say. Labels have few values, however many members there are.
- */
-import { context, type Meter, metrics, propagation, trace } from '@opentelemetry/api'
+/** The metrics of `watch`, for Prometheus and the `OTEL_*` exporters. No label grows with the cluster. */
+import type { Meter } from '@opentelemetry/api'
 import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
-import { defaultResource, envDetector, resourceFromAttributes } from '@opentelemetry/resources'
+import {
+  defaultResource,
+  detectResources,
+  envDetector,
+  resourceFromAttributes,
+} from '@opentelemetry/resources'
 import { MeterProvider } from '@opentelemetry/sdk-metrics'
-import { NodeSDK } from '@opentelemetry/sdk-node'
 import { ATTRIBUTES, METRIC_NAMES, WATCHER_NAME } from './attributes.ts'
+import type { Environment } from './environment.ts'
+import { metricReaders } from './metric-readers.ts'
 
-/** Seen from this host: what a member of it did, what was done to one, or what others do among themselves. */
+/** `made` by a member on this host, `got` by one, or between members `elsewhere`. */
 export type Side = 'made' | 'got' | 'elsewhere'
 
 export type Standing = {
   readonly byState: Readonly<Record<string, number>>
   readonly understood: number
   readonly unread: number
+  /** Probes so far, by side and outcome. */
+  readonly probes?: Readonly<Record<Side, Readonly<Record<string, number>>>>
+  /** Ongoing findings by cause. */
+  readonly findings?: Readonly<Record<string, number>>
 }
 
 export interface WatchMetrics {
@@ -28,97 +35,105 @@ export interface WatchMetrics {
 export type WatchMetricsOptions = {
   /** Where Prometheus may fetch them. */
   readonly prometheus: { readonly host: string; readonly port: number } | undefined
-  /** Whether the `OTEL_*` variables name somebody who is to get them. */
+  /** Whether the `OTEL_*` variables select an exporter. */
   readonly isExported: boolean
+  readonly environment: Environment
+  readonly onProblem?: (message: string) => void
   readonly version: string
   readonly standing: () => Standing
 }
 
+const SIDES: readonly Side[] = ['made', 'got', 'elsewhere']
+const CAUSE = 'swim.cause'
 const END_MS_MAX = 1000
-/** In seconds: round trips within a rack, between continents, and what is no answer any more. */
+/** In seconds: round trips within a rack, between continents, and timeouts. */
 const BUCKETS = [
   ...[0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01],
   ...[0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5],
 ]
 
 export async function startWatchMetrics(options: WatchMetricsOptions): Promise<WatchMetrics> {
-  const { prometheus, isExported, version, standing } = options
-  const resource = defaultResource().merge(
-    resourceFromAttributes({
-      [ATTRIBUTES.serviceName]: WATCHER_NAME,
-      [ATTRIBUTES.serviceVersion]: version,
-    }),
-  )
-  const meters: Meter[] = []
-  const ends: (() => Promise<void>)[] = []
-  if (prometheus !== undefined) {
-    const exporter = new PrometheusExporter({
-      ...prometheus,
-      preventServerStart: true,
-      withoutScopeInfo: true,
-    })
-    await exporter.startServer()
-    const provider = new MeterProvider({ resource, readers: [exporter] })
-    meters.push(provider.getMeter(WATCHER_NAME, version))
-    ends.push(() => provider.shutdown())
-  }
-  if (isExported) {
-    const sdk = new NodeSDK({
-      ...{ resource, resourceDetectors: [envDetector] },
-      ...{ spanProcessors: [], logRecordProcessors: [], instrumentations: [] },
-    })
-    sdk.start()
-    meters.push(metrics.getMeter(WATCHER_NAME, version))
-    for (const api of [trace, metrics, context, propagation]) api.disable()
-    ends.push(() => sdk.shutdown())
-  }
-  const instruments = meters.map((meter) => instrumentsOf(meter, standing))
+  const { prometheus, isExported, environment, version, standing, onProblem = () => {} } = options
+  const resource = defaultResource()
+    .merge(
+      resourceFromAttributes({
+        [ATTRIBUTES.serviceName]: WATCHER_NAME,
+        [ATTRIBUTES.serviceVersion]: version,
+      }),
+    )
+    .merge(detectResources({ detectors: [envDetector] }))
+  const server =
+    prometheus &&
+    new PrometheusExporter({ ...prometheus, preventServerStart: true, withoutScopeInfo: true })
+  await server?.startServer()
+  const readers = [
+    ...(server ? [server] : []),
+    ...(isExported ? metricReaders(environment, onProblem) : []),
+  ]
+  const provider = new MeterProvider({ resource, readers })
+  const meter = provider.getMeter(WATCHER_NAME, version)
+  observeStanding(meter, standing)
+  const duration = meter.createHistogram(METRIC_NAMES.probeDuration, {
+    unit: 's',
+    description: 'Time from a ping to its first ack, or to the next ping if there was none',
+    advice: { explicitBucketBoundaries: BUCKETS },
+  })
+  const accusations = meter.createCounter(METRIC_NAMES.accusations, {
+    unit: '{accusation}',
+    description: 'Suspicions raised and deaths declared',
+  })
+  const count = (side: Side, state: string, amount: number) =>
+    accusations.add(amount, { [ATTRIBUTES.side]: side, [ATTRIBUTES.memberState]: state })
+  // PromQL's increase() misses the first event of a series that starts at 1.
+  for (const side of SIDES) for (const state of ['suspect', 'dead']) count(side, state, 0)
   return {
-    cycle(side, outcome, seconds) {
-      const labels = { [ATTRIBUTES.side]: side, [ATTRIBUTES.outcome]: outcome }
-      for (const { duration } of instruments) duration.record(seconds, labels)
-    },
-    accusation(side, state) {
-      const labels = { [ATTRIBUTES.side]: side, [ATTRIBUTES.memberState]: state }
-      for (const { accusations } of instruments) accusations.add(1, labels)
-    },
+    cycle: (side, outcome, seconds) =>
+      duration.record(seconds, { [ATTRIBUTES.side]: side, [ATTRIBUTES.outcome]: outcome }),
+    accusation: (side, state) => count(side, state, 1),
     async shutdown() {
-      const ended = Promise.allSettled(ends.map((end) => end()))
-      // A collector that is gone is asked for seconds; nobody waits for that.
-      await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, END_MS_MAX))])
+      // An unreachable collector is retried for seconds; do not wait for that.
+      const { promise: timeout, resolve } = Promise.withResolvers<void>()
+      const timer = setTimeout(resolve, END_MS_MAX)
+      await Promise.race([Promise.allSettled([provider.shutdown()]), timeout])
+      clearTimeout(timer)
     },
   }
 }
 
-function instrumentsOf(meter: Meter, standing: () => Standing) {
+function observeStanding(meter: Meter, standing: () => Standing): void {
   const members = meter.createObservableGauge(METRIC_NAMES.members, {
     unit: '{member}',
-    description: 'Members by what was last said of them',
+    description: 'Members by their last gossiped state',
   })
   const packets = meter.createObservableCounter(METRIC_NAMES.packets, {
     unit: '{packet}',
-    description: 'Datagrams, by whether they could be read',
+    description: 'Datagrams, by whether they could be decoded',
+  })
+  const probes = meter.createObservableCounter('swim.probes', {
+    unit: '{probe}',
+    description: 'Probes by outcome',
+  })
+  const findings = meter.createObservableGauge('swim.findings', {
+    unit: '{finding}',
+    description: 'Ongoing problems by diagnosed cause',
   })
   meter.addBatchObservableCallback(
     (result) => {
-      const { byState, understood, unread } = standing()
-      for (const [state, count] of Object.entries(byState)) {
+      const now = standing()
+      for (const [state, count] of Object.entries(now.byState)) {
         result.observe(members, count, { [ATTRIBUTES.memberState]: state })
       }
-      result.observe(packets, understood, { [ATTRIBUTES.isRead]: true })
-      result.observe(packets, unread, { [ATTRIBUTES.isRead]: false })
+      for (const [cause, count] of Object.entries(now.findings ?? {})) {
+        result.observe(findings, count, { [CAUSE]: cause })
+      }
+      for (const side of SIDES) {
+        for (const [outcome, count] of Object.entries(now.probes?.[side] ?? {})) {
+          result.observe(probes, count, { [ATTRIBUTES.side]: side, [ATTRIBUTES.outcome]: outcome })
+        }
+      }
+      result.observe(packets, now.understood, { [ATTRIBUTES.isRead]: true })
+      result.observe(packets, now.unread, { [ATTRIBUTES.isRead]: false })
     },
-    [members, packets],
+    [members, packets, probes, findings],
   )
-  return {
-    duration: meter.createHistogram(METRIC_NAMES.probeDuration, {
-      unit: 's',
-      description: 'From a ping to its answer, or to the next ping where there was none',
-      advice: { explicitBucketBoundaries: BUCKETS },
-    }),
-    accusations: meter.createCounter(METRIC_NAMES.accusations, {
-      unit: '{accusation}',
-      description: 'Members that others took for suspect or dead',
-    }),
-  }
 }

@@ -57,6 +57,15 @@ export class MemberTable {
     return new Map(recent.map(({ address, status }) => [address, status]))
   }
 
+  addressOf(key: string): string {
+    return this.#members.get(key)?.address ?? key
+  }
+
+  /** How many members have reported its current suspicion or death. */
+  reporterCount(key: string): number {
+    return this.#members.get(key)?.failure?.reporters.size ?? 0
+  }
+
   see(key: string, address: string, nowNs: number): Member {
     const member =
       this.#members.get(key) ??
@@ -141,8 +150,7 @@ export class MemberTable {
     const wasConfirmation = reporters.get(observer)
     if (wasConfirmation === false || wasConfirmation === isConfirmation) return
     reporters.set(observer, isConfirmation)
-    const suspicion = { kind: 'suspicion', observer, subject, incarnation, isConfirmation } as const
-    this.#report(suspicion, seen)
+    this.#report({ kind: 'suspicion', observer, subject, incarnation, isConfirmation }, seen)
   }
 
   #restart(subject: string, member: Member, seen: Sighting): void {

@@ -175,6 +175,7 @@ export class PacketObserver {
     if (name) this.#names.mention(from, name, to, seen)
     this.members.see(name || to, to, seen.sentNs)
     if (decoder.countsPings) this.members.countPing(source?.name ?? from, from, sequence, seen)
+    else this.members.see(from, from, seen.sentNs)
     this.probes.ping(from, to, message, seen)
   }
 

@@ -1,56 +1,70 @@
-/** Shows what members think of each other while they are watched: a line for each accusation, and a count of the rest. */
+/** The terminal output of `watch`: a line for each suspicion, death and recovery, and a status line. */
+import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
+import { MEMBERS_MAX } from '../../../analysis/diagnosis/packets/evidence.ts'
 import { formatCount, plural } from '../../../analysis/figures/format.ts'
-import type { ViewChange } from '../../../analysis/records/view-change.ts'
-import type { SeenCycle } from '../../inspect/explain/packet-story.ts'
+import { printable } from '../../../analysis/figures/printable.ts'
+import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
+import { timeText } from '../../../analysis/reports/diagnosis/time-text.ts'
+import type { Watcher } from '../../inspect/watch/watcher.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
-import { clockTime, memberChange } from './member-change.ts'
+import { memberChange } from './member-change.ts'
 
-/** Whoever reads cannot follow more; the explanation at the end has all. */
+/** The final report has the rest. */
 const LINES_A_SECOND_MAX = 10
 
-export function watchDisplay(stream: LiveStream, port: number) {
-  const live = new LiveLine(stream)
-  const members = new Set<string>()
-  /** Who was accused, and not seen alive since. */
-  const doubted = new Set<string>()
-  const seen = { accusations: 0, second: 0, lines: 0, pings: 0, unanswered: 0 }
-  const isTold = (atS: number) => {
-    const second = Math.floor(atS)
-    if (second !== seen.second) Object.assign(seen, { second, lines: 0 })
-    seen.lines += 1
-    return seen.lines <= LINES_A_SECOND_MAX
+export class WatchDisplay implements Watcher, Disposable {
+  readonly #live: LiveLine
+  /** Members whose return is worth a line. */
+  readonly #absent = new RecentMap<string, true>(MEMBERS_MAX)
+  readonly #counts = { probes: 0, failed: 0, suspicions: 0 }
+  #lines = 0
+
+  constructor(stream: LiveStream, port: number) {
+    this.#live = new LiveLine(stream)
+    this.note(`Watching port ${port}. Press Ctrl-C to stop and see the diagnosis.`)
   }
-  live.note(`Watching port ${port}. Ctrl-C ends it, and explains what was seen.`)
-  return {
-    onChange({ agent, member, status, by, atS }: ViewChange): void {
-      members.add(agent).add(member)
-      if (status === 'alive') {
-        if (!doubted.delete(member)) return
-      } else {
-        doubted.add(member)
-        seen.accusations += 1
-      }
-      if (!isTold(atS)) return
-      const accuser = by === null ? {} : { by }
-      const change = { event: 'member', agent, timeNs: 0, peer: member, state: status } as const
-      const time = clockTime(new Date(atS * 1000))
-      live.note([`${time}  ${agent}: `, ...memberChange({ ...change, ...accuser })])
-    },
-    onCycle({ agent, target, outcome }: SeenCycle): void {
-      members.add(agent).add(target)
-      seen.pings += 1
-      if (outcome === 'timed-out') seen.unanswered += 1
-    },
-    onPiece(): void {
-      const { pings, unanswered, accusations } = seen
-      const parts = [
-        `${plural(members.size, 'member')} seen`,
-        `${plural(pings, 'ping')}, ${formatCount(unanswered)} without an answer`,
-        `${formatCount(accusations)} changes for the worse`,
-      ]
-      live.redraw((_, columns) => parts.join(' · ').slice(0, columns))
-    },
-    note: (text: string) => live.note(text),
-    [Symbol.dispose]: () => live.close(),
+
+  onObservation(observation: Observation): void {
+    if (observation.kind === 'probe') {
+      this.#counts.probes += 1
+      if (observation.outcome !== 'acked') this.#counts.failed += 1
+    } else if (observation.kind === 'suspicion' && !observation.isConfirmation) {
+      this.#counts.suspicions += 1
+      this.#showChange(observation, 'suspect')
+    } else if (observation.kind === 'membership' && observation.state !== 'gone') {
+      this.#showChange(observation, observation.state)
+    }
+  }
+
+  onTick(members: number): void {
+    const { probes, failed, suspicions } = this.#counts
+    const parts = [
+      plural(members, 'member'),
+      `${plural(probes, 'probe')}, ${formatCount(failed)} without a direct ack`,
+      plural(suspicions, 'suspicion'),
+    ]
+    this.#lines = 0
+    this.#live.redraw((_, columns) => parts.join(' · ').slice(0, columns))
+  }
+
+  note(text: string): void {
+    this.#live.note(text)
+  }
+
+  [Symbol.dispose](): void {
+    this.#live.close()
+  }
+
+  #showChange(
+    { observer, subject, atS }: Observation,
+    state: Parameters<typeof memberChange>[0]['state'],
+  ): void {
+    if (state !== 'alive') this.#absent.set(subject, true)
+    else if (this.#absent.get(subject)) this.#absent.delete(subject)
+    else return
+    if (++this.#lines > LINES_A_SECOND_MAX) return
+    const [agent, peer] = [printable(observer), printable(subject)]
+    const change = memberChange({ event: 'member', agent, timeNs: 0, peer, state })
+    this.#live.note([`${timeText(atS, { clock: 'utc' })}  ${agent}: `, ...change])
   }
 }

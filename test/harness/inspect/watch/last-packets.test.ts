@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { PacketFileParser } from '../../../../analysis/index.ts'
-import { LastPackets } from '../../../../harness/inspect/explain/last-packets.ts'
+import { LastPackets } from '../../../../harness/inspect/watch/last-packets.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const CAPTURE = new URL('../../../fixtures/flapping/tcpdump-any.pcap.gz', import.meta.url)

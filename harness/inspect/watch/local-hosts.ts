@@ -1,0 +1,111 @@
+/** Decides which members are on this host: at one of its addresses, or in a container or pod that it routes for. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { BlockList, isIP } from 'node:net'
+import { networkInterfaces } from 'node:os'
+import type { Side } from '../../../agent/telemetry/watch-metrics.ts'
+import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
+import { UserError } from '../../machine/errors.ts'
+
+export type Subnet = { readonly address: string; readonly prefix: number }
+type Route = Subnet & { readonly device: string; readonly hasGateway: boolean }
+
+const [REMOTE, BEHIND, OWN] = [0, 1, 2]
+const CACHED_MAX = 4096
+const RTF_GATEWAY = 2
+
+export class LocalHosts {
+  readonly #own: ReadonlySet<string>
+  readonly #behind = new BlockList()
+  readonly #nearness = new RecentMap<string, number>(CACHED_MAX)
+
+  constructor(own: readonly string[], behind: readonly Subnet[]) {
+    this.#own = new Set(own)
+    for (const { address, prefix } of behind)
+      this.#behind.addSubnet(address, prefix, familyOf(address))
+  }
+
+  /** `subnets` replace those in the routing table. */
+  static discover(subnets: readonly Subnet[]): LocalHosts {
+    const own = Object.values(networkInterfaces()).flatMap((all = []) =>
+      all.map(({ address }) => address),
+    )
+    const behind = subnets.length > 0 ? subnets : podSubnets(textOf('/proc/net/route'), leavesHost)
+    return new LocalHosts(own, behind)
+  }
+
+  /** For a probe or suspicion by `observer` of `subject`. */
+  sideOf(observer: string, subject: string): Side {
+    const nearness = this.#nearnessOf(observer)
+    if (this.#nearnessOf(subject) > nearness) return 'got'
+    return nearness === REMOTE ? 'elsewhere' : 'made'
+  }
+
+  #nearnessOf(member: string): number {
+    const cached = this.#nearness.get(member)
+    if (cached !== undefined) return cached
+    const host = hostOf(member).replace(/^\[|\]$/g, '')
+    const isBehind =
+      isIP(host) !== 0 && (host.startsWith('127.') || this.#behind.check(host, familyOf(host)))
+    return this.#nearness.set(member, this.#own.has(host) ? OWN : isBehind ? BEHIND : REMOTE)
+  }
+}
+
+export function parseSubnet(text: string): Subnet {
+  const [, address = '', digits] = /^([^/]+)(?:\/(\d+))?$/.exec(text.trim()) ?? []
+  const bits = isIP(address) === 6 ? 128 : 32
+  const prefix = Number(digits ?? bits)
+  if (isIP(address) !== 0 && prefix <= bits) return { address, prefix }
+  throw new UserError(`--local: ${text} is not a valid address or subnet`, {
+    suggestion: 'Use CIDR notation, such as 10.244.1.0/24.',
+    exitCode: 2,
+  })
+}
+
+/** The subnets in /proc/net/route that are attached to devices without a gateway or a path off the host. */
+export function podSubnets(table: string, isUplink: (device: string) => boolean): Subnet[] {
+  const routes = table.trim().split('\n').slice(1).map(parseRoute)
+  const byDevice = [...Map.groupBy(routes, ({ device }) => device)]
+  // A host with one device routes for nobody.
+  if (byDevice.length < 2) return []
+  return byDevice
+    .filter(
+      ([device, own]) =>
+        own.every(({ hasGateway, prefix }) => !hasGateway && prefix > 0) && !isUplink(device),
+    )
+    .flatMap(([, own]) => own.map(({ address, prefix }) => ({ address, prefix })))
+}
+
+function parseRoute(line: string): Route {
+  const [device = '', destination = '', , flags = '', , , , mask = ''] = line.split(/\s+/)
+  return {
+    device,
+    address: Buffer.from(destination, 'hex').reverse().join('.'),
+    prefix: Number.parseInt(mask, 16).toString(2).replaceAll('0', '').length,
+    hasGateway: (Number.parseInt(flags, 16) & RTF_GATEWAY) !== 0,
+  }
+}
+
+/** Hardware, a tunnel, or a bridge, bond or VLAN on top of one. */
+function leavesHost(device: string): boolean {
+  const folder = `/sys/class/net/${device}`
+  try {
+    const isEthernet = readFileSync(`${folder}/type`, 'utf8').trim() === '1'
+    if (!isEthernet || /DEVTYPE=(?:vxlan|geneve)/.test(textOf(`${folder}/uevent`))) return true
+    return readdirSync(folder).some(
+      (name) =>
+        name === 'device' || (name.startsWith('lower_') && leavesHost(name.slice('lower_'.length))),
+    )
+  } catch {
+    // The device of a pod that has just ended.
+    return false
+  }
+}
+
+function textOf(path: string): string {
+  return existsSync(path) ? readFileSync(path, 'utf8') : ''
+}
+
+function familyOf(host: string): 'ipv4' | 'ipv6' {
+  return isIP(host) === 6 ? 'ipv6' : 'ipv4'
+}
