@@ -31,8 +31,10 @@ export function findCauses(investigation: Investigation): Causes {
   const { troubles, scattered } = locate(investigation, disruptions)
   const drafts = [...detected]
   const unclassified: (readonly Event[])[] = []
+  const hasFault = detected.length > 0 || troubles.some((one) => !isHearsay(one) && classify(one))
   for (const trouble of troubles) {
-    const draft = classify(trouble)
+    // Any fault sends a few outdated suspicions of healthy members through the cluster.
+    const draft = hasFault && isHearsay(trouble) ? undefined : classify(trouble)
     if (draft === undefined) unclassified.push(trouble.symptoms)
     else drafts.push(draft)
   }
@@ -63,6 +65,13 @@ function detect(investigation: Investigation): Draft[] {
       investigation.explain(symptoms)
       return { ...detection, cause, symptoms }
     }),
+  )
+}
+
+function isHearsay({ symptoms, history }: Trouble): boolean {
+  return (
+    symptoms.length <= 2 &&
+    symptoms.every((one) => one.signal === 'suspicion' && !history.isFirstHand(one))
   )
 }
 

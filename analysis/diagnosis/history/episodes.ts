@@ -14,6 +14,8 @@ export type Episode = {
   death: Event | undefined
   /** The most peer confirmations that any log reports. */
   confirmations: number
+  /** Whether a log shows its own suspicion timer expiring. Otherwise the logs learned of the death by gossip. */
+  hasTimeout: boolean
   /** The refutation, rejoin, restart or graceful leave that ended it. */
   end: Event | undefined
 }
@@ -98,8 +100,8 @@ class Tracker {
     const episode = (hasReturned ? undefined : this.#current(event)) ?? this.#open(event)
     episode.toS = event.atS
     this.#incarnation = event.value ?? this.#incarnation
-    // In a state sync, members restate a known death as a suspicion of their own.
-    if (event.traits.isLogged || episode.death === undefined) this.#report(episode, event)
+    if (episode.death === undefined || this.#history.isFirstHand(event))
+      this.#report(episode, event)
   }
 
   #declare(event: Event): void {
@@ -116,6 +118,7 @@ class Tracker {
     if (episode.end === undefined) episode.toS = atS
     this.#incarnation ??= event.value
     episode.death ??= event
+    episode.hasTimeout ||= isTimeout(event)
     if (traits.kind === 'membership') {
       episode.confirmations = Math.max(episode.confirmations, traits.confirmations ?? 0)
     }
@@ -188,6 +191,7 @@ class Tracker {
       suspicions: [],
       death: undefined,
       confirmations: 0,
+      hasTimeout: false,
       end: undefined,
     }
     this.episodes.push(episode)

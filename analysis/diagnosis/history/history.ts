@@ -21,6 +21,9 @@ const ORDER: Partial<Record<Signal, number>> = {
   'membership:alive': 6,
 }
 
+/** A probe takes several intervals when the member's local health is poor. */
+export const PROBE_S_MAX = 10
+
 export class History {
   readonly events: readonly Event[]
   readonly identities: Identities
@@ -72,6 +75,16 @@ export class History {
   of(member: string, span?: Span): readonly Event[] {
     const events = this.#byMember.get(member) ?? []
     return span === undefined ? events : during(events, span)
+  }
+
+  /** Whether a suspicion is known to stem from a failed probe. In a state sync, members also restate others' as their own. */
+  isFirstHand({ traits, observer, subject, atS }: Event): boolean {
+    if (traits.isLogged) return traits.kind === 'suspicion'
+    return this.of(observer, { fromS: atS - PROBE_S_MAX, toS: atS }).some(
+      (event) =>
+        event.subject === subject &&
+        (event.signal === 'probe:failed' || event.signal === 'ping-req'),
+    )
   }
 
   /** The default probe interval of the pool that the event belongs to. */

@@ -1,19 +1,10 @@
 /** Attributes failed probes, connections and deaths to members, before any rule names their cause. */
 import { durationOf } from '../history/episodes.ts'
-import {
-  append,
-  burstsOf,
-  byTime,
-  only,
-  overlaps,
-  peersIn,
-  spanOf,
-  widened,
-} from '../history/events.ts'
+import { append, burstsOf, byTime, overlaps, peersIn, spanOf, widened } from '../history/events.ts'
 import type { Event, Span } from '../model/event.ts'
 import { BULK, type Hub } from './hubs.ts'
 import { type Investigation, isFailure } from './investigation.ts'
-import { type Outages, takeOutages } from './outages.ts'
+import { hasLostAllPeers, type Outages, takeOutages } from './outages.ts'
 import { type Trouble, troubleOf } from './trouble.ts'
 
 export type Located = {
@@ -42,28 +33,56 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   dropAftermath(investigation, outages, disruptions)
   for (const burst of burstsOf(investigation.open().filter(isFailure), BURST_GAP_S)) {
     const [hub] = peersIn(burst, undefined).size > 3 ? hubs.find(burst) : []
-    if (hub !== undefined && hub.events.length >= BULK * burst.length) take(hub)
+    if (hub === undefined || hub.events.length < BULK * burst.length) continue
+    // The writer of a single log takes part in every failure, so one burst cannot single it out.
+    if (history.writers.size !== 1) take(hub)
   }
   const rest = investigation.open().filter(isFailure)
   for (const hub of distinctHubs(hubs.find(rest), rest)) take(hub)
   const scattered = investigation.open().filter(isFailure)
-  for (const { member, death, suspicions } of investigation.episodes) {
-    if (death === undefined || !investigation.isOpen(death)) continue
-    const reporters = [...suspicions, death].map(({ observer }) => observer)
-    const culprit = [member, ...reporters].find((one) => symptoms.has(one))
-    if (culprit === member || culprit === death.observer) take({ member: culprit, events: [death] })
-    investigation.explain([death])
-  }
-  // A member's health score also rises when a peer fails.
-  const involved = peersIn([...symptoms.values()].flat(), undefined)
-  for (const [member, events] of Map.groupBy(investigation.open('degraded'), (e) => e.observer)) {
-    if (involved.has(member) && !symptoms.has(member)) investigation.explain(events)
-    else take({ member, events })
-  }
-  const troubles = [...symptoms].map(([member, own]) =>
-    troubleOf(member, own.sort(byTime), outages.episodes.get(member) ?? [], history, symptoms),
+  takeFalseDeaths(
+    investigation,
+    symptoms,
+    scattered.length > 0 ? [...disruptions, spanOf(scattered)] : disruptions,
   )
+  takeHealthWarnings(investigation, symptoms)
+  const troubles = [...symptoms.keys()].map((member) => troubleOf(member, outages, history))
   return { troubles, scattered }
+}
+
+/** Deaths without an outage go to a faulty reporter or an earlier finding. None is dropped without one. */
+function takeFalseDeaths(
+  investigation: Investigation,
+  symptoms: Map<string, Event[]>,
+  disruptions: readonly Span[],
+): void {
+  for (const episode of investigation.episodes) {
+    const { member, death, suspicions } = episode
+    if (death === undefined || !investigation.isOpen(death)) continue
+    investigation.explain([death])
+    const culprit = [member, ...[death, ...suspicions].map(({ observer }) => observer)].find(
+      (one) => symptoms.has(one),
+    )
+    if (culprit === member || culprit === death.observer) append(symptoms, culprit, death)
+    if (
+      culprit !== undefined ||
+      disruptions.some((span) => overlaps(widened(span, AFTERMATH_S), episode))
+    )
+      continue
+    append(symptoms, hasLostAllPeers(death, investigation.history) ? death.observer : member, death)
+  }
+}
+
+/** A member's health score also rises when a peer fails. */
+function takeHealthWarnings(investigation: Investigation, symptoms: Map<string, Event[]>): void {
+  const warnings = investigation.open('degraded')
+  if (warnings.length === 0) return
+  const involved = peersIn([...symptoms.values()].flat(), undefined)
+  investigation.explain(warnings)
+  for (const event of warnings) {
+    if (symptoms.has(event.observer) || !involved.has(event.observer))
+      append(symptoms, event.observer, event)
+  }
 }
 
 /**
@@ -76,16 +95,11 @@ function dropAftermath(
   disruptions: readonly Span[],
 ): void {
   const { history } = investigation
-  const isSecondHand = (event: Event): boolean => {
-    if (event.traits.isLogged) return event.traits.kind === 'refutation'
-    const before = history.of(event.observer, { fromS: event.atS - 10, toS: event.atS })
-    return !only(before, 'probe:failed').some(({ subject }) => subject === event.subject)
-  }
-  const candidates = investigation.open('suspicion').filter(isSecondHand)
+  const candidates = investigation.open('suspicion').filter((event) => !history.isFirstHand(event))
   if (candidates.length === 0) return
   const spans = [...outages.episodes.values()]
     .flatMap((episodes) => episodes.filter(({ end }) => end !== undefined).map(durationOf))
-    .concat(disruptions)
+    .concat(disruptions, [...outages.blackouts.values()].flat())
     .sort((one, other) => one.fromS - other.fromS)
   let [next, untilS] = [0, Number.NEGATIVE_INFINITY]
   for (const event of candidates) {
@@ -99,8 +113,11 @@ function dropAftermath(
 /** The hubs that chance does not explain. If every link loses packets, some member is always the worst. */
 function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly Hub[] {
   const members = peersIn(events, undefined).size
+  // Seen from one member, failures spread over all peers already make that member the hub.
+  if (hubs.every(({ member, events: own }) => peersIn(own, member).size <= 1)) return hubs
   const topTwo = (hubs[0]?.events.length ?? 0) + (hubs[1]?.events.length ?? 0)
-  if (topTwo >= BULK * events.length) return hubs
+  // Among four members, any two take part in five of the six links.
+  if (topTwo >= (members > 4 ? BULK : 0.97) * events.length) return hubs
   let remaining = events.length
   const distinct = hubs.map(({ events: { length } }, index) => {
     const [share, usual] = [length / remaining, 2 / (members - index)]

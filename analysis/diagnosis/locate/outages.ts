@@ -1,7 +1,9 @@
 /** Separates real outages from deaths that a faulty reporter caused. */
 import { durationOf, type Episode } from '../history/episodes.ts'
-import { append, only, peersIn, REFUSALS, widened } from '../history/events.ts'
+import { append, only, overlaps, peersIn, REFUSALS, widened } from '../history/events.ts'
+import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
+import { takeBlackouts } from './blackouts.ts'
 import { type Investigation, isFailure } from './investigation.ts'
 
 /** In probe intervals: how long before the first suspicion probes may have begun to fail. */
@@ -14,11 +16,14 @@ const REPORTERS_MAX = 4
 export type Outages = {
   readonly episodes: Map<string, Episode[]>
   readonly symptoms: Map<string, Event[]>
+  readonly blackouts: ReadonlyMap<string, readonly Span[]>
 }
 
 /** Explains the failures of each member that was really silent. The best supported deaths go first. */
 export function takeOutages(investigation: Investigation): Outages {
-  const outages: Outages = { episodes: new Map(), symptoms: new Map() }
+  const symptoms = new Map<string, Event[]>()
+  const blackouts = takeBlackouts(investigation, symptoms)
+  const outages: Outages = { episodes: new Map(), symptoms, blackouts }
   const support = (one: Episode): number => Math.max(one.suspicions.length, one.confirmations + 1)
   const fatal = investigation.episodes
     .filter(({ death }) => death !== undefined && investigation.isOpen(death))
@@ -32,7 +37,10 @@ export function takeOutages(investigation: Investigation): Outages {
   }
   for (const episode of fatal) {
     const death = episode.death as Event
-    if (!isRealOutage(episode, death, investigation)) continue
+    const isInBlackout = blackouts
+      .get(episode.member)
+      ?.some((span) => overlaps(span, { fromS: episode.fromS - 2, toS: death.atS }))
+    if (!isInBlackout && !isRealOutage(episode, death, investigation)) continue
     const duration = durationOf(episode)
     const leadS = LEAD * investigation.history.probeIntervalS(death)
     append(outages.episodes, episode.member, episode)
@@ -58,8 +66,26 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   if (open.length === 0 && suspicions.length > 0) return confirmations > 0 && end === undefined
   if (!wasAlive && (confirmations > 0 || open.length > 1)) return true
   const context = widened(silence, CONTEXT * history.probeIntervalS(death))
+  if (hasLostAllPeers(death, history)) return false
+  if (!wasAlive && death.traits.isLogged && !episode.hasTimeout && history.hasRoster) return true
   const reporters = open.length > 0 ? open.slice(0, REPORTERS_MAX) : [death]
   return reporters.some(({ observer }) => isReliable(observer, member, context, investigation))
+}
+
+/** Whether the observer of a death saw all its other peers die too. It is then most likely the one that is cut off. */
+export function hasLostAllPeers(death: Event, history: History): boolean {
+  const { observer, atS } = death
+  const peers = history.members.size - 1
+  if (peers < (history.hasRoster ? 2 : 4)) return false
+  const around = history.of(
+    observer,
+    widened({ fromS: atS, toS: atS }, CONTEXT * history.probeIntervalS(death)),
+  )
+  if (around.length < peers) return false
+  const deaths = only(around, 'membership:dead', 'membership:gone').filter(
+    (event) => event.observer === observer,
+  )
+  return peersIn(deaths, observer).size === peers
 }
 
 /** Whether the reporter was getting along with its other peers. */
@@ -69,8 +95,7 @@ function isReliable(
   span: Span,
   investigation: Investigation,
 ): boolean {
-  const { members, hasRoster } = investigation.history
   const others = peersIn(investigation.failuresOf(reporter, span).filter(isFailure), reporter)
   others.delete(member)
-  return others.size < (hasRoster && members.size === 3 ? 1 : 2)
+  return others.size < 2
 }

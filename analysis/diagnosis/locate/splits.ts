@@ -1,6 +1,7 @@
 /** Finds times at which the cluster fell into two groups of running members. */
 import { durationOf, type Episode, isRestart } from '../history/episodes.ts'
-import { append, compareText, only, REFUSALS, widened } from '../history/events.ts'
+import { append, compareText, during, only, REFUSALS, spanOf, widened } from '../history/events.ts'
+import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import type { Investigation } from './investigation.ts'
 
@@ -13,6 +14,8 @@ export type Split = {
 
 /** In probe intervals: the deaths that one cut causes follow each other within this time. */
 const WAVE_GAP = 20
+/** A member that can hear a suspicion refutes it sooner. */
+const LASTING_S = 3
 
 export function splitsOf(investigation: Investigation): Split[] {
   return wavesOf(investigation).flatMap((wave) => {
@@ -24,42 +27,45 @@ export function splitsOf(investigation: Investigation): Split[] {
       investigation.failuresOf(member, cut).filter(({ subject }) => subject === member),
     )
     if (only(failures, ...REFUSALS).length > 0) return []
-    const probes = failures.filter(isFailedProbe)
+    const { history } = investigation
+    const probes = failures.filter(
+      (event) =>
+        event.signal === 'probe:failed' ||
+        (event.signal === 'suspicion' && history.isFirstHand(event)),
+    )
     const sides = probes.some(({ observer }) => lost.has(observer))
-      ? bothSides(probes, lost)
+      ? bothSides(probes, lost, history)
       : farSide(wave, investigation)
-    const span = widened({ fromS: cut.fromS, toS: endsS.at(-1) as number }, 10)
+    const span = widened({ fromS: cut.fromS, toS: endsS.at(-1) as number }, 5)
     return sides === undefined ? [] : { ...sides, span }
   })
 }
 
-/** Fatal episodes that began close together, before any of them ended. */
+/** Lasting episodes that began close together, before any of them ended. */
 function wavesOf(investigation: Investigation): Episode[][] {
   const waves: Episode[][] = []
   let [quietS, healedS] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY]
   for (const episode of investigation.episodes) {
-    const { death, fromS, end } = episode
-    if (death === undefined || !investigation.isOpen(death)) continue
-    if (end !== undefined && (isRestart(end) || end.atS < death.atS + 1)) continue
+    const { death, fromS, end, suspicions } = episode
+    const report = death ?? (end && suspicions[0])
+    if (report === undefined || !investigation.isOpen(report)) continue
+    if (end !== undefined && (isRestart(end) || end.atS < fromS + LASTING_S)) continue
     if (fromS > Math.min(quietS, healedS)) {
       waves.push([])
       healedS = Number.POSITIVE_INFINITY
     }
     waves.at(-1)?.push(episode)
-    quietS = Math.max(quietS, death.atS + WAVE_GAP * investigation.history.probeIntervalS(death))
+    quietS = Math.max(quietS, report.atS + WAVE_GAP * investigation.history.probeIntervalS(report))
     healedS = Math.min(healedS, durationOf(episode).toS)
   }
   return waves
-}
-
-function isFailedProbe({ signal, traits }: Event): boolean {
-  return signal === 'probe:failed' || traits.kind === 'suspicion'
 }
 
 /** Two-colours the members so that every failed probe crosses from one side to the other. */
 function bothSides(
   probes: readonly Event[],
   lost: ReadonlySet<string>,
+  history: History,
 ): Omit<Split, 'span'> | undefined {
   const opponents = new Map<string, string[]>()
   for (const { observer, subject } of probes) {
@@ -81,7 +87,16 @@ function bothSides(
   const isRunningGroup = (side: readonly string[]): boolean =>
     side.filter((member) => lost.has(member) && reporters.has(member)).length >= 2
   if (!isRunningGroup(near) || !isRunningGroup(far)) return undefined
-  const isCertain = near.length !== far.length && isFar.size === opponents.size
+  const acks = only(
+    during(history.events, widened(spanOf(probes), -1)),
+    'probe:acked',
+    'probe:indirect',
+    'probe:tcp-only',
+  )
+  const crosses = ({ observer, subject }: Event): boolean =>
+    isFar.has(subject) && isFar.get(observer) === !isFar.get(subject)
+  if (acks.some(crosses)) return undefined
+  const isCertain = near.length !== far.length && isFar.size === history.members.size
   return { group: near.length < far.length ? near : far, isCertain }
 }
 
@@ -92,7 +107,7 @@ function farSide(
 ): Omit<Split, 'span'> | undefined {
   const group = [...new Set(wave.map(({ member }) => member))].sort(compareText)
   const hasAlly = wave.some((one) => one.confirmations > 0 || one.suspicions.length !== 1)
-  if (!hasAlly || wave.some(({ end }) => end === undefined)) return undefined
+  if (!hasAlly || wave.some(({ death, end }) => !death || !end)) return undefined
   const wasMutual = wave.some(({ death, end }) => {
     const [{ observer }, { atS }] = [death as Event, end as Event]
     const around = history.of(observer, widened({ fromS: atS, toS: atS }, 5))

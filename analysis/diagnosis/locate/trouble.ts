@@ -1,8 +1,9 @@
 /** The failures attributed to one member, in the views that rules need. */
 import type { Episode } from '../history/episodes.ts'
-import { MISSED_PINGS, only, peersIn, spanOf } from '../history/events.ts'
+import { byTime, MISSED_PINGS, only, peersIn, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
-import type { Event } from '../model/event.ts'
+import type { Event, Span } from '../model/event.ts'
+import type { Outages } from './outages.ts'
 
 export type Trouble = {
   readonly member: string
@@ -15,6 +16,8 @@ export type Trouble = {
   readonly outbound: readonly Event[]
   /** Episodes in which it was silent until it was declared dead. */
   readonly outages: readonly Episode[]
+  /** Times at which every probe to and from it failed. */
+  readonly blackouts: readonly Span[]
   /** Captured or recorded probes to and from it, between the first and the last one that failed. */
   readonly probes: readonly Event[]
   /** The share of those without a direct ack. Undefined for logs, which omit successful probes. */
@@ -25,11 +28,10 @@ export type Trouble = {
 
 export function troubleOf(
   member: string,
-  symptoms: readonly Event[],
-  outages: readonly Episode[],
+  { symptoms: faulty, episodes, blackouts }: Outages,
   history: History,
-  faulty: Pick<ReadonlySet<string>, 'has'>,
 ): Trouble {
+  const symptoms = (faulty.get(member) ?? []).sort(byTime)
   const inbound = symptoms.filter(({ subject }) => subject === member)
   const missed = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
   const isMissed = new Set(missed)
@@ -45,7 +47,8 @@ export function troubleOf(
     symptoms,
     inbound,
     outbound: symptoms.filter(({ subject }) => subject !== member),
-    outages: outages.toSorted((one, other) => one.fromS - other.fromS),
+    blackouts: blackouts.get(member) ?? [],
+    outages: (episodes.get(member) ?? []).toSorted((one, other) => one.fromS - other.fromS),
     probes,
     missRate: missed.length === 0 ? undefined : missed.length / (missed.length + acked),
     isCorroborated: witnesses.length >= (history.members.size <= 4 ? 2 : 3),

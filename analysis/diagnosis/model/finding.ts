@@ -36,6 +36,8 @@ export type Variant =
   | 'link'
   /** `wrong-address`: another member answers at its address. */
   | 'reused'
+  /** `flapping`: it came back as a new process each time. */
+  | 'crash-loop'
   /** `key-mismatch`. */
   | 'tls'
   /** `unknown`: traffic on the gossip port is not gossip. */

@@ -8,7 +8,7 @@ export const down: Rule = {
   classify({ member, history, inbound, outages, isCorroborated }) {
     if (outages.length === 0 && only(inbound, 'suspicion').length === 0) return undefined
     const { fromS, toS } = spanOf(inbound)
-    const untilS = Math.max(toS, outages.at(-1)?.end?.atS ?? toS) + 2
+    const untilS = Math.max(toS, outages.at(-1)?.end?.atS ?? toS) + (outages.length > 0 ? 2 : 5)
     const restarts = history
       .of(member, { fromS, toS: untilS })
       .filter((event) => isRestart(event) && (event.subject || event.observer) === member)

@@ -19,14 +19,18 @@ export const packetLoss: Rule = {
   },
 }
 
-function alternates({ probes, outages, missRate = 0 }: Trouble): boolean {
+function alternates({ probes, outages, blackouts, missRate = 0 }: Trouble): boolean {
   const isAcked = (index: number): boolean =>
     (probes[index]?.signal ?? 'probe:acked') === 'probe:acked'
   const streaks = probes.filter((_, index) => !isAcked(index) && isAcked(index - 1)).length
   const missed = probes.filter((_, index) => !isAcked(index)).length
   // Independent losses come in streaks of 1 / (1 − rate) on average, outages in much longer ones.
   const isRandom = streaks >= 0.4 * missed * (1 - missRate)
-  return missRate >= MISS_RATE_MIN && isRandom && streaks >= FAILURES_MIN + outages.length
+  return (
+    missRate >= MISS_RATE_MIN &&
+    isRandom &&
+    streaks >= FAILURES_MIN + 2 * Math.max(outages.length, blackouts.length)
+  )
 }
 
 /** A silent member fails the whole probe. With loss, a relay or TCP often gets through. */

@@ -1,6 +1,6 @@
 /** Running members cannot reach each other: two groups, one isolated member, or one link. */
 import { durationOf } from '../history/episodes.ts'
-import { byTime, during, MISSED_PINGS, only, peersIn, spanOf } from '../history/events.ts'
+import { byTime, during, MISSED_PINGS, only, peersIn } from '../history/events.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Conclusion } from '../model/finding.ts'
@@ -25,16 +25,18 @@ export const partition: Rule = {
 
 /** While its peers got no answer from it, it kept probing them and got no answer either. */
 function isolated(trouble: Trouble): Conclusion | undefined {
-  const { member, outages, inbound, outbound, symptoms, missRate, isCorroborated } = trouble
+  const { member, outages, inbound, outbound, symptoms, blackouts, isCorroborated } = trouble
   if (only(symptoms, 'probe:tcp-only').length > 1) return undefined
   const attempts = only(outbound, 'suspicion', 'probe:failed').filter(
     ({ signal, traits }) => signal === 'probe:failed' || traits.isLogged,
   )
-  const isSilent = (missRate ?? 0) > 0.95 && only(inbound, 'probe:failed').length > 2
-  const spans = outages.length === 0 && isSilent ? [spanOf(inbound)] : outages.map(durationOf)
+  const spans =
+    blackouts.length > 0
+      ? blackouts
+      : outages.map(durationOf).map(({ fromS, toS }) => ({ fromS, toS: toS - 2 }))
   // A process that resumes after a pause fails the one probe that was in flight.
-  const own = spans.flatMap(({ fromS, toS }) => {
-    const failed = during(attempts, { fromS, toS: toS - 2 })
+  const own = spans.flatMap((span) => {
+    const failed = during(attempts, span)
     return failed.length >= 2 ? failed : []
   })
   if (own.length === 0 || peersIn(inbound, member).size === 0) return undefined

@@ -4,6 +4,9 @@ import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events
 import type { Trouble } from '../locate/trouble.ts'
 import type { Rule } from './rule.ts'
 
+/** memberlist's default probe timeout on a LAN. */
+const SLOW_S = 0.5
+
 export const stalled: Rule = {
   cause: 'stalled',
   classify(trouble) {
@@ -17,6 +20,8 @@ export const stalled: Rule = {
     if (late.length * 3 >= missed.length && late.length >= (isSuspected ? 1 : 3)) {
       return { isCertain: isCorroborated, evidence: late }
     }
+    if (isSuspected && answersSlowly(trouble))
+      return { isCertain: isCorroborated, evidence: symptoms }
     if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
     if (only(symptoms, 'probe:tcp-only', 'probe:indirect').length > outages.length) return undefined
     const isPaused = acceptsWithoutAnswering(trouble) || resumedUnaware(trouble)
@@ -24,6 +29,15 @@ export const stalled: Rule = {
       ? { isCertain: isCorroborated && outages.length > 0, evidence: inbound }
       : undefined
   },
+}
+
+/** The acks that do arrive are slow, and count only because Lifeguard has stretched the timeouts. */
+function answersSlowly({ probes }: Trouble): boolean {
+  const answered = probes.filter(
+    ({ signal }) => signal === 'probe:acked' || signal === 'probe:indirect',
+  )
+  const slow = answered.filter(({ value = 0 }) => value > SLOW_S).length
+  return slow >= 2 && slow * 2 > answered.length
 }
 
 /** The kernel completes TCP handshakes for a process that does not run. */
@@ -46,7 +60,8 @@ function resumedUnaware({ member, history, outages, outbound }: Trouble): boolea
       const hasLogged = only(around, 'refutation').some(
         ({ observer, traits }) => observer === member && traits.isLogged,
       )
-      const isIdle = during(outbound, widened(durationOf(outage), -2)).length === 0
+      const { fromS, toS } = durationOf(outage)
+      const isIdle = during(outbound, { fromS, toS: toS - 2 }).length === 0
       return isIdle && (hasLogged || history.hasAllProbes)
     })
   )

@@ -39,6 +39,14 @@ function failsEveryRound(overTcp: readonly Event[], { symptoms, history }: Troub
       return gapsOf(own).map((gapS) => gapS / roundS)
     })
     .sort((one, other) => one - other)
+  if (rounds.length === 0) {
+    // No link failed twice, which is plausible only if there was no time for another round.
+    const { fromS, toS } = spanOf(overTcp)
+    const seenS = (overTcp.length > 2 ? toS : history.span.toS) - fromS
+    return (
+      seenS <= 3 * Math.max(history.members.size, 10) * history.probeIntervalS(overTcp[0] as Event)
+    )
+  }
   const quantile = (share: number): number => rounds[Math.floor(share * rounds.length)] ?? 0
   // Evenly spaced failures mean a longer probe interval than the default; loss is random.
   return quantile(0.75) <= 2 || (rounds.length > 1 && quantile(0.9) <= 1.5 * quantile(0.1))

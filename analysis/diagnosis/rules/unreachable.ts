@@ -11,7 +11,8 @@ export const unreachable: Rule = {
   classify(trouble) {
     const { member, history, symptoms: evidence, inbound, outbound, outages } = trouble
     if (outages.length > 0) return { isCertain: trouble.isCorroborated, evidence }
-    const isSuspected = only(evidence, 'suspicion', 'degraded').length > 0
+    const isSuspected =
+      only(evidence, 'suspicion', 'degraded', 'membership:dead', 'membership:gone').length > 0
     if (!isSuspected && !keepsFailing(trouble)) return undefined
     if (only(evidence, 'stream:unresolved').length * 2 > evidence.length) {
       return { variant: 'dns', isCertain: false, evidence }

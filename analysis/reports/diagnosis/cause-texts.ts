@@ -133,6 +133,10 @@ export const VARIANT_TEXTS: Readonly<
     confirm: `check whether ${member} still exists, and which address it advertises`,
     fix: `leave gracefully before an address is reused; if it persists, correct ${advertise}`,
   }),
+  'crash-loop': (context) => ({
+    ...CAUSE_TEXTS.down(context),
+    summary: `flapping; the process was down ${context.count} times, and restarted in between`,
+  }),
   tls: () => ({
     summary: 'TLS mismatch; certificates differ, or TLS is enabled on one side only',
     fix: 'use the same TLS settings and certificate authority on all members',

@@ -103,7 +103,7 @@ function verdictOf(
   if (diagnosis.status === 'healthy') {
     return {
       tone: 'good',
-      text: 'Healthy: members reached each other, and the input shows no fault.',
+      text: 'Healthy as far as this input shows: members reached each other, with no sign of a fault.',
     }
   }
   const text =

@@ -2,6 +2,7 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { isRestart } from '../../diagnosis/history/episodes.ts'
 import { only } from '../../diagnosis/history/events.ts'
+import { PROBE_S_MAX } from '../../diagnosis/history/history.ts'
 import type { Story } from '../../diagnosis/recorded/story.ts'
 import type { Suspicion } from '../../diagnosis/suspicions.ts'
 import { formatDuration, plural } from '../../figures/format.ts'
@@ -15,8 +16,7 @@ import { timeText } from './time-text.ts'
 export type ProbeDetails = Pick<Story, 'unanswered' | 'accusers' | 'probes'>
 
 const SHOWN_MAX = 3
-/** A probe takes several intervals when the member's local health is poor. */
-const PROBE_S_MAX = 10
+
 const LAG_S_MIN = 0.05
 
 /** For the suspicion nearest to `atS`, or else for the most harmful ones. */

@@ -1,0 +1,71 @@
+/** Finds times at which every probe to and from a member failed. This needs captured or recorded probes. */
+import { append, only, peersIn, spanOf } from '../history/events.ts'
+import { PROBE_S_MAX } from '../history/history.ts'
+import type { Event, Span } from '../model/event.ts'
+import { type Investigation, isFailure } from './investigation.ts'
+
+type Streak = { readonly member: string; readonly probes: readonly Event[] }
+
+const PROBES_MIN = 3
+/** The accepted probability that random loss causes such a streak anywhere in the input. */
+const CHANCE_MAX = 0.01
+
+/** Adds each blackout's failures to `symptoms`. The longest go first, because they cause short ones in their peers. */
+export function takeBlackouts(
+  investigation: Investigation,
+  symptoms: Map<string, Event[]>,
+): Map<string, Span[]> {
+  const { history } = investigation
+  const blackouts = new Map<string, Span[]>()
+  const failed = investigation.open('probe:failed').filter(({ traits }) => !traits.isLogged)
+  // A sample of the successes has gaps that look like blackouts.
+  if (failed.length === 0 || history.successWeight > 1) return blackouts
+  const streaks = [...new Set(failed.map(({ subject }) => subject))]
+    .flatMap((member) => streaksOf(member, history.of(member)))
+    .sort((one, other) => other.probes.length - one.probes.length)
+  const probes = history.events.filter(({ traits }) => traits.kind === 'probe').length
+  const partial = investigation.open('probe:indirect', 'probe:tcp-only').length
+  const inStreaks = new Set(streaks.flatMap((streak) => streak.probes))
+  const lossRate = (partial + failed.filter((event) => !inStreaks.has(event)).length) / probes
+  for (const { member, probes: all } of streaks) {
+    const own = all.filter((event) => investigation.isOpen(event))
+    const probers = peersIn(
+      own.filter(({ subject }) => subject === member),
+      member,
+    )
+    if (own.length < PROBES_MIN || probers.size < 2 || probes * lossRate ** own.length > CHANCE_MAX)
+      continue
+    const span = spanOf(all)
+    const pairs = new Set(own.map(pairOf))
+    const events = investigation
+      .failuresOf(member, { fromS: span.fromS, toS: span.toS + PROBE_S_MAX })
+      .filter(isFailure)
+      .filter(
+        (event) =>
+          event.atS <= span.toS || (event.traits.kind !== 'probe' && pairs.has(pairOf(event))),
+      )
+    investigation.explain(events)
+    for (const event of events) append(symptoms, member, event)
+    append(blackouts, member, span)
+  }
+  return blackouts
+}
+
+function streaksOf(member: string, events: readonly Event[]): Streak[] {
+  const streaks: Event[][] = [[]]
+  for (const event of only(
+    events,
+    'probe:failed',
+    'probe:acked',
+    'probe:indirect',
+    'probe:tcp-only',
+  )) {
+    if (event.signal === 'probe:failed') streaks.at(-1)?.push(event)
+    else if (streaks.at(-1)?.length !== 0) streaks.push([])
+  }
+  return streaks.filter(({ length }) => length >= PROBES_MIN).map((probes) => ({ member, probes }))
+}
+
+function pairOf({ observer, subject }: Event): string {
+  return `${observer} ${subject}`
+}
