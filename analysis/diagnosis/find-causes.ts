@@ -1,7 +1,7 @@
 /** Applies the rules: first those that identify a member themselves, then those that classify its failures. */
 import { burstsOf, byTime, compareText, only, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'
-import type { Investigation } from './locate/investigation.ts'
+import { type Investigation, isDeath } from './locate/investigation.ts'
 import { AFTERMATH_S, coincide, locate } from './locate/locate.ts'
 import type { Trouble } from './locate/trouble.ts'
 import type { Event } from './model/event.ts'
@@ -68,10 +68,13 @@ function detect(investigation: Investigation): Draft[] {
   )
 }
 
-function isHearsay({ symptoms, history }: Trouble): boolean {
+function isHearsay({ symptoms, outages, history }: Trouble): boolean {
   return (
-    symptoms.length <= 2 &&
-    symptoms.every((one) => one.signal === 'suspicion' && !history.isFirstHand(one))
+    burstsOf(symptoms, AFTERMATH_S).length <= 2 &&
+    symptoms.length <= 4 &&
+    symptoms.every((one) =>
+      isDeath(one) ? outages.length === 0 : one.signal === 'suspicion' && !history.isFirstHand(one),
+    )
   )
 }
 

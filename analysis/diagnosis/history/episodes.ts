@@ -31,7 +31,7 @@ const STALE_S = 60
 
 /** `isDeath`: whether a departure of unknown kind was a failure. */
 export function episodesOf(history: History, isDeath: (event: Event) => boolean): Episode[] {
-  return [...history.members]
+  return [...new Set([...history.members, ...history.writers])]
     .flatMap((member) => {
       const [lan, wan] = [new Tracker(member, history), new Tracker(member, history)]
       for (const event of history.of(member)) {

@@ -2,6 +2,7 @@
 import type { Product, SourceCoverage } from '../model/coverage.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import type { Snapshot } from '../observation-store.ts'
+import { matchWriters } from './anonymous-writers.ts'
 import { clockOffsets } from './clock-offsets.ts'
 import { byMember, compareText, during } from './events.ts'
 import { Identities } from './identities.ts'
@@ -50,6 +51,7 @@ export class History {
     this.identities = new Identities(events)
     this.isTimed = events.some(({ atS }) => !Number.isNaN(atS))
     this.#resolve(events)
+    const unmatched = this.#matchWriters(events)
     this.clockOffsets = this.isTimed ? alignClocks(events) : new Map()
     this.events = events.filter(
       (event, index) => index === 0 || compareEvents(events[index - 1] as Event, event) !== 0,
@@ -68,7 +70,7 @@ export class History {
       if (traits.isLogged) this.members.add(observer)
       if (MEMBER_KINDS.has(traits.kind)) this.members.add(observer).add(subject)
     }
-    this.members.delete('')
+    for (const label of ['', ...unmatched]) this.members.delete(label)
   }
 
   /** Events in which the member is the observer or the subject. */
@@ -90,6 +92,16 @@ export class History {
   /** The default probe interval of the pool that the event belongs to. */
   probeIntervalS({ traits }: Event): number {
     return traits.isWan || this.products.has('dskit') ? 5 : 1
+  }
+
+  /** Returns the labels that must not count as further members. */
+  #matchWriters(events: Draft[]): readonly string[] {
+    const { members, unmatched } = matchWriters(events)
+    if (members.size === 0) return unmatched
+    for (const [label, member] of members) this.identities.assign(label, member)
+    for (const event of events) event.observer = members.get(event.observer) ?? event.observer
+    events.sort(compareEvents)
+    return unmatched
   }
 
   #resolve(events: Draft[]): void {

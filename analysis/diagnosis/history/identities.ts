@@ -52,6 +52,12 @@ export class Identities {
     return this.#aliases.get(member) ?? []
   }
 
+  /** Records a log's writer that was inferred from the events. */
+  assign(label: string, member: string): void {
+    this.#members.set(label, member)
+    append(this.#aliases, member, label)
+  }
+
   #learnSelf({ observer, subject, traits, atS }: Event): void {
     if (traits.kind !== 'self') return
     if (traits.datacenter !== undefined) this.#datacenters.add(traits.datacenter)

@@ -11,6 +11,7 @@ const SETTLE_S = 3
 const SUSPECTED_S = 40
 /** A member that disappears this often is not being maintained. */
 const CRASH_LOOP_MIN = 3
+const RECONNECTING_S = 300
 
 /** From the first report that a member is gone until it is back. */
 type Absence = { readonly reports: Event[]; end: Event | undefined }
@@ -57,6 +58,20 @@ export class Lifecycle {
     append(this.#planned, member, widened(span, SETTLE_S))
   }
 
+  /** Its host stopped answering, and no new member replaced it as in a rollout. */
+  #hasVanished(member: string, { observer, atS }: Event): boolean {
+    const after = { fromS: atS, toS: atS + RECONNECTING_S }
+    const attempts = only(
+      this.#history.of(member, after),
+      'stream:no-route',
+      'stream:connect-timeout',
+    )
+    return (
+      attempts.length >= 3 &&
+      only(this.#history.of(observer, after), 'membership:alive').length === 0
+    )
+  }
+
   #kindOf(
     member: string,
     { reports, end }: Absence,
@@ -73,7 +88,7 @@ export class Lifecycle {
     const before = this.#history.of(member, { fromS: first.atS - SUSPECTED_S, toS: first.atS + 1 })
     const alarms = only(before, 'suspicion', 'membership:dead')
     if (isInLoop || alarms.some(({ subject }) => subject === member)) return 'failure'
-    if (end === undefined) return 'unclear'
+    if (end === undefined) return this.#hasVanished(member, first) ? 'failure' : 'unclear'
     const [oldId, newId] = [first, end].map((event) => this.#history.original(event).subject)
     if (isRestart(end) || oldId !== newId) return 'planned'
     // A process that has left does not come back with the id that it generated at its start.

@@ -36,6 +36,8 @@ export function symptomsOf(
   const contacts = new Contacts(history)
   const symptoms = history.events.filter((event) => {
     const { signal, traits, observer, subject, atS } = event
+    if (traits.kind === 'refutation' && traits.of === 'alive')
+      return !hasJustStarted(observer, atS, history)
     if (NEUTRAL_KINDS.has(traits.kind) || CONTACTS.includes(signal)) return false
     if (signal === 'name-conflict' || traits.kind === 'rejection') return true
     if (signal === 'suspicion' && !traits.isLogged) return false
@@ -87,7 +89,7 @@ class Contacts {
     const { signal, observer, subject, atS } = event
     const { members } = this.#history
     const client = hasPurpose(event, 'inbound') ? subject : observer
-    if (signal === 'stream:closed' && !members.has(client)) return true
+    if (signal === 'stream:closed' && !members.has(client)) return !event.traits.isLogged
     if (!hasPurpose(event, 'join') && !REFUSALS.includes(signal)) return false
     const isEarly = (member: string): boolean =>
       member !== '' && atS <= (this.#firstS.get(member) ?? Number.NEGATIVE_INFINITY) + 1

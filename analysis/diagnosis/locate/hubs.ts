@@ -2,7 +2,7 @@
  * Finds the few members that failures have in common. A faulty member fails with all the peers that the input
  * can show, while a healthy one fails only with the faulty ones.
  */
-import { append, byTime, compareText } from '../history/events.ts'
+import { append, byTime, compareText, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
 
@@ -11,6 +11,7 @@ export type Hub = { readonly member: string; readonly events: readonly Event[] }
 type Links = Map<string, Event[]>
 
 const HUBS_MAX = 32
+const SYNC_INTERVAL_S = 60
 /** The remainder is treated as background noise. */
 export const BULK = 0.9
 
@@ -58,7 +59,19 @@ export class HubFinder {
     const expected = visible * (1 - (1 - 1 / visible) ** draws)
     const spread = Math.min(1, peers / expected)
     const isCoincidence = blamed === 0 && links.size === 2 && visible > 2
-    return total * spread ** 2 * (isCoincidence ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
+    const [only] = links.size === 1 ? links.values() : []
+    const isDoubtful =
+      isCoincidence || (only !== undefined && this.#connectsElsewhere(member, only))
+    return total * spread ** 2 * (isDoubtful ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
+  }
+
+  /** Whether the member's other TCP connections worked while those on one link failed. */
+  #connectsElsewhere(member: string, failures: readonly Event[]): boolean {
+    if (!failures.every(({ traits }) => traits.kind === 'stream')) return false
+    const { fromS, toS } = spanOf(failures)
+    return this.#history
+      .of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
+      .some(({ signal }) => signal === 'stream:ok')
   }
 
   /** With how many peers the input would show a failure of this member. */

@@ -1,6 +1,8 @@
 /** One name at two addresses. */
 import type { Rule } from './rule.ts'
 
+const REFUTATIONS_MIN = 3
+
 export const nameConflict: Rule = {
   cause: 'name-conflict',
   detect(investigation) {
@@ -8,6 +10,15 @@ export const nameConflict: Rule = {
       investigation.open('name-conflict'),
       ({ observer, subject }) => subject || observer,
     )
-    return [...byName].map(([member, evidence]) => ({ member, evidence, isCertain: true }))
+    const reported = [...byName].map(([member, evidence]) => ({
+      member,
+      evidence,
+      isCertain: true,
+    }))
+    // A member that keeps refuting "alive" messages about itself is competing with a twin.
+    const twins = [...Map.groupBy(investigation.open('refutation'), ({ observer }) => observer)]
+      .filter(([, evidence]) => evidence.length >= REFUTATIONS_MIN)
+      .map(([member, evidence]) => ({ member, evidence, symptoms: [], isCertain: false }))
+    return [...reported, ...twins]
   },
 }

@@ -1,5 +1,5 @@
 /** Something keeps going wrong, and no other rule says what. */
-import { burstsOf, only } from '../history/events.ts'
+import { burstsOf, hasPurpose, only } from '../history/events.ts'
 import type { Rule } from './rule.ts'
 
 const OCCURRENCES_MIN = 3
@@ -14,7 +14,10 @@ export const unknown: Rule = {
         return { member, evidence: events, symptoms: [], variant: 'garbage', isCertain: false }
       })
   },
-  classify({ symptoms }) {
+  classify({ member, history, symptoms }) {
+    // Health checks and port scans come from outside the cluster.
+    if (!history.members.has(member) && symptoms.every((event) => hasPurpose(event, 'inbound')))
+      return undefined
     const evidence = only(symptoms, 'stream:failed', 'stream:closed', 'stream:stalled')
     const isRepeated = burstsOf(evidence, 0.9).length >= OCCURRENCES_MIN
     return isRepeated ? { isCertain: false, evidence } : undefined

@@ -1,6 +1,6 @@
 /** A member advertises an address at which peers do not reach it, or its address has been reused. */
 import { byTime, only, peersIn } from '../history/events.ts'
-import { hostOf, isLoopback, parseAddress } from '../history/labels.ts'
+import { hostOf, isLoopback, isWildcard, parseAddress } from '../history/labels.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Detection, Rule } from './rule.ts'
@@ -10,7 +10,7 @@ export const wrongAddress: Rule = {
   detect: (investigation) => [...unusable(investigation), ...reused(investigation)],
   classify(trouble) {
     const { member, history, inbound, symptoms } = trouble
-    const suspicions = only(inbound, 'suspicion', 'probe:failed')
+    const suspicions = only(inbound, 'suspicion', 'probe:failed', 'membership:dead')
     const reached = only(history.of(member), 'probe:acked', 'probe:tcp-only', 'probe:indirect')
     if (reached.some(({ subject }) => subject === member)) return undefined
     // Behind NAT the source address differs too, but then the advertised address works.
@@ -37,11 +37,19 @@ function onlyConnectsOutward({ member, inbound, outbound }: Trouble): boolean {
   )
 }
 
-function advertisesLoopback({ member, history, inbound }: Trouble): boolean {
+function advertisesLoopback({ member, history }: Trouble): boolean {
   const hostsOf = (one: string): string[] =>
     [one, ...history.identities.aliasesOf(one)].filter(parseAddress).map(hostOf)
-  const peers = [...peersIn(inbound, member)].flatMap(hostsOf)
-  return hostsOf(member).some(isLoopback) && peers.length > 0 && !peers.some(isLoopback)
+  const isUnspecified = history
+    .of(member)
+    .some(
+      ({ subject, traits }) =>
+        subject === member &&
+        traits.kind === 'membership' &&
+        isWildcard(hostOf(traits.address ?? '')),
+    )
+  if (isUnspecified || !hostsOf(member).some(isLoopback)) return isUnspecified
+  return [...history.members].some((one) => hostsOf(one).some((host) => !isLoopback(host)))
 }
 
 function unusable(investigation: Investigation): Detection[] {

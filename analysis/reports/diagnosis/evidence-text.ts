@@ -21,6 +21,7 @@ const NOUNS: Partial<Record<Signal, string>> = {
   'membership:gone': 'departure',
   'membership:alive': 'restart',
   started: 'restart',
+  refutation: 'refuted "alive" message',
   stopping: 'shutdown',
   degraded: 'local health warning',
   overload: 'overload warning',
@@ -87,7 +88,10 @@ export function referencesTo(
     .map((event) => {
       const original = diagnosis.history.original(event)
       const atS = Number.isNaN(original.atS) ? undefined : event.atS
-      const observer = event.traits.kind === 'refutation' ? event.subject : event.observer
+      const observer =
+        event.signal === 'suspicion' && event.traits.kind === 'refutation'
+          ? event.subject
+          : event.observer
       const text = original.ref.text ?? `${nounOf(event)}: ${event.subject || observer}`
       return { ...original.ref, time: isoTime(atS, diagnosis), atS: atS ?? null, observer, text }
     })

@@ -1,10 +1,10 @@
 /** `swimbench explain`: why were members suspected or declared dead? */
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
 import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
 import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
-import type { Diagnosed } from '../../inspect/explain/explain-inputs.ts'
+import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-inputs.ts'
 import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
 import { gossipKeyFlag, readGossipKeys } from '../flags/gossip-keys.ts'
@@ -69,7 +69,12 @@ export default class Explain extends ReportCommand {
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')
     await using piped = await receivePiped(asked)
-    const diagnosed = await this.#diagnose(piped.names, keys, out)
+    const spooled = piped.names.filter((name, index) => name !== asked[index])
+    const diagnosed = await this.#diagnose(piped.names, {
+      keys,
+      resultsDir: join(out, 'results'),
+      names: new Map(spooled.map((path) => [path, basename(path)])),
+    })
     const { diagnosis, faults } = diagnosed
     const { parseAt, resolveMember } = await import('../flags/explain-question.ts')
     const again = [
@@ -90,16 +95,12 @@ export default class Explain extends ReportCommand {
     return explainResult(diagnosis, faults)
   }
 
-  async #diagnose(
-    inputs: readonly string[],
-    keys: readonly Uint8Array[],
-    out: string,
-  ): Promise<Diagnosed> {
+  async #diagnose(inputs: readonly string[], options: ExplainOptions): Promise<Diagnosed> {
     const { diagnoseInputs } = await import('../../inspect/explain/explain-inputs.ts')
     const { readingProgress } = await import('../terminal/reading-progress.ts')
     using progress = readingProgress(process.stderr)
     const onProgress = this.jsonEnabled() ? undefined : progress.update
-    return await diagnoseInputs(inputs, { resultsDir: join(out, 'results'), keys, onProgress })
+    return await diagnoseInputs(inputs, { ...options, onProgress })
   }
 
   async #report(

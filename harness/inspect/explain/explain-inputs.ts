@@ -14,7 +14,7 @@ import {
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { type InputOptions, readInputs } from './read-inputs.ts'
 
-export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress'> & {
+export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress' | 'names'> & {
   /** Gossip keys, for encrypted captures. */
   readonly keys?: readonly Uint8Array[] | undefined
   /** Where runs are looked up. The default is `results`. */
@@ -63,7 +63,7 @@ function isRun(name: string): boolean {
 
 async function diagnoseFiles(
   paths: readonly string[],
-  { keys = [], signal, onProgress }: ExplainOptions,
+  { keys = [], signal, onProgress, names }: ExplainOptions,
 ): Promise<Diagnosed> {
   const store = new ObservationStore()
   const pings: UnansweredPing[] = []
@@ -71,6 +71,7 @@ async function diagnoseFiles(
     keys,
     signal,
     onProgress,
+    names,
     observe: (observation) => store.add(observation),
     onUnanswered(ping) {
       if (pings.push(ping) > PINGS_MAX) pings.splice(0, PINGS_MAX / 2)
