@@ -63,7 +63,7 @@ function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
     outcome !== 'complete',
     `run-${outcome}`,
     `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
-    'What was measured until then is whole; run it again for the rest.',
+    'The results up to that point are valid. Run again for the full duration.',
   )
 }
 
@@ -82,8 +82,8 @@ function notConverged(record: Unwarned): Warning[] {
   return when(
     hasNotConverged(record),
     'not-converged',
-    'the cluster was measured although not every agent saw every other alive',
-    'Give it more time with --warmup, or start fewer agents; see the views in the report.',
+    'measurement started before every member saw every other member alive',
+    'Use a longer --warmup or fewer members, and check the membership views in the report.',
   )
 }
 
@@ -94,7 +94,7 @@ function hostsLost({ hosts }: Unwarned): Warning[] {
       lostAtS !== null,
       'host-lost',
       `host ${name} was lost after ${formatNumber(lostAtS ?? 0)} s, and ${plural(members.length, 'member')} with it`,
-      'The others went on without them. See whether the host still runs, and whether it can be reached.',
+      'The run continued without them. Check that the host is up and reachable.',
     ),
   )
 }
@@ -118,8 +118,8 @@ function agentsDied({ perAgent, hosts }: Unwarned): Warning[] {
     return when(
       true,
       'agent-died',
-      `${names}${pid === null ? '' : ` (pid ${pid})`} ended by itself${how}`,
-      'What it measured until then is in the record; the others went on without it.',
+      `${names}${pid === null ? '' : ` (pid ${pid})`} exited unexpectedly${how}`,
+      'Its results up to that point are in the record. The run continued without it.',
     )
   })
 }
@@ -130,7 +130,7 @@ function falsePositives(record: Unwarned): Warning[] {
     (suspicions ?? deaths ?? 0) > 0,
     'false-positives',
     `healthy members were ${suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `}declared dead ${plural(deaths ?? 0, 'time')}`,
-    'See in the report whether the accusers were late themselves (lag), or raise --probe-timeout.',
+    'Check in the report whether the reporters were themselves delayed (lag), or raise --probe-timeout.',
   )
 }
 
@@ -139,7 +139,7 @@ function missedCrashes({ detection, falsePositives }: Unwarned): Warning[] {
   return when(
     missed > 0 && falsePositives.deaths !== null,
     'crashes-missed',
-    `${missed} of ${plural(detection.length, 'crash', 'crashes')} had not been noticed by every survivor when the member came back or the run ended`,
+    `${missed} of ${plural(detection.length, 'crash', 'crashes')} had not been detected by every survivor when the member restarted or the run ended`,
     'Leave more time between crash and restart, or run for longer.',
   )
 }
@@ -151,7 +151,7 @@ function timedOut({ probes, faults }: Unwarned): Warning[] {
     lost > 0 && faults.length === 0,
     'probes-timed-out',
     `${plural(lost, 'probe')} of members that were up timed out (${formatPercent(lost / sent)})`,
-    'They have no RTT: the percentiles describe the answered ones only.',
+    'They have no RTT, so the percentiles cover answered probes only.',
   )
 }
 
@@ -162,7 +162,7 @@ function unbalanced({ probes }: Unwarned): Warning[] {
   return when(
     differ(intended, begun) || differ(sent, ended),
     'counts-do-not-balance',
-    `of ${formatCount(intended)} intended probe cycles ${formatCount(sent)} were sent and ${formatCount(skipped)} skipped; the ends of ${formatCount(ended)} are known`,
+    `of ${formatCount(intended)} intended probe cycles, ${formatCount(sent)} were sent and ${formatCount(skipped)} skipped; ${formatCount(ended)} have a known outcome`,
     'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
   )
 }
@@ -183,7 +183,7 @@ function skippedCycles({ probes: { intended, skipped } }: Unwarned): Warning[] {
     intended !== null && skipped !== null && skipped > intended * SKIPPED_SHARE_MAX,
     'cycles-skipped',
     `${formatCount(skipped)} of ${formatCount(intended)} probe cycles could not be started in time and were skipped`,
-    'The machine is too busy for this: fewer agents, or a longer probe interval.',
+    'The machine is overloaded. Use fewer agents or a longer --probe-interval.',
   )
 }
 
@@ -193,7 +193,7 @@ function longGarbageCollection({ runtime }: Unwarned): Warning[] {
     longestS > PROTOCOL_GC_S_MAX,
     'protocol-gc-pause',
     `garbage collection stopped a protocol thread for up to ${formatDuration(longestS)}; RTTs and lag may be affected`,
-    'See in the report what the slowest cycles waited for; fewer agents a process make less garbage.',
+    'Check the slowest probe cycles in the report, or lower --agents-per-process.',
   )
 }
 
@@ -202,8 +202,8 @@ function bareRttMoved({ bareRtt }: Unwarned): Warning[] {
   return when(
     ratio !== undefined,
     'bare-rtt-moved',
-    `the machine's bare round trip moved from ${formatDuration(bareRtt?.before?.p50)} before the run to ${formatDuration(bareRtt?.after?.p50)} after it, by more than a factor of ${BARE_RTT_MOVED_RATIO}`,
-    'Something else changed the machine meanwhile: run again when it is quiet.',
+    `the baseline RTT changed from ${formatDuration(bareRtt?.before?.p50)} before the run to ${formatDuration(bareRtt?.after?.p50)} after it, more than a factor of ${BARE_RTT_MOVED_RATIO}`,
+    'Machine load changed during the run. Run again on a quiet machine.',
   )
 }
 
@@ -213,7 +213,7 @@ function delayedTelemetry({ runtime }: Unwarned): Warning[] {
     longestS > TELEMETRY_DELAY_S_MAX,
     'telemetry-delayed',
     `a telemetry thread was up to ${formatDuration(longestS)} late; RTTs are not affected, the protocol thread does not wait for it`,
-    'A busy machine, or spans that take long to export: fewer agents per process, or --no-spans.',
+    'The machine is busy or span export is slow. Lower --agents-per-process, or use --no-spans.',
   )
 }
 
@@ -222,8 +222,8 @@ function networkBehind({ network }: Unwarned): Warning[] {
   return when(
     network?.fellBehind === true,
     'network-behind',
-    `the virtual network could not keep up: it held one packet in a hundred for ${formatDuration(held)} or more, and lost ${formatCount(network?.overrun)}`,
-    'Take fewer members or probe less often; without conditions, --network loopback has nothing in the way.',
+    `the virtual network could not keep up: p99 added delay ${formatDuration(held)}, ${formatCount(network?.overrun)} packets dropped`,
+    'Use fewer members or a longer --probe-interval. Without packet faults, --network loopback avoids this overhead.',
   )
 }
 
@@ -236,8 +236,8 @@ function malformedMessages({ messages }: Unwarned): Warning[] {
   return when(
     count > 0,
     'malformed-datagrams',
-    `${plural(count, 'datagram')} or streams were no messages of this cluster (${reasons.join(', ')})`,
-    'Something else sends to these ports; --base-port 0 takes others.',
+    `${plural(count, 'datagram')} or streams were malformed or from another cluster (${reasons.join(', ')})`,
+    'Another program may be sending to these ports. Use --base-port 0 for random ports.',
   )
 }
 
@@ -248,7 +248,7 @@ function busyMachine({ environment, world }: Unwarned): Warning[] {
     world !== 'simulated' && loadAverage1m > cores,
     'busy-machine',
     `the machine was busy when the run began: load ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')}`,
-    'Run on an idle machine for figures that can be compared.',
+    'Run on an idle machine for comparable results.',
   )
 }
 
@@ -258,8 +258,8 @@ function stolenCpu({ machineCpu }: Unwarned): Warning[] {
   return when(
     stolenS >= STOLEN_S_MIN && share > STOLEN_SHARE_MAX,
     'cpu-stolen',
-    `the host of this virtual machine took the CPU away for ${formatDuration(stolenS)}, ${formatPercent(share)} of the time in which it was wanted`,
-    'The slowest RTTs hold that waiting: run when the host is less busy, or on cores of your own.',
+    `CPU steal: ${formatDuration(stolenS)} (${formatPercent(share)} of demand)`,
+    'This inflates the slowest RTTs. Run when the hypervisor is less busy, or on dedicated cores.',
   )
 }
 
@@ -273,7 +273,7 @@ function fewCores({ environment, hosts, perAgent }: Unwarned): Warning[] {
     busy > cores * 0.8,
     'cores-exhausted',
     `${plural(byProcess.size, 'agent process', 'agent processes')} kept ${formatNumber(busy)} of ${plural(cores, 'core')} busy`,
-    'The RTTs hold waiting for a core: fewer agents, a longer probe interval, or a larger machine.',
+    'RTTs include waiting for a core. Use fewer agents, a longer --probe-interval or a larger machine.',
   )
 }
 
@@ -281,7 +281,7 @@ function dirtyTree({ commit }: Unwarned): Warning[] {
   return when(
     commit?.dirty === true,
     'dirty-tree',
-    'the working tree had changes that are in no commit',
-    'Commit before a run that is to be compared with others.',
+    'the working tree had uncommitted changes',
+    'Commit first if you want to compare this run with others.',
   )
 }

@@ -42,7 +42,7 @@ test('a member is killed on the page, which shows the verdict, and then becomes 
     await page.click('[data-deed=crash]')
     await page.locator('#news', { hasText: `declares` }).waitFor()
     await page.locator('#news a').first().click()
-    await page.locator('#about', { hasText: `accused ${victim}` }).waitFor()
+    await page.locator('#about', { hasText: `suspected ${victim}` }).waitFor()
     await page.locator('#about a', { hasText: victim }).click()
     await page.locator('#about', { hasText: 'Resource use' }).waitFor()
     const scenario = await page.evaluate(() => fetch('scenario.ts').then((file) => file.text()))

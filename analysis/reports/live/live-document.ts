@@ -18,6 +18,7 @@ import {
   tableOf,
 } from '../document.ts'
 import { thresholdTable } from '../run/threshold-table.ts'
+import { diagnosisParts } from './live-diagnosis.ts'
 import { newsOf } from './live-news.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 import { runningSuspicions } from './live-suspicions.ts'
@@ -58,6 +59,7 @@ export function liveDocument(
         crashesOf(state),
         newsList(state, notes),
       ]),
+      ...diagnosisParts(state),
       part('answer', 'pictures', 'Over time', [
         chartsOf([
           probes === undefined || probes.table.length === 0

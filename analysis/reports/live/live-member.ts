@@ -1,5 +1,4 @@
-/** One member of a cluster that lives: why it was accused and whom it accuses, its peers, and what it costs. */
-import { explain } from '../../figures/explaining/explain.ts'
+/** The side panel of the live page: one member's diagnosis, peers and resource use. */
 import {
   ABSENT,
   formatBytes,
@@ -8,19 +7,24 @@ import {
   formatPercent,
 } from '../../figures/format.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
+import { diagnosisDocument } from '../diagnosis/diagnosis-document.ts'
+import { stepsPart } from '../diagnosis/suspicion-steps.ts'
 import { type Block, type Document, type Fact, part, presentOf } from '../document.ts'
-import { explanationDocument } from '../explanation-document.ts'
-import { howItCame } from '../how-it-came.ts'
-import { peerTable } from '../peer-table.ts'
+import { diagnosisOf } from './live-diagnosis.ts'
 import { aboutPath, type LiveDetails, type LiveState } from './live-state.ts'
 
 export function memberDocument(
-  { story, durationS }: LiveState,
+  state: LiveState,
   member: string,
   { unanswered, agent }: LiveDetails,
 ): Document {
-  const explanation = explain({ ...story, unanswered })
-  const told = explanationDocument(explanation, { member, again: '' })
+  const { story, durationS, faults } = state
+  const told = diagnosisDocument(diagnosisOf(state), {
+    label: story.label,
+    member,
+    faults,
+    details: { ...story, unanswered },
+  })
   return {
     command: 'explain',
     title: member,
@@ -29,19 +33,19 @@ export function memberDocument(
     blocks: presentOf<Block>([
       agent && part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: costOf(agent) }]),
       ...told.blocks,
-      part('answer', 'peers', 'This member’s view of its peers', [peerTable(story, member)]),
     ]),
   }
 }
 
-/** What the newest accusation of a member rests on. */
+/** The evidence for the latest suspicion of a member. */
 export function evidenceDocument(
-  { story, durationS }: LiveState,
+  state: LiveState,
   member: string,
   { unanswered }: LiveDetails,
 ): Document {
-  const explanation = explain({ ...story, unanswered })
-  const steps = howItCame(explanation, (one) => one.member === member, durationS)
+  const diagnosis = diagnosisOf(state)
+  const newest = diagnosis.suspicions.filter((one) => one.member === member).slice(-1)
+  const steps = stepsPart(newest, diagnosis, { ...state.story, unanswered })
   const nobody = { kind: 'text', text: 'No member has suspected it.' } as const
   return {
     command: 'explain',

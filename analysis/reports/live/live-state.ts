@@ -1,6 +1,7 @@
 /** How things are in a cluster at the moment: what there is to know of it while it lives, wherever that comes from. */
 import type { Standing } from '../../charts/view-matrix.ts'
-import type { Story } from '../../figures/explaining/explain.ts'
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import type { Story } from '../../diagnosis/recorded/story.ts'
 import type { ClusterSizes } from '../../figures/views/cluster-sizes.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
@@ -10,8 +11,9 @@ export type LiveState = Standing & {
   readonly isPartial: boolean
   /** Of the time that is shown. */
   readonly durationS: number
-  /** Without the packets of pings: whoever wants to know more asks for `LiveDetails`. */
   readonly story: Story
+  /** For sources with more evidence than `story` holds. Otherwise it is derived from `story`. */
+  readonly diagnosis?: Diagnosis | undefined
   /** How large members took the cluster to be; empty where they only say whom they doubt. */
   readonly sizes: readonly ClusterSizes[]
   readonly faults: RunRecord['faults']

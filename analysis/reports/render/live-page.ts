@@ -29,7 +29,7 @@ const STYLE = `
 :is(#live, #about) nav { display: none; }
 @media (min-width: 64rem) {
   #live main { grid-template-columns: minmax(0, 3fr) minmax(0, 2fr); }
-  #live main section:not(#views, #news, #thresholds, #members) { grid-column: 1 / -1; }
+  #live main section:not(#views, #news, #diagnosis:has(+ #injected), #injected, #thresholds, #members) { grid-column: 1 / -1; }
 }
 #live main #members:last-child { grid-column: 1 / -1; }
 #live h1 { font-size: 1.35rem; }

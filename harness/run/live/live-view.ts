@@ -76,6 +76,13 @@ export class LiveView {
       }
       return checkThresholds(figures, thresholds)
     }
+    const unanswered = () =>
+      packetStatistics && {
+        pings: packetStatistics.unanswered.map((one) =>
+          unansweredPing(one, (atNs) => measurement.secondsAt(atNs)),
+        ),
+        seesArrivals: true,
+      }
     return {
       nowS,
       remainingS: () =>
@@ -93,6 +100,7 @@ export class LiveView {
           views: addresses.map((by) => addresses.map((of) => views.of(by, of)?.state ?? null)),
           story: {
             ...{ label: run ?? '', changes: this.#log.table.rows, beganAtS: 0, doubts: [] },
+            unanswered: unanswered(),
             probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
           },
           sizes: clusterSizesOf(this.#log.table.rows, addresses, {
@@ -108,12 +116,7 @@ export class LiveView {
       },
       details: (member) => ({
         agent: agents().perAgent.find(({ agent }) => agent === member),
-        unanswered: packetStatistics && {
-          pings: packetStatistics.unanswered.map((one) =>
-            unansweredPing(one, (atNs) => measurement.secondsAt(atNs)),
-          ),
-          seesArrivals: true,
-        },
+        unanswered: unanswered(),
       }),
     }
   }

@@ -59,7 +59,7 @@ describe('a record is doubted', () => {
       /interrupted after 300 of 600 s/,
     ],
     ['run-failed', { outcome: 'failed' }, /failed/],
-    ['not-converged', { convergenceS: null }, /not every agent saw every other alive/],
+    ['not-converged', { convergenceS: null }, /before every member/],
     [
       'agent-died',
       {
@@ -67,7 +67,7 @@ describe('a record is doubted', () => {
           { ...anAgent, outcome: 'died', exit: { code: null, signal: 'SIGSEGV', atS: 12.3 } },
         ],
       },
-      /127\.0\.0\.1:9000 \(pid 40000\) ended by itself at 12\.3 s with SIGSEGV/,
+      /127\.0\.0\.1:9000 \(pid 40000\) exited unexpectedly at 12\.3 s with SIGSEGV/,
     ],
     [
       'false-positives',
@@ -99,21 +99,13 @@ describe('a record is doubted', () => {
       { environment: { ...environment, loadAverage1m: 2.4 } },
       /load 2\.4 on 2 cores/,
     ],
-    [
-      'cpu-stolen',
-      { machineCpu: { usedS: 1.9, stolenS: 0.1 } },
-      /took the CPU away for 100 ms, 5\.00 % of the time/,
-    ],
+    ['cpu-stolen', { machineCpu: { usedS: 1.9, stolenS: 0.1 } }, /100 ms \(5\.00 %/],
     [
       'cores-exhausted',
       { perAgent: [{ ...anAgent, cpuCores: 1.8 }] },
       /kept 1\.80 of 2 cores busy/,
     ],
-    [
-      'dirty-tree',
-      { commit: { sha: 'abc', dirty: true, ref: null } },
-      /changes that are in no commit/,
-    ],
+    ['dirty-tree', { commit: { sha: 'abc', dirty: true, ref: null } }, /uncommitted/],
   ]
   const { runtime, bareRtt } = quiet
   if (runtime === null || bareRtt === null || bareRtt.after === null) throw new Error('no sample')
@@ -135,7 +127,7 @@ describe('a record is doubted', () => {
     [
       'bare-rtt-moved',
       { bareRtt: { ...bareRtt, after: slow } },
-      /bare round trip moved from \d\d\.\d µs before the run to 140 µs after it, by more than a factor of 1\.25/,
+      /from \d\d\.\d µs before the run to 140 µs after it, more than a factor of 1\.25/,
     ],
     [
       'telemetry-delayed',

@@ -34,7 +34,7 @@ describe('the document of a bisection', () => {
     const textOf = (outcome: Bisection['outcome']) => verdictOf({ outcome })?.text ?? ''
     assert.match(textOf('no-difference'), /^v1 and HEAD have the same rtt\.p50: .*±5 %/)
     assert.match(textOf('undecided'), /unclear .* --blocks 48/)
-    assert.match(textOf('interrupted'), /to go on: --resume 20261123-031642-bisect-4wwj$/)
+    assert.match(textOf('interrupted'), /--resume 20261123-031642-bisect-4wwj$/)
   })
 
   test('has every commit with its verdict, the suspects marked', () => {

@@ -50,7 +50,7 @@ describe('options', () => {
     assert.match(problem({ margin: 0 }) ?? '', /more than 0 %/)
     assert.match(problem({ margin: Number.NaN }) ?? '', /more than 0 %/)
     assert.match(problem({ primary: [] }) ?? '', /1 to 3/)
-    assert.match(problem({ primary: ['a', 'b', 'c', 'd'] }) ?? '', /not 4/)
+    assert.match(problem({ primary: ['a', 'b', 'c', 'd'] }) ?? '', /got 4/)
     assert.match(problem({ primary: ['rtt.p51'] }) ?? '', /unknown metric rtt\.p51/)
     assert.match(problem({ primary: ['rtt.p50', 'rtt.p50'] }) ?? '', /twice/)
   })

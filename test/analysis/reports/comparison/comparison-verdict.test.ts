@@ -25,7 +25,7 @@ describe('a verdict in words', () => {
     const [few] = verdictSentences(sampleView({ change: 0.5, blocks: 3 }).comparison)
     assert.match(few ?? '', /^RTT p50 is inconclusive: .*6/)
     const [single] = verdictSentences(sampleView({ change: 0.5, blocks: 1 }).comparison)
-    assert.match(single ?? '', /^RTT p50 is inconclusive: \+\d+\.\d %, 1 of the 6/)
+    assert.match(single ?? '', /^RTT p50 is inconclusive: \+\d+\.\d %, only 1 of the 6/)
   })
 
   test('begins with the metric that made it', () => {

@@ -1,9 +1,10 @@
 /** What the page of a cluster that lives says. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { type Block, liveDocument } from '10.0.0../../../../analysis/index.ts'
-import type { ViewChange } from '10.0.0../../../../analysis/records/view-change.ts'
-import type { LiveState } from '10.0.0../../../../analysis/reports/live/live-state.ts'
+import { type Block, liveDocument } from '../../../../analysis/index.ts'
+import { fault } from '../../../../analysis/records/fault.ts'
+import type { ViewChange } from '../../../../analysis/records/view-change.ts'
+import type { LiveState } from '../../../../analysis/reports/live/live-state.ts'
 
 const MEMBERS = ['10.0.0.1:9000', '10.0.0.2:9000', '10.0.0.3:9000'] as const
 const [ONE, TWO, THREE] = MEMBERS
@@ -37,6 +38,29 @@ function wordsOf(told: LiveState, id: string): string {
 }
 
 describe('the page of a cluster that lives', () => {
+  test('shows an injected fault beside the diagnosis, which does not depend on it', () => {
+    const changes = [ONE, TWO]
+      .flatMap((by) => [
+        change(0, by, 'alive'),
+        change(4, by, 'suspect', { by }),
+        change(7, by, 'dead'),
+      ])
+      .sort((a, b) => a.atS - b.atS)
+    const pause = {
+      kind: 'pause',
+      from: null,
+      to: [ONE],
+      amount: null,
+      startedAtS: 1,
+      endedAtS: null,
+      agreedAtS: null,
+    }
+    const misleading = state(changes, { faults: [fault.parse(pause)] })
+    assert.ok(wordsOf(misleading, 'injected').includes(ONE))
+    assert.ok(wordsOf(misleading, 'diagnosis').includes(THREE))
+    assert.equal(wordsOf(misleading, 'diagnosis'), wordsOf(state(changes), 'diagnosis'))
+  })
+
   test('says who accuses whom, and how long that can last: less with every accuser', () => {
     const one = [change(8, ONE, 'suspect', { by: ONE })]
     assert.match(
@@ -44,7 +68,7 @@ describe('the page of a cluster that lives', () => {
       /\.3 evidence-10\.0\.0\.3:9000 10\.0\.0\.1 2\.00 s 1\.00 s … 4\.00 s/,
     )
     const two = [...one, change(9, TWO, 'suspect', { by: TWO })]
-    assert.match(wordsOf(state(two), 'news'), /\.1, \.2 2\.00 s 1\.00 s/)
+    assert.match(wordsOf(state(two), 'news'), /\.1, 10\.0\.0\.2 2\.00 s 1\.00 s/)
   })
 
   test('tells what members come to think once, newest first, and again of a new life', () => {

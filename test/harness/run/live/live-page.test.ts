@@ -60,8 +60,8 @@ test('a member is killed by hand, the others find out, and the page says why', a
     break
   }
   const ask = async (path: string) => (await fetch(address + encodeURIComponent(path))).text()
-  assert.match(await ask(`evidence-${victim}`), /accused 10\.0\.0\.3:9000/)
-  assert.match(await ask(`about-${victim}`), /This member’s view of its peers/)
+  assert.match(await ask(`evidence-${victim}`), /suspected 10\.0\.0\.3:9000/)
+  assert.match(await ask(`about-${victim}`), /id="peers"/)
   assert.equal((await fetch(`${address}about-nobody`)).status, 404)
   assert.match(await ask('scenario.ts'), /stage\.crash\(members\[2\]/)
   await fetch(`${address}deed`, { method: 'POST', body: JSON.stringify({ kind: 'finish' }) })
