@@ -111,6 +111,7 @@ async function plantFaults(
     const plantedAt = new Date().toISOString()
     const effect = await FAULTS[fault.name].plant({
       bridge,
+      gossipPort: PRODUCTS[plan.product].port,
       members,
       victim: member(fault.victim),
       partner: member(fault.partner),

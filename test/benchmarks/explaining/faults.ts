@@ -7,6 +7,7 @@ import type { Feature, MemberSettings } from './products.ts'
 
 type Site = {
   readonly bridge: Namespace
+  readonly gossipPort: number
   readonly victim: Member
   /** A second member, for the faults that involve two. */
   readonly partner: Member
@@ -22,7 +23,7 @@ type Site = {
 export type Effect = {
   readonly tookEffect: boolean
   readonly detail: string
-  /** Packet counters show that the fault never touched the observer's traffic. */
+  /** Packet counters show that the fault never touched the observer's gossip connections. */
   readonly missedObserver?: boolean
 }
 
@@ -199,9 +200,12 @@ function bothWays({ victim }: Site, match: string): string[] {
   return ['saddr', 'daddr'].map((end) => `ip ${end} ${victim.settings.address} ${match}`)
 }
 
-/** Drops and counts packets until the run ends: on the bridge, or in the victim's own output chain. */
+/**
+ * Drops packets until the run ends, on the bridge or in the victim's own output chain. The observer's counts cover TCP
+ * on the gossip port only, not Consul's RPC.
+ */
 async function drop(
-  { bridge, victim, observer, durationMs }: Site,
+  { bridge, gossipPort, victim, observer, durationMs }: Site,
   matches: readonly string[],
   hook: 'forward' | 'output' = 'forward',
 ): Promise<Effect & { fromObserver: number; toObserver: number }> {
@@ -211,7 +215,12 @@ async function drop(
   await place.run(
     'nft',
     `${table} {
-      chain discard { ip saddr ${address} counter; ip daddr ${address} counter; counter drop; }
+      chain observed { ip saddr ${address} counter; ip daddr ${address} counter; }
+      chain discard {
+        tcp sport ${gossipPort} jump observed
+        tcp dport ${gossipPort} jump observed
+        counter drop
+      }
       chain select {
         type filter hook ${hook} priority 0
         ${matches.map((match) => `${match} goto discard`).join('\n')}
