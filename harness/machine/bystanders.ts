@@ -6,6 +6,7 @@
  */
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
 import { startWithin } from './command.ts'
+import { isHostProcess } from './host-process.ts'
 import { findLauncher } from './launcher.ts'
 import {
   isRunning,
@@ -20,6 +21,7 @@ const [SCHED_OTHER, SCHED_BATCH] = [0, 3]
 
 /** Until it is disposed of. Does nothing where the system has no means for it. */
 export function bystandersStandBack(): Disposable {
+  if (isHostProcess()) return { [Symbol.dispose]() {} }
   const launcher = findLauncher()
   const undo = [
     ...(launcher === undefined ? [] : [threadsStandBack(launcher)]),

@@ -6,6 +6,7 @@
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { isHostProcess } from './host-process.ts'
 
 /**
  * Right after the start of the process, and never later: once the memory reducer has begun, V8 ends a process in which its
@@ -22,6 +23,7 @@ export function switchOffMemoryReducer(): void {
  * To check: `npm run bench:simulation` without this.
  */
 export function expectShortLives(): void {
+  if (isHostProcess()) return
   setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--no-parallel-scavenge')
 }
@@ -31,10 +33,12 @@ export function expectShortLives(): void {
  * To check: `npm run bench:long`.
  */
 export function staySmall(): void {
+  if (isHostProcess()) return
   setFlagsFromString('--semi-space-growth-factor=1')
 }
 
 export function collectGarbage(): void {
+  if (isHostProcess()) return
   // The function is there only in contexts that are made after the flag was set.
   setFlagsFromString('--expose-gc')
   const collect: () => void = runInNewContext('gc')

@@ -15,7 +15,7 @@ import { progressBar } from './progress-bar.ts'
 import { renderDocument } from './render-document.ts'
 import { joinFitting, widthOf } from './text.ts'
 
-type SimulationDisplay = AdviceObserver & Disposable
+export type SimulationDisplay = AdviceObserver & Disposable
 type Point = Pick<SurveyPoint, 'side' | 'settings'>
 
 /** Figures change no faster than somebody can read them, and take this share of the time at most. */

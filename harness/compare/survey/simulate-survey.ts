@@ -5,7 +5,7 @@ import { readEnvironment } from '../../machine/environment.ts'
 import { plannedRuns, type StoredSurvey } from '../../records/store/survey-store.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
-import { SimulationThread } from '../../run/simulation/simulation-thread.ts'
+import { openSimulator } from '../../run/simulation/open-simulator.ts'
 import { type PerformRun, performSurvey, type SurveyObserver } from './perform-survey.ts'
 
 /** `options`: one for each point of the plan. */
@@ -20,9 +20,10 @@ export async function simulateSurvey(
   const [environment, commit] = await Promise.all([readEnvironment(), readCommit()])
   const { folder, plan } = survey
   const runs = plannedRuns(plan)
+  const scenarios = options.map(({ scenario }) => scenario)
   await using threads = new AsyncDisposableStack()
   const lanes = Array.from({ length: Math.min(runs, availableParallelism()) }, (): PerformRun => {
-    const thread = threads.use(new SimulationThread({ environment, commit }))
+    const thread = threads.use(openSimulator({ environment, commit }, scenarios))
     return async ({ point, name, seed }) => {
       const asked = options[point] as RunOptions
       // They are read together: nobody reads a report of each.

@@ -1,4 +1,5 @@
-/** The scenario that somebody named: a built-in one, or a module of theirs. */
+/** Finds a scenario by name: built in, in a user's file, or passed to the library as an object. */
+import { randomUUID } from 'node:crypto'
 import { basename, extname } from 'node:path'
 import { z } from 'zod'
 import { closest } from '../../machine/closest.ts'
@@ -29,13 +30,30 @@ const shape = z.object({
   run: z.custom<Scenario['run']>((value) => typeof value === 'function', 'has to be a function'),
 })
 
-/** What a scenario is called in records: modules by their name without the folder. */
+const OBJECT_NAME = 'custom'
+const objects = new Map<string, Scenario>()
+
+/** Run options are stored and compared as data, so they refer to a scenario object by a unique key. */
+export function registerScenario(scenario: unknown): Disposable & { readonly key: string } {
+  const key = `${OBJECT_NAME}-${randomUUID()}`
+  objects.set(key, validated(scenario, 'scenario'))
+  return { key, [Symbol.dispose]: () => void objects.delete(key) }
+}
+
+export function isScenarioObject(key: string): boolean {
+  return objects.has(key)
+}
+
+/** The scenario's name in records. */
 export function scenarioName(nameOrFile: string): string {
+  if (isScenarioObject(nameOrFile)) return OBJECT_NAME
   return MODULE.test(nameOrFile) ? basename(nameOrFile, extname(nameOrFile)) : nameOrFile
 }
 
 export async function findScenario(nameOrFile: string): Promise<Scenario> {
-  const known = Object.hasOwn(SCENARIOS, nameOrFile) ? SCENARIOS[nameOrFile] : undefined
+  const known = Object.hasOwn(SCENARIOS, nameOrFile)
+    ? SCENARIOS[nameOrFile]
+    : objects.get(nameOrFile)
   if (known !== undefined) return known
   if (!MODULE.test(nameOrFile)) {
     const near = closest(nameOrFile, Object.keys(SCENARIOS))
@@ -52,18 +70,23 @@ export async function findScenario(nameOrFile: string): Promise<Scenario> {
     module = await importUserModule(nameOrFile)
   } catch (error) {
     throw new UserError(`scenario ${nameOrFile} cannot be read: ${messageOf(error)}`, {
-      suggestion:
-        'It has to be a module that Node can run; TypeScript may only have types that can be left out.',
+      suggestion: 'Check the path, and that the file is a valid TypeScript or JavaScript module.',
       exitCode: 2,
       cause: error,
     })
   }
-  const parsed = shape.safeParse(module)
-  if (parsed.success) return module as Scenario
+  return validated(module, `scenario ${nameOrFile}: the default export`)
+}
+
+function validated(value: unknown, subject: string): Scenario {
+  const parsed = shape.safeParse(value)
+  if (parsed.success) return value as Scenario
   const [issue] = parsed.error.issues
-  const where = ['the default export', ...(issue?.path ?? [])].join('.')
-  throw new UserError(`scenario ${nameOrFile}: ${where}: ${issue?.message ?? 'invalid'}`, {
-    suggestion: 'It should export default { summary: "…", async run({ members, wait, … }) { … } }.',
-    exitCode: 2,
-  })
+  throw new UserError(
+    `${[subject, ...(issue?.path ?? [])].join('.')}: ${issue?.message ?? 'invalid'}`,
+    {
+      suggestion: 'A scenario looks like { summary: "…", async run({ members, wait, … }) { … } }.',
+      exitCode: 2,
+    },
+  )
 }

@@ -5,8 +5,8 @@ import { readEnvironment } from '../../machine/environment.ts'
 import { newRunId } from '../../records/store/run-id.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
+import { openSimulator } from './open-simulator.ts'
 import { simulateRun } from './simulate-run.ts'
-import { SimulationThread } from './simulation-thread.ts'
 
 /** Undefined when it was interrupted before there was anything. */
 export async function simulateOne(
@@ -22,6 +22,6 @@ export async function simulateOne(
   if (observer.spectator !== undefined) {
     return simulateRun({ ...options, name }, { environment, commit }, observer)
   }
-  await using thread = new SimulationThread({ environment, commit })
+  await using thread = openSimulator({ environment, commit }, [options.scenario])
   return await thread.run({ ...options, name, report: true }, observer)
 }

@@ -3,6 +3,7 @@ import { on, once } from 'node:events'
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { isHostProcess } from '../../machine/host-process.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import type { Surroundings } from './simulate-run.ts'
 import type { SimulationAnswer, SimulationRequest } from './simulation-worker.ts'
@@ -12,7 +13,12 @@ export class SimulationThread implements AsyncDisposable {
 
   constructor(surroundings: Surroundings) {
     const entry = new URL(`./simulation-worker${extname(import.meta.url)}`, import.meta.url)
-    this.#worker = new Worker(entry, { workerData: surroundings })
+    const isHosted = isHostProcess()
+    this.#worker = new Worker(entry, {
+      workerData: { surroundings, isHosted },
+      // A host program's Node options, such as --input-type, may be invalid for a worker.
+      ...(isHosted && { execArgv: [] }),
+    })
   }
 
   /**

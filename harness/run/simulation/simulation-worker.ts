@@ -1,6 +1,7 @@
 /** The inside of a `SimulationThread`. */
 import { parentPort, workerData } from 'node:worker_threads'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { enterHostProcess } from '../../machine/host-process.ts'
 import type { RunObserver, RunOptions, RunProgress } from '../run-options.ts'
 import { type Surroundings, simulateRun } from './simulate-run.ts'
 
@@ -13,7 +14,9 @@ export type SimulationAnswer =
   | { readonly progress: RunProgress }
   | { readonly record: RunRecord; readonly progress?: never }
 
-const surroundings = workerData as Surroundings
+const { surroundings, isHosted } = workerData as { surroundings: Surroundings; isHosted: boolean }
+// V8 flags set in a worker apply to the whole process.
+if (isHosted) enterHostProcess()
 const over = new AbortController()
 const tell = (answer: SimulationAnswer) => parentPort?.postMessage(answer)
 const watcher: RunObserver = { progress: (progress) => tell({ progress }), note() {} }

@@ -67,7 +67,7 @@ describe('the command line', () => {
     [['run', '--probe-timeout', '2s'], /--probe-timeout \(2s\) must be below --probe-interval/],
     [['run', 'everything'], /no implementation everything\n {2}There are swimbench, serf/],
     [['bisect', 'HEAD'], /Missing 1 required arg/],
-    [['agent', '--bind', 'nowhere'], /--bind nowhere is no address/],
+    [['agent', '--bind', 'nowhere'], /--bind nowhere is not a valid address/],
   ]
   for (const [args, message] of misuses) {
     test(`refuses ${args.join(' ')} with a way out and exit code 2`, async () => {
