@@ -53,7 +53,7 @@ export async function bundlePackages(modules: readonly string[]): Promise<void> 
         external: [GRPC],
         banner: { js: scope === '@opentelemetry' ? REQUIRE : REQUIRE + PRIVATE_GLOBALS },
         define: { __dirname: 'import.meta.dirname' },
-        plugins: [entryModules(imports), requireBuiltins],
+        plugins: [entryModules(imports), lazyGrpc, requireBuiltins],
       }),
     ),
   ])
@@ -99,6 +99,18 @@ function entryModules(imports: Imports): Plugin {
 async function namedExports(specifier: string): Promise<string[]> {
   const interop = ['default', '__esModule', 'module.exports']
   return Object.keys(await import(specifier)).filter((name) => !interop.includes(name))
+}
+
+/** The exporter means to load gRPC on first use, but its ES module build hoists this one import. */
+const lazyGrpc: Plugin = {
+  name: 'lazy-grpc',
+  setup({ onLoad }) {
+    onLoad({ filter: /create-service-client-constructor\.mjs$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8')
+        .replace(`import * as grpc from "${GRPC}";`, '')
+        .replace(/\bgrpc\./g, `require('${GRPC}').`),
+    }))
+  },
 }
 
 /** Importing a built-in module evaluates its lazy exports: node:http then loads undici into every agent. */

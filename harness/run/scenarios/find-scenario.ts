@@ -25,7 +25,9 @@ const shape = z.object({
       }),
     )
     .exactOptional(),
-  needs: z.array(z.enum(['network', 'processes'])).exactOptional(),
+  needs: z
+    .array(z.enum(['network', 'packet-sizes', 'processes', 'key', 'name', 'advertise']))
+    .exactOptional(),
   membersMin: z.number().int().exactOptional(),
   run: z.custom<Scenario['run']>((value) => typeof value === 'function', 'has to be a function'),
 })

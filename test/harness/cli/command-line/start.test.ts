@@ -65,7 +65,7 @@ describe('the command line', () => {
     [['run', '--scenario', 'crush'], /no scenario crush\n {2}Did you mean crash\?/],
     [['run', '--preset', 'lann'], /Known: default, lan, wan, local, swim\. Did you mean lan\?/],
     [['run', '--probe-timeout', '2s'], /--probe-timeout \(2s\) must be below --probe-interval/],
-    [['run', 'everything'], /no implementation everything\n {2}There are swimbench, serf/],
+    [['run', 'everything'], /unknown implementation everything\n {2}Use swimbench, serf/],
     [['bisect', 'HEAD'], /Missing 1 required arg/],
     [['agent', '--bind', 'nowhere'], /--bind nowhere is not a valid address/],
   ]
