@@ -2,7 +2,7 @@
  * Measures how often `explain` names the member and the cause of faults planted in real clusters.
  * docs/diagnosis-accuracy.md lists the requirements and the scoring rules.
  *
- *     node test/benchmarks/explaining.ts [collect | score] --corpus DIR [--seed 1] [--parallel 20] [--only NAME]...
+ *     node test/benchmarks/explaining.ts [collect | score] --corpus DIR [--seed 1] [--parallel 27] [--only NAME]...
  */
 import { existsSync } from 'node:fs'
 import { getPriority, setPriority } from 'node:os'
@@ -24,7 +24,7 @@ const { values, positionals } = parseArgs({
   options: {
     corpus: { type: 'string', default: 'traces/accuracy' },
     seed: { type: 'string', default: '1' },
-    parallel: { type: 'string', default: '26' },
+    parallel: { type: 'string', default: '27' },
     only: { type: 'string', multiple: true },
   },
 })

@@ -18,11 +18,12 @@ export type Truth = Omit<Plan, 'faults'> & {
 /** `truth` is written last, so its presence marks a complete run. */
 export const FILES = { truth: 'truth.json', capture: 'observer.pcap', key: 'gossip.key' }
 
-/** Long enough for one of Alertmanager's state syncs, 60 s apart, to start and time out after the latest fault. */
-const DURATION_MS = 110_000
+/** Alertmanager's first state sync starts up to 120 s after the member, and takes 10 s to time out. */
+const DURATION_MS = 130_000
 const FORMING_TIMEOUT_MS = 90_000
 /** memberlist's probe timeout: a longer stall of the machine would be a fault that was not planted. */
 const STALL_MS_MAX = 500
+const STALL_CHECK_MS = 100
 const KEY = Buffer.alloc(32, 'benchmark').toString('base64')
 
 export function logPaths(folder: string, size: number): string[] {
@@ -104,7 +105,7 @@ async function plantFaults(
   bridge: Namespace,
 ): Promise<Truth['faults']> {
   const member = (number: number): Member => members[number - 1] as Member
-  const stalls = monitorEventLoopDelay({ resolution: 100 })
+  const stalls = monitorEventLoopDelay({ resolution: STALL_CHECK_MS })
   stalls.enable()
   const planting = plan.faults.map(async (fault) => {
     await sleep(fault.atMs)
@@ -124,7 +125,7 @@ async function plantFaults(
   })
   await Promise.allSettled([...planting, sleep(DURATION_MS)])
   stalls.disable()
-  const stallMs = Math.round(stalls.max / 1e6)
+  const stallMs = Math.round(stalls.max / 1e6) - STALL_CHECK_MS
   if (stallMs > STALL_MS_MAX) throw new Error(`the machine stalled for ${stallMs} ms`)
   const victims = plan.faults.map(({ victim }) => member(victim))
   const exited = members.find((one) => !one.isRunning && !victims.includes(one))
