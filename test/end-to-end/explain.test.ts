@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/index.ts'
-import { explain, findingsOf } from '../../analysis/index.ts'
+
 import { memberlist } from '../../harness/cluster/implementations/memberlist.ts'
-import { findStory } from '../../harness/inspect/explain/find-story.ts'
+import { diagnoseInputs, explainInputs } from '../../harness/inspect/explain/explain-inputs.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { takePorts } from '../../harness/machine/ports.ts'
 import { recordRun } from '../../harness/run/run.ts'
@@ -28,6 +28,7 @@ const LOGS = readdirSync(FOLDER)
 describe('swimbench explain', () => {
   for (const [what, files] of [
     ['logs', LOGS],
+    ['logs and packets', [...LOGS, join(FOLDER, 'packets.pcapng.gz')]],
     ['packets', [join(FOLDER, 'packets.pcapng.gz')]],
   ] as const) {
     test(`finds both who were at fault in ${what} of Serf, and nobody else`, async () => {
@@ -41,8 +42,8 @@ describe('swimbench explain', () => {
   test('tells one member’s story', async () => {
     const story = ['explain', join(FOLDER, 'packets.pcapng.gz'), '--member', KILLED]
     const { stdout } = await cli(story, { environment: { COLUMNS: '200' } })
-    assert.match(stdout, /The story of 10\.77\.0\.3:9000/)
-    assert.match(stdout, /declared dead after [\d.]+ s .*the accused was down/)
+    assert.match(stdout, /Timeline of 10\.77\.0\.3:9000/)
+    assert.match(stdout, /declared dead after [\d.]+ s .*down/)
   })
 
   test('tells step by step how an accusation came about, also of a capture that was cut', async () => {
@@ -50,33 +51,63 @@ describe('swimbench explain', () => {
     const cut = join(base.path, 'cut.pcapng.gz')
     const whole = await readFile(join(FOLDER, 'packets.pcapng.gz'))
     await writeFile(cut, whole.subarray(0, whole.length - 100))
-    const { stdout } = await cli(['explain', cut, '--at', '2026-12-17 16:24:40.329'], {
+    const { stdout } = await cli(['explain', cut, '--at', '2026-12-17 16:24:40.329 UTC'], {
       environment: { COLUMNS: '200' },
     })
-    assert.match(stdout, /10\.77\.0\.5:9000 accused 10\.77\.0\.6:9000/)
-    assert.match(stdout, /an answer passed 9\.95 s after the ping: too late/)
-    assert.match(stdout, /suspicions that last 8\.85 s would have spared it/)
-    assert.match(stdout, /it ends in the middle of a packet/)
+    assert.match(stdout, /10\.77\.0\.5:9000 suspected 10\.77\.0\.6:9000/)
+    assert.match(stdout, /the ack came 9\.95 s after the ping: too late/)
+    assert.match(stdout, /a suspicion timeout of 8\.\d+ s/)
+    assert.match(stdout, /cut\.pcapng\.gz.*(truncated|middle|completely)/)
   })
 
   test('reads what tcpdump wrote, on all interfaces', async () => {
-    const { stdout } = await cli(['explain', join(FOLDER, 'tcpdump-any.pcap.gz')])
-    assert.match(stdout, /127\.0\.0\.1:17003 got the only accusation .*it\s+was\s+down/s)
+    const { findings } = await explainInputs([join(FOLDER, 'tcpdump-any.pcap.gz')])
+    assert.deepEqual(
+      findings.map(({ member, cause }) => [member, cause]),
+      [['127.0.0.1:17003', 'down']],
+    )
   })
 
   test('reads from a pipe what lies in a file', async () => {
     const [log = ''] = LOGS
     const told = (await cli(['explain', log, '--json'])).stdout
     const stdin = await readFile(log, 'utf8')
-    assert.equal((await cli(['explain', '-', '--json'], { stdin })).stdout, told)
+    assert.equal(
+      (await cli(['explain', '-', '--json'], { stdin })).stdout,
+      told.replaceAll(log, 'stdin'),
+    )
     const substituted = ['bash', '-c', 'exec "$@" <(cat "$0") --json', log]
-    assert.equal((await cli(['explain'], { under: substituted })).stdout, told)
+    assert.equal(
+      (await cli(['explain'], { under: substituted })).stdout,
+      told.replaceAll(log, 'pipe-1'),
+    )
   })
 
   test('explains recorded runs', async () => {
-    const { code, stdout } = await cli(['explain', 'reference-crash'])
-    assert.equal(code, 0)
-    assert.match(stdout, /it\s+was\s+down/)
+    const { findings, injectedFaults = [] } = await explainInputs(['reference-crash'])
+    assert.equal(injectedFaults.length, 3)
+    assert.deepEqual(
+      new Set(findings.map(({ member }) => member)),
+      new Set(injectedFaults.flatMap(({ to }) => to)),
+    )
+  })
+
+  test('--json equals the library result, and --fail-on sets the exit code', async () => {
+    const { code, stdout } = await cli(['explain', ...LOGS, '--json', '--fail-on', 'problems'])
+    assert.equal(code, 99)
+    assert.deepEqual(JSON.parse(stdout), await explainInputs(LOGS))
+    await assert.rejects(explainInputs(LOGS, { signal: AbortSignal.abort() }), { exitCode: 130 })
+    const stdin = '2026/03/09 10:00:00 [INFO] serf: EventMemberLeave: elm 192.0.2.14\n'
+    assert.equal((await cli(['explain', '-', '--fail-on', 'inconclusive'], { stdin })).code, 3)
+  })
+
+  test('--html has the timeline, reachability and evidence', async () => {
+    await using base = await temporaryFolder()
+    const path = join(base.path, 'incident.html')
+    await cli(['explain', ...LOGS, '--html', path])
+    const page = await readFile(path, 'utf8')
+    for (const id of ['lanes', 'reachability', 'evidence-1'])
+      assert.ok(page.includes(`id="${id}"`), id)
   })
 
   test('says what it can read when there is nothing of that', async () => {
@@ -84,8 +115,8 @@ describe('swimbench explain', () => {
     const path = join(base.path, 'web.log')
     await writeFile(path, 'GET / 200\n\u001b]0;gotcha\u0007\n')
     for (const [args, problem] of [
-      [[path], /nothing about members.*Serf, Consul, Nomad/s],
-      [[path, join(FOLDER, 'packets.pcapng.gz')], /cannot be explained together/],
+      [[path], /no gossip/],
+
       [[path, join(base.path, 'gone.log')], /there is no file/],
       [['gone'], /there is no run gone/],
       [[join(FOLDER, 'tcpdump-lo.pcap.gz'), '--key-file', path], /holds no key/],
@@ -100,8 +131,7 @@ describe('swimbench explain', () => {
 test('logs of a Docker swarm tell who was cut off, and who was killed', async () => {
   const files = [1, 2, 3].map((node) => join(SWARM, `node${node}.log`))
   const findings = async (...names: readonly string[]) => {
-    const story = await findStory(names, { resultsDir: '.', keys: [] })
-    return findingsOf(explain(story)).map(({ member }) => member)
+    return (await explainInputs(names)).findings.map(({ member }) => member)
   }
   assert.deepEqual(await findings(...files), ['node3', 'node2'])
   // Alone, it finds both others dead.
@@ -121,15 +151,15 @@ test('packets of real members say of nearly every accusation that it is the star
   })
   const { id, faults } = await recordRun(options, { progress() {}, note() {} })
   const starved = new Set(faults.flatMap(({ kind, to }) => (kind === 'starve' ? to : [])))
-  const story = await findStory([id], { resultsDir: options.resultsDir, keys: [] })
-  const { accusations } = explain(story)
+  const { diagnosis, details } = await diagnoseInputs([id], options)
+  const accusations = diagnosis.suspicions
   assert.ok(accusations.length >= 3, `${accusations.length} accusations`)
-  const right = accusations.filter(({ guilty }) => guilty !== undefined && starved.has(guilty))
+  const right = accusations.filter(({ finding }) => starved.has(finding?.member ?? ''))
   assert.ok(
     right.length >= 0.8 * accusations.length,
     `${right.length} of ${accusations.length}, seed ${options.seed}`,
   )
-  const timed = story.accusers?.filter(({ cpu }) => (cpu?.usedS ?? 0) > 0) ?? []
+  const timed = details?.accusers?.filter(({ cpu }) => (cpu?.usedS ?? 0) > 0) ?? []
   assert.ok(timed.length > 0, 'it is known how accusers fared on their CPU')
 })
 
@@ -168,7 +198,7 @@ test('swimbench watch sees who is accused in a cluster that is running', { skip 
   const told = (await metrics) ?? ''
   assert.match(told, /^swim_accusations_total\{.*swim_member_state="suspect".*\} [1-9]/m)
   assert.match(told, /^swim_probe_duration_count\{.*swim_probe_outcome="acked".*\} [1-9]/m)
-  assert.match(watched.stdout, /accusations? among 3 members, in packets of port/)
+  assert.match(watched.stdout, /3 members and [1-9]\d* suspicions?/)
 })
 
 test('a run is explained by the path of its record, too', async () => {

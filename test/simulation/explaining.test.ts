@@ -1,10 +1,9 @@
-/**
- * Explanations against the truth: simulated clusters to which something is done, and what `explain` makes of them without
- * being told. It never names somebody else with certainty.
- */
+/** Diagnoses of simulated clusters, checked against the injected faults. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
 import { configFrom, type PresetName } from '../../agent/index.ts'
+import { diagnoseStory } from '../../analysis/diagnosis/recorded/diagnose-story.ts'
 import { explain, findingsOf, type RunRecord, type Story } from '../../analysis/index.ts'
 import { performSimulated } from '../../harness/run/simulation/simulate-run.ts'
 import { seedCount } from '../support/seed-count.ts'
@@ -33,35 +32,55 @@ async function simulated(
   return { story, probes, befallen }
 }
 
-describe('whoever something was done to is found by', () => {
-  for (const [scenario, options, preset, finding] of [
-    ['crash', { crashes: 1 }, 'default', /it was down/],
-    ['pause', { pauseFor: 8000 }, 'default', /starved, paused or cut off|it was down|path/],
-    ['starve', { late: 1500 }, 'default', /starved, paused or cut off/],
-    ['starve', { late: 1500 }, 'lan', /starved, paused or cut off/],
-    ['one-way', { cutFor: 10_000 }, 'default', /cut off|path/],
-    ['flip-flop', { deafFor: 8000 }, 'default', /cut off|path/],
+const HALF_DEAF = fileURLToPath(new URL('../fixtures/scenarios/half-deaf.ts', import.meta.url))
+
+describe('the faulty members and their cause are found', () => {
+  for (const [scenario, options, preset, cause] of [
+    ['crash', { crashes: 1 }, 'default', 'down'],
+    ['pause', { pauseFor: 8000 }, 'default', 'stalled'],
+    ['starve', { late: 1500 }, 'default', 'stalled'],
+    ['starve', { late: 1500 }, 'lan', 'stalled'],
+    ['one-way', { cutFor: 10_000 }, 'default', 'partition'],
+    ['flip-flop', { deafFor: 8000 }, 'default', 'partition'],
+    [HALF_DEAF, {}, 'default', 'partition'],
   ] as const) {
-    test(`probe cycles and opinions: ${scenario}, ${preset}`, async () => {
+    test(`${scenario.split('/').at(-1)}, ${preset}`, async () => {
       for (let seed = 1; seed <= SEEDS; seed++) {
         const { story, probes, befallen } = await simulated(scenario, options, preset, seed)
-        const [found] = findingsOf(explain({ ...story, probes }))
-        assert.ok(befallen.has(found?.member ?? ''), `seed ${seed}: ${found?.text}`)
-        assert.match(found?.text ?? '', finding, `seed ${seed}`)
-        // A log has no more than this.
-        for (const { member, isCertain, text } of findingsOf(explain(story))) {
-          assert.ok(!isCertain || befallen.has(member ?? ''), `seed ${seed}: ${text}`)
+        const { findings } = diagnoseStory({ ...story, probes })
+        assert.deepEqual(new Set(findings.map(({ member }) => member)), befallen, `seed ${seed}`)
+        assert.equal(findings[0]?.cause, cause, `seed ${seed}`)
+        // Without probes the answer may be vaguer, but never confidently wrong.
+        for (const { member = '', isCertain } of diagnoseStory(story).findings) {
+          assert.ok(!isCertain || befallen.has(member), `seed ${seed}: ${member}`)
         }
       }
     })
   }
 })
 
-test('nobody in particular is blamed for a network that loses packets', async () => {
+test('loss on every link is not blamed on a member', async () => {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const { story, probes } = await simulated('loss', { lost: 0.3 }, 'default', seed)
-    const [found] = findingsOf(explain({ ...story, probes }))
-    assert.equal(found?.member, undefined, `seed ${seed}: ${found?.text}`)
-    assert.match(found?.text ?? '', /the network loses packets/)
+    const found = diagnoseStory({ ...story, probes }).findings.map(({ member, cause }) => [
+      member,
+      cause,
+    ])
+    assert.deepEqual(found, [[undefined, 'packet-loss']], `seed ${seed}`)
   }
+})
+
+test('the released API names the crashed member', async () => {
+  const { story, probes, befallen } = await simulated('crash', { crashes: 1 }, 'default', 1)
+  const explanation = explain({ ...story, probes })
+  const [crashed] = befallen
+  assert.deepEqual(explanation.tally, { count: 1, refuted: 0, confirmed: 1, open: 0 })
+  assert.deepEqual(
+    explanation.culprits.map(({ member, cause, deaths }) => [member, cause, deaths]),
+    [[crashed, 'accused-down', 1]],
+  )
+  assert.deepEqual(
+    findingsOf(explanation).map(({ member, isCertain }) => [member, isCertain]),
+    [[crashed, true]],
+  )
 })

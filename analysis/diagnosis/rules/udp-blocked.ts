@@ -17,7 +17,8 @@ export const udpBlocked: Rule = {
       return syncsWhileSilent(trouble) ? { isCertain: false, evidence: symptoms } : undefined
     }
     // The TCP fallback prevents suspicions, unless TCP suffers too.
-    if (only(symptoms, 'suspicion').length * 3 > evidence.length) return undefined
+    const isTcpLossy = only(symptoms, 'suspicion').length * 3 > evidence.length
+    if (isTcpLossy && (missRate !== 1 || evidence.length < CERTAIN_PROBES_MIN)) return undefined
     const isTotal =
       missRate === undefined
         ? failsEveryRound(evidence, trouble)

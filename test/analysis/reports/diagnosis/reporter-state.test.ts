@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { accuserItself } from '../../../../analysis/figures/explaining/accuser-itself.ts'
 import {
   type AccuserState,
   formatJsonLines,
   parseAccuserStates,
 } from '../../../../analysis/index.ts'
+import { reporterState } from '../../../../analysis/reports/diagnosis/reporter-state.ts'
 
 const accusation = { by: 'a', startedAtS: 7 }
 const bad: AccuserState = {
@@ -21,18 +21,18 @@ const well: AccuserState = {
 const unknown: AccuserState = { ...well, localHealth: null, garbage: null, cpu: null }
 
 test('what an accuser was short of is told in one sentence', () => {
-  assert.deepEqual(accuserItself(accusation, [{ ...well, atS: 2 }, bad]), [
-    'the accuser itself had threads that waited 1.20 s for a CPU and ran for 300 ms within 4.20 s; ' +
+  assert.deepEqual(reporterState(accusation, [{ ...well, atS: 2 }, bad]), [
+    'the reporter had threads that waited 1.20 s for a CPU and ran for 300 ms within 4.20 s; ' +
       'collected garbage for 120 ms within 5.00 s; ' +
-      'reported a local health of 3 about then, where 0 is well',
+      'reported a local health of 3 (0 is healthy)',
   ])
 })
 
 test('who needs little CPU is short of it long before it waits all the time', () => {
   const tell = (usedS: number, waitedS: number) =>
-    accuserItself(accusation, [{ ...unknown, cpu: { usedS, waitedS, withinS: 2.1 } }])
+    reporterState(accusation, [{ ...unknown, cpu: { usedS, waitedS, withinS: 2.1 } }])
   assert.deepEqual(tell(0.003, 0.071), [
-    'the accuser itself had threads that waited 71.0 ms for a CPU and ran for 3.00 ms within 2.10 s',
+    'the reporter had threads that waited 71.0 ms for a CPU and ran for 3.00 ms within 2.10 s',
   ])
   assert.deepEqual(tell(0.084, 0.124), [])
   assert.deepEqual(tell(0.0003, 0.004), [])
@@ -40,7 +40,7 @@ test('who needs little CPU is short of it long before it waits all the time', ()
 
 test('nothing is said of an accuser that was well, or of which nothing is known', () => {
   for (const states of [[], [well], [unknown], [{ ...bad, agent: 'b' }], [{ ...bad, atS: 3 }]]) {
-    assert.deepEqual(accuserItself(accusation, states), [])
+    assert.deepEqual(reporterState(accusation, states), [])
   }
 })
 

@@ -1,23 +1,19 @@
-/** How an accusation came about, told by the packets of its ping. */
+/** How a suspicion is traced from its ping to its outcome. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { chainOf } from '../../../../analysis/figures/explaining/chain-of-evidence.ts'
+import { diagnoseStory } from '../../../../analysis/diagnosis/recorded/diagnose-story.ts'
 import {
-  causeByPackets,
-  causeByPassing,
-} from '../../../../analysis/figures/explaining/packet-cause.ts'
-import {
-  explain,
   formatJsonLines,
   parseUnanswered,
   type Story,
   type UnansweredPing,
   type ViewChange,
 } from '../../../../analysis/index.ts'
+import { stepsPart } from '../../../../analysis/reports/diagnosis/suspicion-steps.ts'
 
 const there = (sentAtS: number) => ({ sentAtS, arrivedAtS: sentAtS + 0.001 })
 const lost = (sentAtS: number) => ({ sentAtS, arrivedAtS: null })
-const late = (sentAtS: number) => ({ sentAtS, arrivedAtS: sentAtS + 2 })
+
 const word = { kind: 'ack', ...there(1.4) } as const
 
 /** `a` pinged `b` directly and through `c`, and nothing was amiss but what is said. */
@@ -33,42 +29,6 @@ function ping(
   }
 }
 
-describe('whose fault an unanswered ping was', () => {
-  for (const [what, cause, unanswered] of [
-    [
-      'all that b gets is lost',
-      'accused',
-      ping({ ping: lost(1), answer: null }, { ping: lost(1.3) }),
-    ],
-    ['b answers nobody', 'accused', ping({ answer: null }, { answer: null, word: null })],
-    [
-      'all that a gets is late',
-      'accuser',
-      ping({ answer: late(1.01) }, { word: { ...word, ...late(1.4) } }),
-    ],
-    [
-      'all that a sends is lost',
-      'accuser',
-      ping({ ping: lost(1), answer: null }, { request: lost(1.2), ping: null }),
-    ],
-    [
-      'one packet is lost of each',
-      undefined,
-      ping({ ping: lost(1), answer: null }, { word: { ...word, ...lost(1.4) } }),
-    ],
-  ] as const) {
-    test(`where ${what}`, () => assert.equal(causeByPackets(unanswered), cause))
-  }
-
-  test('where packets were only seen passing', () => {
-    const slow = ping({ answer: there(2.1) }, { answer: there(2.2) })
-    assert.equal(causeByPassing(slow), 'accused')
-    // One that answers others in time is not slow.
-    assert.equal(causeByPassing(ping({ answer: there(2.1) })), undefined)
-    assert.equal(causeByPassing(ping({ answer: null }, { answer: null })), undefined)
-  })
-})
-
 function change(atS: number, agent: string, status: ViewChange['status'], by?: string): ViewChange {
   return { atS, agent, member: 'b', status, incarnation: null, why: 'gossip', by: by ?? null }
 }
@@ -82,26 +42,29 @@ describe('the chain of evidence', () => {
     change(7, 'a', 'alive'),
   ]
   const tell = (unanswered: Story['unanswered']) => {
-    const [first] = explain({ label: 'x', changes, unanswered, doubts: [] }).accusations
-    assert.ok(first !== undefined)
-    return chainOf(first, { label: 'x', changes, unanswered, doubts: [] })
+    const story = { label: 'x', changes, unanswered, doubts: [] }
+    const diagnosis = diagnoseStory(story)
+    const [list] = stepsPart(diagnosis.suspicions, diagnosis, story)?.blocks ?? []
+    assert.ok(list?.kind === 'list')
+    return list.items[0]?.notes ?? []
   }
 
   test('goes from the ping to the end', () => {
     const unanswered = ping({ answer: null }, { answer: null, word: null })
     assert.deepEqual(tell({ pings: [unanswered], seesArrivals: true }), [
-      '1.00 s before, it pinged b: the ping arrived, and was not answered',
-      'asked to ping it as well, c: had no answer either',
-      '1 other took it for suspect as well, the last after 250 ms',
-      'no objection was heard in time: declared dead after 4.00 s',
+      'direct ping, 1.00 s earlier: the ping arrived, and was not answered',
+      'indirect pings through c: got no ack either',
+      'at least 1 other member suspected it too, within 250 ms',
+      'declared dead after 4.00 s',
+      'it was back 1.00 s later',
     ])
   })
 
   test('claims no more than was seen', () => {
     const unanswered = ping({ answer: null, relays: [] })
     const [first] = tell({ pings: [unanswered], seesArrivals: false })
-    assert.equal(first, '1.00 s before, it pinged b: no answer to the ping passed')
-    assert.equal(tell(undefined).length, 2)
+    assert.equal(first, 'direct ping, 1.00 s earlier: no ack in the capture')
+    assert.equal(tell(undefined).length, 3)
   })
 })
 
