@@ -1,6 +1,7 @@
 /** What there is to say of a run: how it went, its figures and their doubts, then what explains them. */
 
 import { runCharts } from '../../charts/run-charts.ts'
+import type { RunTables } from '../../diagnosis/recorded/story.ts'
 import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatDuration } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -24,17 +25,17 @@ import { headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
 import { probeText } from './probe-text.ts'
+import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { subjectOf, verdictOf } from './run-verdict.ts'
 import { segmentWords } from './segment-words.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
-import { type RunTold, whoIsBehind } from './who-is-behind.ts'
 import { answerTimeText, newsAgePart } from './witnessed.ts'
 
 /** What is known besides the record. Charts are of what is there. */
-export type RunDetails = RunTold & {
+export type RunDetails = RunTables & {
   /** Where the run's files are, as they should be shown. */
   readonly links?: readonly Link[]
   /** What a tool saw that watched the agents. */
@@ -50,7 +51,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   const named = (...ids: readonly string[]) => charts.filter(({ id }) => ids.includes(id))
   const detection = part('detail', 'detection-and-accusations', 'Failure detection', [
     chartsOf(named('detection'), detectionWords(record)),
-    ...whoIsBehind(record, details),
+    ...runDiagnosis(record, details),
     ...accusationBlocks(record),
     newsAgePart(record),
   ])
