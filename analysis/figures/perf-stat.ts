@@ -1,6 +1,6 @@
 /** What the counters of `perf stat` amount to: rates, costs of a probe cycle, and ratios between counters. */
 
-import type { PerfCounter, PerfStatReport } from '../records/perf-stat-report.ts'
+import type { CounterReport, PerfCounter } from '../records/perf-stat-report.ts'
 import { formatCount, formatDuration, formatNumber, formatPercent, plural } from './format.ts'
 
 /** One counter that has a value, as tables show it. */
@@ -34,7 +34,7 @@ const REASONS: Readonly<Record<PerfCounter['status'], string>> = {
   'not-permitted': 'not permitted: it happens in the kernel',
 }
 
-export function perfRows(report: PerfStatReport): PerfRow[] {
+export function perfRows(report: CounterReport): PerfRow[] {
   const { counters, wallS, cycles } = report
   return counters.flatMap((counter) => {
     const { event, value, unit } = counter
@@ -51,7 +51,8 @@ export function perfRows(report: PerfStatReport): PerfRow[] {
       {
         label: labelOf(event),
         total: amount(value),
-        perSecond: unit === 'ms' && wallS > 0 ? cores(value, wallS) : per(wallS),
+        perSecond:
+          unit === 'ms' && event.includes('-clock') && wallS ? cores(value, wallS) : per(wallS),
         perCycle: per(cycles),
         note: noteOf(counter),
       },
@@ -60,7 +61,7 @@ export function perfRows(report: PerfStatReport): PerfRow[] {
 }
 
 /** Only ratios whose counters both have values. */
-export function perfRatios({ counters }: PerfStatReport): PerfRatio[] {
+export function perfRatios({ counters }: CounterReport): PerfRatio[] {
   const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
   const ratio = (one: string, other: string) => {
     const [above, below] = [value(one), value(other)]
@@ -87,7 +88,7 @@ export function perfRatios({ counters }: PerfStatReport): PerfRatio[] {
 }
 
 /** Why something has no figures, and what it is: `not supported by this machine: cycles, instructions`. */
-export function missingText({ counters }: PerfStatReport): string[] {
+export function missingText({ counters }: CounterReport): string[] {
   return Object.entries(REASONS).flatMap(([status, reason]) => {
     const missing = counters.filter((one) => one.value === null && one.status === status)
     if (missing.length === 0) return []
@@ -96,7 +97,7 @@ export function missingText({ counters }: PerfStatReport): string[] {
 }
 
 /** `12 probe cycles ended meanwhile`, or why nobody knows. */
-export function cyclesText({ cycles }: PerfStatReport): string {
+export function cyclesText({ cycles }: CounterReport): string {
   return cycles === null
     ? 'probe cycles are not known: only agents of swimbench tell of them'
     : `${plural(cycles, 'probe cycle')} ended meanwhile`

@@ -42,6 +42,8 @@ const common = z.object({
     address: z.string().nullable(),
     command: z.string(),
     startedByUs: z.boolean(),
+    /** The cluster that was started for the capture, including the target. */
+    cluster: z.object({ nodes: count, probeIntervalMs: z.number().positive() }).optional(),
   }),
   commit,
   environment,
@@ -58,12 +60,20 @@ const captureRecord = z.discriminatedUnion('kind', [
   common.extend({
     kind: z.literal('clinic'),
     /** `page` is among the files. */
-    clinic: z.object({ view: z.string(), page: z.string() }),
+    clinic: z.object({
+      view: z.string(),
+      page: z.string(),
+      /** The issue category that clinic doctor chose, and the metrics that it flagged. */
+      conclusion: z.object({ category: z.string(), flagged: z.array(z.string()) }).optional(),
+    }),
   }),
 ])
 
 export type CaptureRecord = z.infer<typeof captureRecord>
 export type CaptureKind = CaptureRecord['kind']
+export type ClinicConclusion = NonNullable<
+  Extract<CaptureRecord, { kind: 'clinic' }>['clinic']['conclusion']
+>
 export type CaptureCost = z.infer<typeof cost>
 
 export type ParsedCapture =

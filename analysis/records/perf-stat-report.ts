@@ -38,3 +38,6 @@ export const perfStatReport = z.object({
 export type PerfCounter = z.infer<typeof counter>
 export type PerfStatReport = z.infer<typeof perfStatReport>
 export type PerfThread = PerfStatReport['threads'][number]
+
+/** Counters from a capture or from a file, which may not state the elapsed time. */
+export type CounterReport = Omit<PerfStatReport, 'wallS'> & { readonly wallS: number | null }

@@ -7,6 +7,8 @@ const count = z.number().int().nonnegative()
 
 const amounts = {
   samples: count,
+  /** Samples that were not waiting. Missing in older records. */
+  busySamples: count.optional(),
   /** Not waiting, in the view's unit. */
   busy: weight,
   waiting: weight,

@@ -75,7 +75,12 @@ export type HeadlineNumber = {
 
 export type Fact = readonly [name: string, text: string]
 export type Doubt = Pick<Warning, 'message' | 'advice'>
-export type Link = { readonly label: string; readonly path: string }
+export type Link = {
+  readonly label: string
+  readonly path: string
+  /** Also listed in the terminal summary, which otherwise shows only the first link. */
+  readonly isInSummary?: boolean
+}
 /** Notes stand below the text, each in a line of its own. */
 export type ListItem = { readonly text: Text; readonly notes?: readonly Text[] }
 

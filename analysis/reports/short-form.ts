@@ -9,7 +9,9 @@ export function shortForm(document: Document, links: readonly Link[] = []): Docu
     about: [],
     blocks: presentOf<Block>([
       ...blocks.flatMap(shortened),
-      links.length === 0 ? undefined : { kind: 'links', links: links.slice(0, 1) },
+      links.length === 0
+        ? undefined
+        : { kind: 'links', links: links.filter((link, index) => index === 0 || link.isInSummary) },
     ]),
   }
 }

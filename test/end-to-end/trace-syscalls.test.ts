@@ -32,6 +32,8 @@ function options(base: string, some: Partial<TraceOptions>): TraceOptions {
   return {
     request: {},
     join: [],
+    nodes: 1,
+    probeIntervalMs: undefined,
     tool: 'strace',
     calls: NETWORK_CALLS,
     filterText: 'network',

@@ -21,6 +21,21 @@ export function mergeProfiles(title: string, profiles: readonly Profile[]): Prof
   })
 }
 
+/** Merges threads with the same name. Runtimes such as Go's spread the same work over many threads. */
+export function mergeThreadPools(profile: Profile): Profile {
+  const pools = Map.groupBy(profile.threads, ({ name }) => name)
+  const threads = [...pools].flatMap(([name, pool]) =>
+    pool.length === 1
+      ? pool
+      : pool.map(({ tree }) => ({
+          name: `${name} (${pool.length} threads)`,
+          tid: undefined,
+          tree,
+        })),
+  )
+  return regroup(profile.title, profile.kind, [{ ...profile, threads }])
+}
+
 /** How frames are renamed, and whether threads of the same name stay apart. */
 export type Regrouping = {
   readonly frame?: (frame: Frame) => Pick<Frame, 'name' | 'file' | 'line'>

@@ -10,7 +10,7 @@ export function reportProfiles(profiles: readonly Profile[], frequencyHz: number
   return { frequencyHz, views: profiles.map(viewOf) }
 }
 
-function viewOf(profile: Profile): ProfileView {
+export function viewOf(profile: Profile): ProfileView {
   const { kind, unit, durationS = null, problems } = profile
   const whole = summarizeProfile(profile)
   const ranked = profile.threads
@@ -51,6 +51,6 @@ function nameOf({
   return { name, tid: tid ?? null }
 }
 
-function amountsOf({ samples, busy, waiting }: ProfileSummary) {
-  return { samples, busy, waiting }
+function amountsOf({ samples, busySamples, busy, waiting }: ProfileSummary) {
+  return { samples, busySamples, busy, waiting }
 }

@@ -1,18 +1,21 @@
-/**
- * Reads what `perf stat -x,` writes, for a process or thread by thread. Never throws: a line that is no
- * counter is counted and the first few are kept. Threads may be called anything, commas included.
- */
+/** Sums `perf stat` output over threads, CPUs, intervals and runs. Never throws: other lines are counted and skipped. */
 
 import type { PerfCounter, PerfStatReport, PerfThread } from '../../records/perf-stat-report.ts'
-import { linesOf } from '../../records/text-lines.ts'
 import { addCounters } from './add-counters.ts'
+import type { CounterLine } from './counter-line.ts'
+import { splitRuns } from './perf-stat-runs.ts'
 
-/** `name-tid,` with --per-thread, then value, unit, event, run time, share of it; metrics may follow. */
-const LINE =
-  /^(?:(.*)-(\d{1,10}),)?(\d{1,20}(?:\.\d+)?|<not counted>|<not supported>),([^,]*),([^,]+),\d+,(\d+(?:\.\d+)?)(?:,.*)?$/s
+const THREAD = /^(.*)-(\d{1,10})$/s
+const ALIASES = new Map([
+  ['cs', 'context-switches'],
+  ['migrations', 'cpu-migrations'],
+  ['faults', 'page-faults'],
+  ['cpu-cycles', 'cycles'],
+  ['branch-instructions', 'branches'],
+])
 /** Of a hybrid CPU, whose kinds of cores count apart: `cpu_core/cycles/`. */
 const OF_CORES = /^cpu_(?:core|atom)\/([^/]+)\/(.*)$/
-const MODIFIED = /^(.+?):([a-zA-Z]+)$/
+const MODIFIED = /^(.+?):([ukhIGHpPSDWebR]+)$/
 /** They happen in the kernel, where a count of user space sees none of them. */
 const KERNEL_EVENTS = new Set(['context-switches', 'cpu-migrations'])
 /** They go on counting in the kernel, whatever they are told. */
@@ -27,59 +30,96 @@ type Row = { readonly thread: { readonly tid: number; readonly name: string } | 
 }
 
 export function parsePerfStat(text: string): ParsedPerfStat {
-  const rows: Row[] = []
-  const first: string[] = []
-  let count = 0
-  for (const line of linesOf(text)) {
-    if (line.trim() === '' || line.startsWith('# ')) continue
-    const row = rowOf(line)
-    if (row !== undefined) {
-      rows.push(row)
-      continue
-    }
-    count += 1
-    if (first.length < UNRECOGNIZED_KEPT_MAX) first.push(line.slice(0, LINE_CHARS_KEPT))
-  }
+  const { wallS: _, ...parsed } = parseSavedPerfStat(text)
+  return parsed
+}
+
+/** Also returns the elapsed time, or null if the output does not state it. */
+export function parseSavedPerfStat(
+  text: string,
+): ParsedPerfStat & { readonly wallS: number | null } {
+  const { runs, skipped } = splitRuns(text)
+  const lines = runs.flatMap((run) => [...run.lines.values()])
+  const events = eventsOf(lines)
+  const rows = lines.map((line) => rowOf(line, events.get(line.event) ?? eventOf(line.event)))
+  const first = skipped
+    .slice(0, UNRECOGNIZED_KEPT_MAX)
+    .map((line) => line.slice(0, LINE_CHARS_KEPT))
+  const wallS = runs.reduce((sum, run) => sum + (run.wallS ?? Number.NaN), 0)
   const all = byThread(rows)
   const threads = all.filter(hasRun).sort((a, b) => clockMs(b) - clockMs(a))
   return {
     counters: addCounters(rows.map(({ counter }) => counter)),
     threads,
     threadsIdle: all.length - threads.length,
-    unrecognized: { count, first },
+    unrecognized: { count: skipped.length, first },
+    wallS: wallS > 0 ? wallS : null,
   }
 }
 
-function rowOf(line: string): Row | undefined {
-  const match = LINE.exec(line)
-  if (match === null) return undefined
-  const [, name, tid, value = '', unit, rawEvent = '', percent] = match
-  const { event, isUserOnly } = eventOf(rawEvent)
-  const status = statusOf(value, event, isUserOnly)
+type PerfEvent = {
+  /** The name to report and sum by. */
+  readonly event: string
+  /** Without modifiers, and with aliases resolved. */
+  readonly base: string
+  readonly spelling: string
+  readonly isUserOnly: boolean
+}
+
+/** An event that was counted in several ways (`cycles`, `cycles:u`) keeps each spelling, so they are not summed. */
+function eventsOf(lines: readonly CounterLine[]): Map<string, PerfEvent> {
+  const events = new Map<string, PerfEvent>()
+  const texts = new Set(lines.map(({ event }) => event))
+  for (const group of Map.groupBy(texts, (text) => eventOf(text).base).values()) {
+    const isAmbiguous = new Set(group.map((text) => eventOf(text).spelling)).size > 1
+    for (const text of group) {
+      const parsed = eventOf(text)
+      events.set(text, isAmbiguous ? { ...parsed, event: parsed.spelling } : parsed)
+    }
+  }
+  return events
+}
+
+function eventOf(text: string): PerfEvent {
+  const spelling = text.replace(OF_CORES, '$1:$2').replace(/:$/, '')
+  const [, name = spelling, modifiers = ''] = MODIFIED.exec(spelling) ?? []
+  const base = ALIASES.get(name) ?? name
+  const isKernelOnly = modifiers.includes('k') && !modifiers.includes('u')
   return {
-    thread: tid === undefined ? undefined : { tid: Number(tid), name: name ?? '' },
+    event: isKernelOnly ? spelling : base,
+    base,
+    spelling,
+    isUserOnly: isUser(modifiers) && !CLOCKS.has(base),
+  }
+}
+
+function rowOf({ scope, value, unit, percent }: CounterLine, perfEvent: PerfEvent): Row {
+  const { event, base, isUserOnly } = perfEvent
+  const [, name = '', tid] = THREAD.exec(scope) ?? []
+  const status = statusOf(value, perfEvent)
+  // A clock without a unit is either whole nanoseconds or fractional milliseconds, depending on perf's version.
+  const isNs = unit === 'ns' || (unit === '' && CLOCKS.has(base) && Number.isInteger(value))
+  const isTime = isNs || unit === 'msec' || CLOCKS.has(base)
+  return {
+    thread: tid === undefined ? undefined : { tid: Number(tid), name },
     counter: {
-      event,
-      unit: unit === 'msec' ? 'ms' : 'count',
-      value: status === 'counted' ? Number(value) : null,
+      event: isTime || unit === '' ? event : `${event} (${unit})`,
+      unit: isTime ? 'ms' : 'count',
+      value: status === 'counted' ? Number(value) / (isNs ? 1e6 : 1) : null,
       status,
       isUserOnly,
-      countedShare: status === 'counted' ? share(Number(percent)) : 0,
+      countedShare: status === 'counted' ? share(percent) : 0,
     },
   }
 }
 
-function statusOf(value: string, event: string, isUserOnly: boolean): PerfCounter['status'] {
-  if (value === '<not supported>') return 'not-supported'
-  if (isUserOnly && KERNEL_EVENTS.has(event)) return 'not-permitted'
-  return value === '<not counted>' ? 'not-counted' : 'counted'
-}
-
-function eventOf(text: string): { readonly event: string; readonly isUserOnly: boolean } {
-  const [, inner, ofCores = ''] = OF_CORES.exec(text) ?? []
-  if (inner !== undefined) return { event: inner, isUserOnly: isUser(ofCores) }
-  const [, event = text, modifiers = ''] = MODIFIED.exec(text) ?? []
-  return { event, isUserOnly: isUser(modifiers) && !CLOCKS.has(event) }
+function statusOf(
+  value: CounterLine['value'],
+  { base, isUserOnly }: PerfEvent,
+): PerfCounter['status'] {
+  if (value === 'not-supported') return value
+  if (isUserOnly && KERNEL_EVENTS.has(base)) return 'not-permitted'
+  return value === 'not-counted' ? value : 'counted'
 }
 
 /** `u` alone; `uk` is both. */

@@ -5,11 +5,13 @@
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import type { Profile } from './profile.ts'
 import { ProfileBuilder, type ThreadBuilder } from './profile-builder.ts'
+import type { SourceLocator } from './source-position.ts'
 
 export type CpuProfileOptions = {
   readonly thread: string
   readonly tid?: number
   readonly title?: string
+  readonly locate?: SourceLocator
 }
 
 type Node = { frame: number; readonly hits: number; parent: number | undefined }
@@ -24,7 +26,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
     builder.problem('not a CPU profile of V8')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
-  const stacks = new Stacks(readNodes(given['nodes'], builder), thread, builder)
+  const stacks = new Stacks(readNodes(given['nodes'], builder, options.locate), thread, builder)
   const startUs = finite(given['startTime'])
   const endUs = Math.max(startUs, finite(given['endTime']))
   const durationS = (endUs - startUs) / 1e6
@@ -94,7 +96,12 @@ class Stacks {
   }
 }
 
-function readNodes(given: readonly unknown[], builder: ProfileBuilder): Nodes {
+function readNodes(
+  given: readonly unknown[],
+  builder: ProfileBuilder,
+  locate: SourceLocator = (position) => position,
+): Nodes {
+  const callers = new Set<number>()
   const nodes: Nodes = new Map()
   for (const each of given) {
     const { id, callFrame, hitCount, parent } = record(each)
@@ -102,7 +109,7 @@ function readNodes(given: readonly unknown[], builder: ProfileBuilder): Nodes {
       builder.problem('nodes without a number')
       continue
     }
-    const { functionName, url, lineNumber } = record(callFrame)
+    const { functionName, url, lineNumber, columnNumber } = record(callFrame)
     const name = typeof functionName === 'string' ? functionName : ''
     const hits = Number.isSafeInteger(hitCount) ? Math.max(0, Number(hitCount)) : 0
     const parentId = typeof parent === 'number' ? parent : undefined
@@ -110,9 +117,14 @@ function readNodes(given: readonly unknown[], builder: ProfileBuilder): Nodes {
       nodes.set(id, { frame: -1, hits, parent: parentId })
       continue
     }
-    const file = typeof url === 'string' ? shortFile(url) : ''
-    // V8 counts lines from zero; −1 stands for code that has none.
-    const line = Math.max(0, Math.floor(finite(lineNumber)) + 1)
+    // V8 counts from zero; −1 stands for code without a position.
+    const { url: source, line } = locate({
+      url: typeof url === 'string' ? url : '',
+      line: Math.max(0, Math.floor(finite(lineNumber)) + 1),
+      column: finite(columnNumber) + 1,
+    })
+    if (FOREIGN_CALLER.test(source)) callers.add(id)
+    const file = shortFile(source)
     const frame = builder.frame({ name: name || ANONYMOUS, file, line: file === '' ? 0 : line })
     nodes.set(id, { frame, hits, parent: parentId })
   }
@@ -123,7 +135,7 @@ function readNodes(given: readonly unknown[], builder: ProfileBuilder): Nodes {
       if (node !== undefined && typeof id === 'number') node.parent = id
     }
   }
-  nameForeignCalls(given, nodes, builder)
+  nameForeignCalls(given, nodes, callers, builder)
   return nodes
 }
 
@@ -131,14 +143,12 @@ function readNodes(given: readonly unknown[], builder: ProfileBuilder): Nodes {
 const FOREIGN_CALLER = /\/agent\/transport\/linux\/[\w-]+\.[jt]s$/
 const FOREIGN_CALL = { name: '(system call through koffi)', file: '', line: 0 }
 
-function nameForeignCalls(given: readonly unknown[], nodes: Nodes, builder: ProfileBuilder): void {
-  const callers = new Set<number>()
-  for (const each of given) {
-    const { id, callFrame } = record(each)
-    const { url } = record(callFrame)
-    if (typeof id === 'number' && typeof url === 'string' && FOREIGN_CALLER.test(url))
-      callers.add(id)
-  }
+function nameForeignCalls(
+  given: readonly unknown[],
+  nodes: Nodes,
+  callers: ReadonlySet<number>,
+  builder: ProfileBuilder,
+): void {
   for (const each of given) {
     const { id, callFrame } = record(each)
     const { url, functionName } = record(callFrame)

@@ -46,13 +46,14 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
   const secondsEach = isTime ? 1e-6 : frequencyHz === undefined ? undefined : 1 / frequencyHz
   const ids = new Map<string, number>()
   for (const line of linesOf(text)) {
-    const [, stack, digits] = /^(.*) (\d+)$/s.exec(line) ?? []
+    if (!hasThreads && line.startsWith('# ')) continue
+    const [, stack, digits] = /^(.*)[ \t](\d+)$/s.exec(line.trimEnd()) ?? []
     const count = Number(digits)
     if (stack === undefined || !Number.isSafeInteger(count)) {
       if (line.trim() !== '') builder.problem('lines that are no folded stack')
       continue
     }
-    const texts = stack.split(';')
+    const texts = (hasThreads ? stack : stack.trim()).split(';')
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
     let node = 0
     for (const frameText of texts) {

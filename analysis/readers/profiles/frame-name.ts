@@ -8,9 +8,11 @@ import type { Tier } from './profile.ts'
 export function shortFile(file: string): string {
   const path = file.replace(/^file:\/\//, '').replace(/[?#].*$/s, '')
   const modules = path.lastIndexOf('node_modules/')
-  if (modules >= 0) return path.slice(modules)
+  // The agent of an installed swimbench has the same frames as that of a checkout.
+  if (modules >= 0)
+    return path.slice(modules).replace(/^node_modules\/swimbench\/(?:dist\/)?(?=agent\/)/, '')
   const ours =
-    /(?:^|\/)(agent\/(?:(?:protocol|wire|transport|telemetry|runtime|bareRtt)\/|[\w-]+\.[cm]?[jt]s$).*)$/s
+    /(?:^|\/)(agent\/(?:(?:protocol|wire|transport|telemetry|runtime|process|bare-rtt)\/|[\w-]+\.[cm]?[jt]s$).*)$/s
   return ours.exec(path)?.[1] ?? path
 }
 

@@ -41,7 +41,7 @@ export type PerfFrame = {
 
 /** `⇥ 108d6d epoll_pwait2+0x4d (/usr/lib/libc.so.6)`; both names may hold blanks and parentheses. */
 export function perfFrame(line: string): PerfFrame | undefined {
-  const found = /^\s+([0-9a-f]+) (.*)$/.exec(line)
+  const found = /^\s*([0-9a-f]+) (.*)$/.exec(line)
   if (found === null) return undefined
   const [, address = '', rest = ''] = found
   // The upper half of the address space is the kernel's, even where its symbols are hidden.

@@ -10,24 +10,30 @@ import { nameStack } from './perf-frames.ts'
 import { type PerfFrame, type PerfHead, perfFrame, perfHead } from './perf-line.ts'
 import { countSamples, type Profile } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
+import { locateSymbol, type SourceLocator } from './source-position.ts'
 
 export type PerfScriptOptions = {
   readonly title: string
   /** What `perf record -F` was told: the weight of samples of events that are no clocks. */
   readonly frequencyHz?: number
+  readonly locate?: SourceLocator
 }
 
 /** Samples of these come with their period in nanoseconds. */
 const CLOCK = /^(?:cpu|task)-clock\b/
+const CYCLES = /^(?:\w+\/)?(?:cpu-)?cycles\b/
 const SWITCH = 'sched:sched_switch'
 const PREEMPTED = { name: '(preempted)', file: KERNEL_FILE, line: 0 }
 
 type OffStack = { readonly frames: readonly PerfFrame[]; readonly isPreempted: boolean }
 
+/** The samples of one event. Different events measure different things and are never added up. */
+type EventSamples = { readonly builder: ProfileBuilder; count: number; isTimed: boolean }
+
 export class PerfScriptParser {
   readonly #options: PerfScriptOptions
   readonly #lines = new TextLines()
-  readonly #onCpu = new ProfileBuilder('on-cpu')
+  readonly #events = new Map<string, EventSamples>()
   readonly #offCpu = new ProfileBuilder('off-cpu')
   readonly #clock = new OffCpuClock<OffStack>()
   readonly #comms = new Map<number, string>()
@@ -35,7 +41,7 @@ export class PerfScriptParser {
   #frames: PerfFrame[] = []
   #firstS = Number.POSITIVE_INFINITY
   #lastS = Number.NEGATIVE_INFINITY
-  #isTimed = true
+  #gaps = 0
   #unrecognized = 0
 
   constructor(options: PerfScriptOptions) {
@@ -54,11 +60,42 @@ export class PerfScriptParser {
     const { title } = this.#options
     const durationS = this.#lastS > this.#firstS ? this.#lastS - this.#firstS : undefined
     const off = this.#offCpu.build({ title, unit: 'seconds', durationS })
-    this.#onCpu.problem('lines that are no part of a sample', this.#unrecognized)
-    const on = this.#onCpu.build({ title, unit: 'seconds', durationS })
+    const { builder, isTimed } = this.#mainEvent()
+    builder.problem('gaps where perf lost samples', this.#gaps)
+    builder.problem('unrecognized lines', this.#unrecognized)
+    const on = builder.build({ title, unit: 'seconds', durationS })
     const hasOff = off.threads.length > 0
-    const onCpu = on.threads.length === 0 && hasOff ? [] : [this.#isTimed ? on : countSamples(on)]
+    const onCpu = on.threads.length === 0 && hasOff ? [] : [isTimed ? on : countSamples(on)]
     return [...onCpu, ...(hasOff ? [off] : [])]
+  }
+
+  /** Prefers an event that measures CPU time, and reports the others as problems. */
+  #mainEvent(): EventSamples {
+    const cpu = ['cpu-clock', 'task-clock', 'cycles'].find((event) => this.#events.has(event))
+    const main = this.#samplesOf(cpu ?? this.#events.keys().next().value ?? '')
+    for (const [event, samples] of this.#events) {
+      if (samples !== main)
+        main.builder.problem(`samples of another event (${event}) omitted`, samples.count)
+      else if (cpu === undefined)
+        main.builder.problem(`samples measure ${event}, not CPU time`, samples.count)
+    }
+    return main
+  }
+
+  #samplesOf(event: string): EventSamples {
+    const name = CLOCK.exec(event)?.[0] ?? (CYCLES.test(event) ? 'cycles' : event)
+    const samples = this.#events.get(name) ?? {
+      builder: new ProfileBuilder('on-cpu'),
+      count: 0,
+      isTimed: true,
+    }
+    this.#events.set(name, samples)
+    return samples
+  }
+
+  #frame(text: string): PerfFrame | undefined {
+    const frame = perfFrame(text)
+    return frame && { ...frame, symbol: locateSymbol(frame.symbol, this.#options.locate) }
   }
 
   #line(line: string): void {
@@ -66,26 +103,22 @@ export class PerfScriptParser {
       this.#finishSample()
       return
     }
-    if (this.#head !== undefined) {
-      const frame = perfFrame(line)
-      if (frame !== undefined) {
-        this.#frames.push(frame)
-        return
-      }
-      this.#finishSample()
-    }
-    const head = perfHead(line)
+    // Tried first, because a command name such as `dd` or `cc1` also reads as a frame's address.
+    const head = line.includes(': ') ? perfHead(line) : undefined
     if (head === undefined) {
+      const frame = this.#head && this.#frame(line)
+      if (frame !== undefined) this.#frames.push(frame)
       // perf opens with comments about the machine when it is asked to.
-      if (!line.startsWith('#')) this.#unrecognized += 1
+      else if (!line.startsWith('#')) this.#unrecognized += 1
       return
     }
+    this.#finishSample()
     this.#firstS = Math.min(this.#firstS, head.timeS || this.#firstS)
     this.#lastS = Math.max(this.#lastS, head.timeS)
     if (head.comm !== '') this.#comms.set(head.tid, head.comm)
     if (!head.event.startsWith('PERF_RECORD_')) this.#head = head
     else if (head.event.endsWith(' IN')) this.#running(head.tid, head.timeS)
-    else if (head.event === 'PERF_RECORD_LOST') this.#onCpu.problem('gaps where perf lost samples')
+    else if (head.event === 'PERF_RECORD_LOST') this.#gaps += 1
   }
 
   #finishSample(): void {
@@ -102,9 +135,19 @@ export class PerfScriptParser {
     this.#running(head.tid, head.timeS)
     const { frequencyHz } = this.#options
     const isClock = CLOCK.test(head.event) && head.period !== undefined
-    if (!isClock && frequencyHz === undefined) this.#isTimed = false
+    const samples = this.#samplesOf(head.event)
+    samples.count += 1
+    if (!isClock && frequencyHz === undefined) samples.isTimed = false
+    // Without call graphs (perf record -g), the only frame is on the sample's own line.
+    const leaf = frames.length === 0 ? this.#frame(head.detail) : undefined
     const weightS = isClock ? (head.period ?? 0) / 1e9 : 1 / (frequencyHz ?? 1)
-    add(this.#onCpu, this.#name(head.tid), head.tid, { frames, isPreempted: false }, weightS)
+    add(
+      samples.builder,
+      this.#name(head.tid),
+      head.tid,
+      { frames: leaf ? [leaf] : frames, isPreempted: false },
+      weightS,
+    )
   }
 
   /** The event is told by the thread that leaves the CPU, and names the one that gets it. */

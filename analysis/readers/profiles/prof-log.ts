@@ -6,6 +6,7 @@ import { nameStack } from './perf-frames.ts'
 import type { PerfFrame } from './perf-line.ts'
 import type { Profile } from './profile.ts'
 import { ProfileBuilder } from './profile-builder.ts'
+import { locateSymbol, type SourceLocator } from './source-position.ts'
 
 export type ProfLogOptions = {
   readonly title: string
@@ -13,6 +14,7 @@ export type ProfLogOptions = {
   /** Ticks from then on, since the start of the process. */
   readonly fromS?: number
   readonly toS?: number
+  readonly locate?: SourceLocator
 }
 
 type Tick = {
@@ -51,7 +53,9 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
     builder.problem('not a preprocessed log of --prof')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
-  const symbols = log.code.map(symbolOf)
+  const symbols = log.code
+    .map(symbolOf)
+    .map((frame) => frame && { ...frame, symbol: locateSymbol(frame.symbol, options.locate) })
   const ticks = log.ticks.filter(isTick)
   builder.problem('ticks without a time or a stack', log.ticks.length - ticks.length)
   const timed = ticks

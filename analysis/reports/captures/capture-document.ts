@@ -5,16 +5,18 @@ import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts
 import { type Document, type Part, part, presentOf, tableOf, warningsOf } from '../document.ts'
 import { syscallDocument } from '../syscalls/syscall-document.ts'
 import { findingsOf } from '../syscalls/syscall-findings.ts'
+import { clinicBlocks } from './clinic-blocks.ts'
 import { perfStatBlocks } from './perf-stat-blocks.ts'
 import { profileBlocks } from './profile-blocks.ts'
 import { shortCommand } from './short-command.ts'
+import { targetLabel } from './target-label.ts'
 
 /** `profiles`: of a capture that was just made, whose page gets a flame graph. */
 export function captureDocument(
   record: CaptureRecord,
   profiles: readonly Profile[] = [],
 ): Document {
-  const where = record.target.address ?? `process ${record.target.pid}`
+  const where = targetLabel(record.target)
   switch (record.kind) {
     case 'syscalls':
       return { ...syscallDocument(findingsOf(record)), ...endedEarly(record) }
@@ -24,7 +26,11 @@ export function captureDocument(
       return documentOf(record, `Profile of ${where}`, profileBlocks(record.profile, profiles))
     // Its own page has the rest.
     case 'clinic':
-      return documentOf(record, `${record.clinic.view} of ${where}, by clinic`, [])
+      return documentOf(
+        record,
+        `clinic ${record.clinic.view} for ${where}`,
+        clinicBlocks(record.clinic.conclusion),
+      )
   }
 }
 

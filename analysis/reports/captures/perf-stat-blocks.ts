@@ -1,8 +1,19 @@
 /** What perf counted: totals, rates, and who did it. */
 import { formatCount, formatDuration, plural } from '../../figures/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../figures/perf-stat.ts'
-import type { PerfStatReport, PerfThread } from '../../records/perf-stat-report.ts'
-import { asideOf, type Block, type Cell, part, presentOf, tableOf, textOf } from '../document.ts'
+import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
+import type { Warning } from '../../records/run-record.ts'
+import {
+  asideOf,
+  type Block,
+  type Cell,
+  type Document,
+  part,
+  presentOf,
+  tableOf,
+  textOf,
+  warningsOf,
+} from '../document.ts'
 
 const THREADS_SHORT = 12
 const THREAD_EVENTS = [
@@ -12,7 +23,21 @@ const THREAD_EVENTS = [
   ['page-faults', 'faults', 2],
 ] as const
 
-export function perfStatBlocks(report: PerfStatReport): Block[] {
+export function perfStatFileDocument(
+  name: string,
+  report: CounterReport,
+  warnings: readonly Warning[],
+): Document {
+  const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`
+  return {
+    command: 'perf-stat',
+    title: `Counters in ${name}${elapsed}`,
+    about: [],
+    blocks: presentOf([...perfStatBlocks(report), warningsOf(warnings)]),
+  }
+}
+
+export function perfStatBlocks(report: CounterReport): Block[] {
   const ratios = perfRatios(report).map(({ label, value }) => `${label}: ${value}`)
   return presentOf([
     counterTable(report),
@@ -21,7 +46,7 @@ export function perfStatBlocks(report: PerfStatReport): Block[] {
   ])
 }
 
-function counterTable(report: PerfStatReport): Block | undefined {
+function counterTable(report: CounterReport): Block | undefined {
   const columns = ['', 'total', 'a second', 'a probe cycle', '']
   const rows = perfRows(report).map(({ label, total, perSecond, perCycle, note }): Cell[] => [
     ...[label, total, perSecond, perCycle],
@@ -30,7 +55,7 @@ function counterTable(report: PerfStatReport): Block | undefined {
   return tableOf('Counters', { columns, rows }, { texts: [0, 4], ranks: [0, 0, 1, 2, 3] })
 }
 
-function threadPart({ threads, threadsIdle }: PerfStatReport): Block | undefined {
+function threadPart({ threads, threadsIdle }: CounterReport): Block | undefined {
   const rows = threads.map((thread) => [
     `${thread.name} (${thread.tid})`,
     ...THREAD_EVENTS.map(([event]) => counterText(thread, event)),

@@ -21,7 +21,7 @@ const FUNCTIONS_SHORT = 15
 
 /** `profiles` are whole: what a flame graph is drawn from. Without them there are only words. */
 export function profileBlocks(
-  { views }: ProfileReport,
+  { views }: Pick<ProfileReport, 'views'>,
   profiles: readonly Profile[] = [],
 ): Block[] {
   const problems = views.flatMap((view) => view.problems)
@@ -43,14 +43,13 @@ export function profileBlocks(
 
 function summary(view: ProfileView): string {
   const { time, sample, busy } = WORDS[view.kind]
-  const who = `${plural(view.samples, sample)} of ${plural(view.threads.length, 'thread')}`
-  return `time ${time}: ${who}, ${amount(view, view.busy)} ${busy}`
+  return `${time}: ${plural(view.samples, sample)}, ${amount(view, view.busy)} ${busy}`
 }
 
 function viewPart(view: ProfileView): Part | undefined {
   const { kind, threads, shown } = view
   const thread = threads[shown ?? -1]
-  const doubt = roughness(kind, busySamples(view))
+  const doubt = roughness(kind, thread?.busySamples ?? estimateBusySamples(view))
   const isIdle = thread === undefined || !view.functions.some(({ self }) => self > 0)
   return part('answer', `time-${kind}`, `Time ${WORDS[kind].time}`, [
     threads.length > 1 ? threadTable(view) : undefined,
@@ -118,8 +117,8 @@ function layersText({ layers }: ProfileView): string {
     .join(' · ')
 }
 
-/** Of the thread that is shown. Its functions tell, of which the list has the hottest. */
-function busySamples({ functions }: ProfileView): number {
+/** For older records, which list only the hottest functions and not the thread's count. */
+function estimateBusySamples({ functions }: ProfileView): number {
   const sum = (of: 'samples' | 'self') => functions.reduce((total, hot) => total + hot[of], 0)
   return Math.round(sum('samples') / sum('self'))
 }

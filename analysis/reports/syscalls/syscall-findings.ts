@@ -4,6 +4,7 @@ import { formatDurationShort } from '../../figures/format.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import type { Warning } from '../../records/run-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
+import { targetLabel } from '../captures/target-label.ts'
 import type { Fact } from '../document.ts'
 
 export type SyscallFindings = {
@@ -25,7 +26,6 @@ type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
 export function findingsOf(record: SyscallCapture): SyscallFindings {
   const { id, tool, target, durationS, environment } = record
-  const whom = target.address ?? `process ${target.pid}`
   const facts: Fact[] = [
     ['capture', id],
     ['started', record.startedAt],
@@ -39,7 +39,7 @@ export function findingsOf(record: SyscallCapture): SyscallFindings {
     ['raw data', record.files.join(', ')],
   ]
   return {
-    title: `System calls of ${whom}`,
+    title: `System calls of ${targetLabel(target)}`,
     about: `${id}: ${tool.name} for ${formatDurationShort(durationS)}${target.startedByUs ? ', an agent started for it' : ''}`,
     report: record.syscalls,
     tool: tool.name,

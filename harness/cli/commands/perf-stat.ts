@@ -1,16 +1,21 @@
 /** `swimbench perf-stat`: what a process costs the machine. */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { PerfStatFile } from '../../inspect/perf-stat/perf-stat-file.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
-import { targetArgs, targetRequestFrom } from '../flags/capture-flags.ts'
+import { inputFileFrom, targetArgs, targetRequestFrom } from '../flags/capture-flags.ts'
 import { perfStatFlags, perfStatOptionsFrom } from '../flags/perf-stat-flags.ts'
 
 export default class PerfStat extends CaptureCommand {
   static override summary = "Count a process's CPU time, context switches and faults."
   static override description =
     'Counts with perf stat, cycles and cache misses too where the machine can, for the whole process and thread by thread, a second and a probe cycle. Where nothing is bound at the address, an agent of ours is started there; only such an agent tells of its probe cycles. What the machine cannot count is said. Leaves results/<capture>/ (capture.json, report.md) and traces/<capture>/. Ctrl-C ends it early and keeps what was counted.'
-  static override usage = 'perf-stat [ADDRESS] [FLAGS]'
+  static override usage = 'perf-stat [ADDRESS | FILE] [FLAGS]'
   static override examples = [
     '<%= config.bin %> perf-stat :9000',
+    {
+      description: 'Read the output of perf stat -o counters.txt',
+      command: '<%= config.bin %> perf-stat counters.txt',
+    },
     {
       description: 'An agent of ours that joins a cluster for as long as it is counted',
       command: '<%= config.bin %> perf-stat :9010 --join 127.0.0.1:9000 --duration 1m',
@@ -24,12 +29,24 @@ export default class PerfStat extends CaptureCommand {
   static override args = targetArgs
   static override flags = perfStatFlags
 
-  override async run(): Promise<CaptureRecord> {
-    const { args, flags } = await this.parse(PerfStat)
+  override async run(): Promise<CaptureRecord | PerfStatFile> {
+    const { args, flags, raw } = await this.parse(PerfStat)
+    const path = inputFileFrom(args.address, raw)
+    if (path !== undefined) return this.#readFile(path)
     const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
     const request = targetRequestFrom(args, flags)
     return this.capture(false, async (signal, observer) =>
       recordPerfStat(perfStatOptionsFrom(flags, request, signal), observer),
     )
+  }
+
+  async #readFile(path: string): Promise<PerfStatFile> {
+    const { readPerfStatFile } = await import('../../inspect/perf-stat/perf-stat-file.ts')
+    const { perfStatFileDocument } = await import(
+      '../../../analysis/reports/captures/perf-stat-blocks.ts'
+    )
+    const file = await readPerfStatFile(path)
+    await this.show(perfStatFileDocument(file.name, file.perfStat, file.warnings))
+    return file
   }
 }

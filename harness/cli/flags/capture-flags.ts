@@ -1,4 +1,6 @@
 /** What all commands that make captures have to be told: which process, for how long, and where to write. */
+
+import { existsSync, statSync } from 'node:fs'
 import { Args, Flags } from '@oclif/core'
 import type { CaptureOptions } from '../../inspect/capture/record-capture.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
@@ -11,7 +13,7 @@ import { foldersOf, outFlag } from './run-flags.ts'
 export const targetArgs = {
   address: Args.string({
     description:
-      'Where the process is bound: :9000, 127.0.0.1:9000 or [::1]:9000. Where nothing is, an agent of ours is started for the time of the capture.',
+      'Address of the process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). If the address is free or omitted, swimbench starts an agent with peers.',
     ignoreStdin: true,
   }),
 }
@@ -51,13 +53,36 @@ export const busyClusterFlags = {
     char: 'n',
     summary: 'Without an address: agents in the cluster, one of which is watched.',
     default: 4,
-    min: 2,
+    min: 1,
     max: 200,
     helpValue: '<n>',
   }),
   'probe-interval': durationFlag({
     summary: 'How often agents of ours probe; without an address every 2ms, else every second.',
   }),
+}
+
+const FILE_FLAGS = new Set(['json', 'full', 'open', 'out'])
+
+/** The file that the argument names, or undefined for a live capture. `tokens` is the parsed command line. */
+export function inputFileFrom(
+  argument: string | undefined,
+  tokens: readonly { readonly type: string; readonly flag?: string }[],
+): string | undefined {
+  if (argument === undefined) return undefined
+  if (argument !== '-' && (!existsSync(argument) || statSync(argument).isDirectory())) {
+    if (/^\d+$|:\d+$/.test(argument)) return undefined
+    throw new UserError(`${JSON.stringify(argument)} is neither an address nor a file`, {
+      suggestion: 'Use :9000, 127.0.0.1:9000, [::1]:9000 or the path of a saved file.',
+      exitCode: 2,
+    })
+  }
+  const liveOnly = tokens.find(({ flag }) => flag !== undefined && !FILE_FLAGS.has(flag))
+  if (liveOnly === undefined) return argument
+  throw new UserError(`--${liveOnly.flag} applies only to live captures`, {
+    suggestion: 'Omit the flag, or pass an address instead of a file.',
+    exitCode: 2,
+  })
 }
 
 export function targetRequestFrom(

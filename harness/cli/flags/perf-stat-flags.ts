@@ -2,15 +2,24 @@
 import type { Interfaces } from '@oclif/core'
 import type { PerfStatOptions } from '../../inspect/perf-stat/record-perf-stat.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
-import { captureFlags, captureOptionsFrom } from './capture-flags.ts'
+import {
+  busyClusterFlags,
+  captureFlags,
+  captureOptionsFrom,
+  targetOrClusterFrom,
+} from './capture-flags.ts'
 
 const { open: _, ...flags } = captureFlags
-export const perfStatFlags = flags
+export const perfStatFlags = { ...flags, ...busyClusterFlags }
 
 export function perfStatOptionsFrom(
   flags: Interfaces.InferredFlags<typeof perfStatFlags>,
   request: TargetRequest,
   signal: AbortSignal,
 ): PerfStatOptions {
-  return { request, hasControl: flags.control, ...captureOptionsFrom(flags, signal) }
+  return {
+    ...targetOrClusterFrom(flags, request, 'perf-stat :9010'),
+    hasControl: flags.control,
+    ...captureOptionsFrom(flags, signal),
+  }
 }

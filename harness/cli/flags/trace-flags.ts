@@ -8,7 +8,12 @@ import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 import { type CallFilter, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
 import { KNOWN_CALLS } from '../../machine/tools/syscall-names.ts'
-import { captureFlags, captureOptionsFrom } from './capture-flags.ts'
+import {
+  busyClusterFlags,
+  captureFlags,
+  captureOptionsFrom,
+  targetOrClusterFrom,
+} from './capture-flags.ts'
 
 const { duration, pid, join, control, open, out } = captureFlags
 const TOOL_CHOICES: readonly ToolChoice[] = ['auto', 'bpftrace', 'perf', 'strace']
@@ -16,7 +21,17 @@ const TOOL_CHOICES: readonly ToolChoice[] = ['auto', 'bpftrace', 'perf', 'strace
 const DURATION_MS_MAX = 3_600_000
 
 /** What only watching needs, and what only files need. */
-const LIVE_ONLY = ['tool', 'duration', 'filter', 'pid', 'join', 'key-file', 'control']
+const LIVE_ONLY = [
+  'tool',
+  'duration',
+  'filter',
+  'pid',
+  'join',
+  'key-file',
+  'control',
+  'nodes',
+  'probe-interval',
+]
 const FILES_ONLY = ['html', 'run']
 
 export const traceArgs = {
@@ -47,6 +62,7 @@ export const traceFlags = {
   pid,
   join,
   'key-file': captureFlags['key-file'],
+  ...busyClusterFlags,
   control,
   html: Flags.string({
     summary: 'Of files: write the report to this page, too.',
@@ -105,7 +121,7 @@ export function traceOptionsFrom(
   signal: AbortSignal,
 ): TraceOptions {
   return {
-    request,
+    ...targetOrClusterFrom(flags, request, 'trace-syscalls :9010'),
     tool: flags.tool,
     calls: callFilterFrom(flags.filter),
     filterText: flags.filter,

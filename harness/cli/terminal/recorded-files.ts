@@ -15,6 +15,7 @@ export function recordedFiles(
     { label: 'page', path: page === undefined ? '' : join(traces, page) },
     { label: 'report', path: join(results, 'report.html') },
     { label: 'flame graph', path: join(results, 'flamegraph.html') },
+    { label: 'speedscope', path: join(traces, 'profile.speedscope.json'), isInSummary: true },
     { label: 'Markdown', path: join(results, 'report.md') },
     { label: 'Markdown', path: join(results, 'flamegraph.md') },
     { label: 'record', path: join(results, 'record.json') },

@@ -31,6 +31,8 @@ export type Captured<R extends CaptureRecord = CaptureRecord> = {
   readonly folders: RunFolders
 }
 
+const WARM_UP_MS = 2000
+
 /** What the record of every capture begins with. */
 type Head = Pick<CaptureRecord, 'schemaVersion' | 'id' | 'startedAt' | 'commit' | 'environment'>
 
@@ -106,6 +108,12 @@ export class Capturing {
     return letPass({ phase, plannedMs, signal, isOver, observer: this.#observer })
   }
 
+  /** Keeps the start-up work of a new agent out of the measurement. */
+  async warmUp(target: Target): Promise<void> {
+    if (target.isOurs)
+      await this.pass('warming up', Math.min(WARM_UP_MS, this.#options.durationMs), target)
+  }
+
   /** Measures the process without the tool, for as long as it will be watched, but at most for `msMax`. */
   async leaveAlone(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<Moment> {
     using moment = await WatchedMoment.begin(target)
@@ -138,12 +146,18 @@ export class Capturing {
     const outcome = isGone() ? 'target-ended' : ending
     const during = await moment?.end()
     const seen = await whileShown('reading what was seen', observer, () => watch.stop())
-    const { pid, address = null, command, isOurs } = target
+    const { pid, address = null, command, isOurs, cluster } = target
     const source = `reported by the agent on ${address ?? 'its address'}`
     return {
       durationS,
       outcome,
-      target: { pid: watch.childPid ?? pid, address, command, startedByUs: isOurs },
+      target: {
+        pid: watch.childPid ?? pid,
+        address,
+        command,
+        startedByUs: isOurs,
+        ...(cluster && { cluster }),
+      },
       cost: during === undefined ? null : captureCost(control, during, source),
       seen,
     }

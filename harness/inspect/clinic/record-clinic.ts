@@ -5,9 +5,11 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseClinicConclusion } from '../../../analysis/readers/clinic-doctor.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { readText } from '../../machine/files/read.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import type { CaptureObserver } from '../capture/let-pass.ts'
 import {
@@ -40,11 +42,14 @@ export async function recordClinic(
   observer: CaptureObserver,
 ): Promise<Captured<ClinicRecord>> {
   const clinic = findClinic()
-  const { tool, join: seeds, signal } = options
+  const { tool, signal } = options
   const page = `${NAME}.clinic-${tool}.html`
   return recordCapture('clinic', options, observer, async (capture) => {
     const folder = capture.folders.traces
-    await using target = await openTargetOrCluster(options, launcherOf(tool, clinic), folder)
+    await using target = await openTargetOrCluster(options, {
+      tool: launcherOf(tool, clinic),
+      folder,
+    })
     const attach = async () => watchOf(target, tool)
     const phase = `watching with clinic ${tool}`
     const { seen: words, ...facts } = await capture.watch(phase, target, attach, undefined)
@@ -54,14 +59,16 @@ export async function recordClinic(
         suggestion: 'swimbench flamegraph does without clinic.',
       })
     }
+    const conclusion =
+      tool === 'doctor' ? parseClinicConclusion(await readText(join(folder, page))) : undefined
     return {
       ...capture.head,
       ...facts,
       kind: 'clinic',
       tool: { name: 'clinic', version: clinic.version, options: [tool] },
       files: capture.files(),
-      warnings: [ONE_THREAD, ...(target.peers === 0 && seeds.length === 0 ? [ALONE] : [])],
-      clinic: { view: tool, page },
+      warnings: [ONE_THREAD, ...(target.cluster?.nodes === 1 ? [ALONE] : [])],
+      clinic: { view: tool, page, ...(conclusion && { conclusion }) },
     }
   })
 }

@@ -6,7 +6,6 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { PerfStatReport } from '../../../analysis/records/perf-stat-report.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -20,27 +19,25 @@ import {
   type CaptureOptions,
   type Capturing,
   recordCapture,
+  type Watch,
   type Watched,
 } from '../capture/record-capture.ts'
 import { probesPerSecond } from '../target/probe-rate.ts'
-import { openTarget, type Target, type TargetRequest } from '../target/target.ts'
+import type { Target } from '../target/target.ts'
+import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { attachPerfStat, THREADS_MAX } from './count-events.ts'
+import { counterWarnings } from './counter-warnings.ts'
 
-export type PerfStatOptions = CaptureOptions & {
-  readonly request: TargetRequest
-  readonly join: readonly string[]
-  /** Of the cluster that is joined, if it has a key. */
-  readonly keyFile?: string | undefined
-  /** Measure a moment without perf first, to tell what counting costs. */
-  readonly hasControl: boolean
-}
+export type PerfStatOptions = CaptureOptions &
+  TargetOrClusterOptions & {
+    /** Measure a moment without perf first, to tell what counting costs. */
+    readonly hasControl: boolean
+  }
 
 type PerfStatRecord = CaptureRecord & { readonly kind: 'perf-stat' }
 
 const RAW = 'perf-stat.csv'
 const CONTROL_MS_MAX = 3000
-/** What an agent does to start up is not to be counted. */
-const SETTLE_MS = 1000
 
 export async function recordPerfStat(
   options: PerfStatOptions,
@@ -66,11 +63,10 @@ export async function recordPerfStat(
       tool: { name: 'perf', version, options: ['stat'] },
       files: capture.files(),
       warnings: [
-        ...problems.map((message) => warning('capture-incomplete', message)),
+        ...problems.map((message) => ({ code: 'capture-incomplete', message, advice: null })),
         ...(cyclesTold === 0 ? [ALONE] : []),
         ...(cyclesTold === null && reckoned !== null ? [RECKONED] : []),
-        ...(counted.counters.some(({ isUserOnly }) => isUserOnly) ? [USER_ONLY] : []),
-        ...unrecognizedWarnings(counted),
+        ...counterWarnings(counted),
       ],
       perfStat: { wallS: facts.durationS, cycles, ...counted },
     }
@@ -87,21 +83,34 @@ type ProbeCycles = {
 
 /** When this returns, perf has let go of the process, and an agent that was started for it has ended. */
 async function count(
-  { request, join: seeds, keyFile, hasControl, signal }: PerfStatOptions,
+  options: PerfStatOptions,
   capture: Capturing,
   capturePath: string,
 ): Promise<Watched<readonly string[]> & ProbeCycles> {
-  await using target = await openTarget(request, { join: seeds, keyFile, signal })
+  const { hasControl, signal } = options
+  await using target = await openTargetOrCluster(options)
   const commandLine = readCommandLine(target.pid)
-  if (target.isOurs) await capture.pass('letting it settle', SETTLE_MS, target)
+  await capture.warmUp(target)
   const control = hasControl ? await capture.leaveAlone(target, CONTROL_MS_MAX) : undefined
-  const cyclesBefore = await cyclesOf(target)
   const isPerThread = target.threads().length <= THREADS_MAX
-  const attach = () => attachPerfStat({ pids: [target.pid], capturePath, signal, isPerThread })
+  let cyclesTold: number | null = null
+  // Probe cycles that complete while perf starts or exits must not dilute the cost per cycle.
+  const attach = async (): Promise<Watch<readonly string[]>> => {
+    const perf = await attachPerfStat({ pids: [target.pid], capturePath, signal, isPerThread })
+    const before = await cyclesOf(target)
+    return {
+      get ended() {
+        return perf.ended
+      },
+      async stop() {
+        const [after, problems] = await Promise.all([cyclesOf(target), perf.stop()])
+        if (before !== undefined && after !== undefined) cyclesTold = after - before
+        return problems
+      },
+      [Symbol.asyncDispose]: () => perf[Symbol.asyncDispose](),
+    }
+  }
   const watched = await capture.watch('counting', target, attach, control)
-  const cyclesAfter = await cyclesOf(target)
-  const isKnown = cyclesBefore !== undefined && cyclesAfter !== undefined
-  const cyclesTold = isKnown ? cyclesAfter - cyclesBefore : null
   return { ...watched, cyclesTold, perSecond: probesPerSecond(commandLine) }
 }
 
@@ -121,22 +130,4 @@ const RECKONED: Warning = {
   code: 'cycles-reckoned',
   message: 'probe cycles are reckoned from the probe interval that the agent was started with',
   advice: 'An agent that is alone has none.',
-}
-const USER_ONLY: Warning = {
-  code: 'user-space-only',
-  message: 'this user may not count what the kernel does',
-  advice: 'Be root, or: sudo sysctl kernel.perf_event_paranoid=1',
-}
-
-function unrecognizedWarnings({
-  unrecognized,
-}: Pick<PerfStatReport, 'unrecognized'>): readonly Warning[] {
-  const { count: lines, first } = unrecognized
-  if (lines === 0) return []
-  const message = `${lines} lines of perf's output were not understood, the first: ${first[0]}`
-  return [warning('capture-unrecognized', message)]
-}
-
-function warning(code: string, message: string): Warning {
-  return { code, message, advice: null }
 }

@@ -5,6 +5,7 @@ import {
   diffProfiles,
   type ProfileDiff,
 } from '../../../analysis/figures/profiles/diff-profiles.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { profileDiffDocument } from '../../../analysis/reports/flamegraph/profile-diff-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { renderPage } from '../../../analysis/reports/render/page.ts'
@@ -38,7 +39,9 @@ export async function diffStored(
   const measure = options.isPerSecond ? 'second' : 'share'
   const pairs = a.profiles.flatMap((one) => {
     const other = b.profiles.find(({ kind }) => kind === one.kind)
-    return other === undefined ? [] : [diffProfiles(one, other, { title, measure })]
+    return other === undefined
+      ? []
+      : [diffProfiles(withMatchingThread(one, other), other, { title, measure })]
   })
   if (pairs.length === 0) {
     throw new UserError(`${a.name} has time ${kindsOf(a)}, ${b.name} time ${kindsOf(b)}`, {
@@ -59,6 +62,13 @@ export async function diffStored(
     lists.push(join(to, `${name}.md`))
   }
   return { diffs, files: [...pages, ...lists] }
+}
+
+/** Threads are matched by name, but the only thread of a .cpuprofile is named after its file. */
+function withMatchingThread(before: Profile, after: Profile): Profile {
+  const [only, ...others] = after.threads
+  if (only === undefined || others.length > 0 || before.threads.length !== 1) return before
+  return { ...before, threads: before.threads.map((thread) => ({ ...thread, name: only.name })) }
 }
 
 function diffOf(result: DiffResult): ProfileDiff {

@@ -16,13 +16,9 @@ import {
   recordCapture,
   type Watched,
 } from '../capture/record-capture.ts'
-import { findRunning, type TargetRequest } from '../target/target.ts'
+import { findRunning, type Target, type TargetRequest } from '../target/target.ts'
 import { parseTargetAddress } from '../target/target-address.ts'
-import {
-  openTargetOrCluster,
-  type TargetAmongPeers,
-  type TargetOrClusterOptions,
-} from '../target/target-or-cluster.ts'
+import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import type { Backend, BackendName, Profiled } from './backend.ts'
 import { BACKENDS } from './backends.ts'
 import { hasSamples } from './has-samples.ts'
@@ -88,8 +84,9 @@ async function profile(
   options: ProfileOptions & { readonly frequencyHz: number },
 ): Promise<Watched<Profiled> & { readonly title: string }> {
   const folder = capture.folders.traces
-  await using target = await openTargetOrCluster(options, backend, folder)
+  await using target = await openTargetOrCluster(options, { tool: backend, folder })
   backend.requireWatchable?.(target.pid)
+  await capture.warmUp(target)
   const hasControl = options.hasControl && backend.attaches
   const control = hasControl ? await capture.leaveAlone(target, CONTROL_MS_MAX) : undefined
   const attach = () => backend.watch(target, { ...options, folder })
@@ -129,8 +126,8 @@ function requireSamples(
   })
 }
 
-function titleOf({ address, pid, isOurs, command, peers }: TargetAmongPeers): string {
+function titleOf({ address, pid, isOurs, command, cluster }: Target): string {
   const where = address === undefined ? `process ${pid}` : address
-  if (peers > 0) return `agent ${where}, one of ${peers + 1}`
+  if (cluster !== undefined) return `agent ${where}, one of ${cluster.nodes}`
   return isOurs ? `agent ${where}` : `${where}: ${shortCommand(command)}`
 }

@@ -4,13 +4,13 @@
  */
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
-import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/capture-store.ts'
 import { hasSamples } from './has-samples.ts'
+import { readProfileFile } from './profile-file.ts'
 import { foldedName } from './write-profile.ts'
 
 export type StoredProfiles = {
@@ -19,16 +19,13 @@ export type StoredProfiles = {
   readonly profiles: readonly Profile[]
 }
 
-/** Names of files with folded stacks: ours, and those that the stackcollapse scripts write. */
-const FOLDED = /\.(?:folded|collapsed|txt)$/
-
 export async function readProfiles(
   argument: string,
   folders: { readonly resultsDir: string; readonly tracesDir: string },
 ): Promise<StoredProfiles> {
-  const stored = (await isFile(argument))
-    ? await readStacks(argument)
-    : await readCapture(argument, folders)
+  if (await isFile(argument))
+    return { name: basename(argument), profiles: await readProfileFile(argument) }
+  const stored = await readCapture(argument, folders)
   if (hasSamples(stored.profiles)) return stored
   throw new UserError(`${argument} holds no stacks`, { suggestion: KNOWN })
 }
@@ -56,20 +53,6 @@ async function readCapture(
     return { ...parseFolded(text, options), durationS: durationS ?? undefined }
   })
   return { name: id, profiles: await Promise.all(profiles) }
-}
-
-async function readStacks(path: string): Promise<StoredProfiles> {
-  const name = basename(path)
-  const text = await textOf(path)
-  if (name.endsWith('.cpuprofile')) {
-    const thread = name.slice(0, -'.cpuprofile'.length)
-    return { name, profiles: [parseCpuProfile(text, { thread, title: name })] }
-  }
-  if (!FOLDED.test(name)) throw new UserError(`${path} is no profile`, { suggestion: KNOWN })
-  const kind = (['wall', 'off-cpu', 'on-cpu'] as const).find((one) => name.startsWith(one))
-  const counts = kind === 'off-cpu' ? 'microseconds' : 'samples'
-  const options = { title: name, kind: kind ?? 'on-cpu', counts, hasThreads: kind !== undefined }
-  return { name, profiles: [parseFolded(text, { ...options, counts })] }
 }
 
 async function textOf(path: string): Promise<string> {

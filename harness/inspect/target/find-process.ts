@@ -13,7 +13,7 @@ import {
 } from '../../machine/port-owner.ts'
 import { isOpenToUs, type ProcessInfo, readProcess } from '../../machine/process-info.ts'
 import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
-import type { TargetAddress } from './target-address.ts'
+import { isLoopback, type TargetAddress } from './target-address.ts'
 
 export type FoundProcess = ProcessInfo & { readonly address: string | undefined }
 
@@ -72,8 +72,9 @@ export async function findByPid(
 
 async function findSockets(wanted: TargetAddress): Promise<BoundSocket[]> {
   const here = socketsAt(await boundSockets(), wanted)
-  const isLoopback = wanted.host !== undefined && /^(127\.|::1$)/.test(wanted.host)
-  return here.length > 0 || isLoopback ? here : socketsAt(await socketsElsewhere(), wanted)
+  return here.length > 0 || isLoopback(wanted.host)
+    ? here
+    : socketsAt(await socketsElsewhere(), wanted)
 }
 
 /** Sockets that a datagram or a connection to `wanted` could reach. */

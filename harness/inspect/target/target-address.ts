@@ -31,3 +31,7 @@ export function parseTargetAddress(text: string, mayBeProcess = true): TargetAdd
     port: parsed.port,
   }
 }
+
+export function isLoopback(host: string | undefined): boolean {
+  return host !== undefined && /^(?:127\.|::1$)/.test(host)
+}

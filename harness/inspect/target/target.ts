@@ -32,12 +32,14 @@ export interface Target extends AsyncDisposable {
   readonly agent: OwnAgent | undefined
   /** When it started, in clock ticks (/proc/<pid>/stat): tells a process from a later one of its pid. */
   readonly startTicks: number
+  /** The cluster that was started for the capture, including this agent. */
+  readonly cluster?: { readonly nodes: number; readonly probeIntervalMs: number }
   isAlive(): boolean
   threads(): readonly { readonly tid: number; readonly name: string }[]
 }
 
 /** Where an agent is started when only a port was named. */
-const HOST = '127.0.0.1'
+export const HOST = '127.0.0.1'
 
 export async function openTarget(request: TargetRequest, start: StartAgent): Promise<Target> {
   const wanted = request.address === undefined ? undefined : parseTargetAddress(request.address)

@@ -16,24 +16,21 @@ import {
   recordCapture,
   type Watched,
 } from '../capture/record-capture.ts'
-import { openTarget, type TargetRequest } from '../target/target.ts'
+import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { chooseTool, type ToolChoice } from './choose-tool.ts'
 import { type Control, measureControl, withRoundTrips } from './control-moment.ts'
 
 type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
-export type TraceOptions = CaptureOptions & {
-  readonly request: TargetRequest
-  readonly join: readonly string[]
-  /** Of the cluster that is joined, if it has a key. */
-  readonly keyFile?: string | undefined
-  /** Measure an equal moment without the tool first, to tell what it costs. */
-  readonly hasControl: boolean
-  readonly tool: ToolChoice
-  readonly calls: CallFilter
-  /** The filter as it was asked for. */
-  readonly filterText: string
-}
+export type TraceOptions = CaptureOptions &
+  TargetOrClusterOptions & {
+    /** Measure an equal moment without the tool first, to tell what it costs. */
+    readonly hasControl: boolean
+    readonly tool: ToolChoice
+    readonly calls: CallFilter
+    /** The filter as it was asked for. */
+    readonly filterText: string
+  }
 
 export async function recordTrace(
   options: TraceOptions,
@@ -79,15 +76,17 @@ type Traced = Watched<readonly string[]> & {
  * When this returns, the tool has let go of the process, and an agent that was started for it has ended.
  */
 async function trace(
-  { request, join: seeds, keyFile, calls, hasControl, signal }: TraceOptions,
+  options: TraceOptions,
   observer: CaptureObserver,
   tool: Tool,
   capture: Capturing,
   capturePath: string,
 ): Promise<Traced> {
-  await using target = await openTarget(request, { join: seeds, keyFile, signal })
+  const { calls, hasControl, signal } = options
+  await using target = await openTargetOrCluster(options)
   const { address, pid } = target
-  if (target.isOurs) observer.note(`Nothing was bound there: started an agent, pid ${pid}.`)
+  if (target.isOurs) observer.note(`Started an agent on ${address}, pid ${pid}.`)
+  await capture.warmUp(target)
   const control = hasControl ? await measureControl(capture, target, tool.name, signal) : undefined
   const threadNames = new Map<number, string>()
   const noteThreads = () => {

@@ -4,8 +4,6 @@
  */
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
-import { createInterface } from 'node:readline'
-import { Readable } from 'node:stream'
 import { formatBytes } from '../../../analysis/figures/format.ts'
 import {
   type DecodingOptions,
@@ -27,8 +25,14 @@ export async function readText(path: string, options: DecodingOptions = {}): Pro
 /** Streams the lines of a file of any size. */
 export async function* linesIn(path: string): AsyncGenerator<string, void> {
   await using file = await openRegular(path)
-  await using input = Readable.from(decodeChunks(file.createReadStream()))
-  yield* createInterface({ input })
+  let rest = ''
+  for await (const chunk of decodeChunks(file.createReadStream())) {
+    const lines = chunk.split('\n')
+    lines[0] = rest + lines[0]
+    rest = lines.pop() ?? ''
+    yield* lines
+  }
+  if (rest !== '') yield rest
 }
 
 export function isRegular(path: string): boolean {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
 import { test } from 'node:test'
 import { csvField } from '../../../analysis/records/csv.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
@@ -76,7 +77,10 @@ test('keys, line files and stored tables read the same in every encoding', async
   for (const form of savedForms(`${key.toString('base64')}\n`))
     assert.deepEqual(await read(form, readGossipKeys), [key])
   for (const form of savedForms('one\ntwo\n'))
-    assert.deepEqual(await read(form, (path) => Array.fromAsync(linesIn(path))), ['one', 'two'])
+    assert.deepEqual(await read(form, (path) => Readable.from(linesIn(path)).toArray()), [
+      'one',
+      'two',
+    ])
   const changes = ['a', 'b'].map(changeOf)
   for (const form of savedForms(viewsCsv(changes))) assert.deepEqual(await readViews(form), changes)
 })

@@ -1,34 +1,60 @@
 /** `swimbench flamegraph`: where a process's time goes, function by function. */
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
+import type { ProfileView } from '../../../../analysis/records/profile-report.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
-import { targetArgs, targetRequestFrom } from '../../flags/capture-flags.ts'
+import { inputFileFrom, targetArgs, targetRequestFrom } from '../../flags/capture-flags.ts'
 import { profileFlags, profileOptionsFrom } from '../../flags/profile-flags.ts'
+import { foldersOf } from '../../flags/run-flags.ts'
+
+type FileResult = {
+  readonly profile: { readonly views: readonly ProfileView[] }
+  readonly files: readonly string[]
+}
 
 export default class Flamegraph extends CaptureCommand {
   static override summary = 'Profile a process and draw its flame graph.'
   static override description =
     'Without an address, a cluster is kept busy and one of its agents profiled. With one, whoever is bound there; where nobody is, an agent of ours is started there. Leaves results/<capture>/ (flamegraph.html, flamegraph.md, capture.json) and traces/<capture>/ (raw data, folded stacks, pprof, speedscope). The inspector is open to the users of this machine as long as it is used, and closed again. Ctrl-C ends the capture early and keeps what was seen.'
-  static override usage = 'flamegraph [ADDRESS] [FLAGS]'
+  static override usage = 'flamegraph [ADDRESS | FILE] [FLAGS]'
   static override examples = [
     '<%= config.bin %> flamegraph --open',
+    {
+      description: 'Draw a saved profile',
+      command: '<%= config.bin %> flamegraph perf.data',
+    },
     {
       description: 'The process bound to port 9000, whatever it is',
       command: '<%= config.bin %> flamegraph :9000 --backend perf --off-cpu',
     },
     {
       description: 'An agent of ours that joins a cluster for as long as it is profiled',
-      command: '<%= config.bin %> flamegraph :9010 --join 127.0.0.1:9000',
+      command: '<%= config.bin %> flamegraph :9010 --join 127.0.0.1:9000 --probe-interval 2ms',
     },
   ]
   static override args = targetArgs
   static override flags = profileFlags
 
-  override async run(): Promise<CaptureRecord> {
-    const { args, flags } = await this.parse(Flamegraph)
+  override async run(): Promise<CaptureRecord | FileResult> {
+    const { args, flags, raw } = await this.parse(Flamegraph)
+    const path = inputFileFrom(args.address, raw)
+    if (path !== undefined) return this.#drawFile(path, flags)
     const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
     const request = targetRequestFrom(args, flags)
     return this.capture(flags.open, async (signal, observer) =>
       recordProfile(profileOptionsFrom(flags, request, signal), observer),
     )
+  }
+
+  async #drawFile(
+    path: string,
+    { out, open }: { readonly out: string; readonly open: boolean },
+  ): Promise<FileResult> {
+    const { drawProfileFile } = await import('../../../inspect/profiling/draw-profile-file.ts')
+    const { pageIn, recordedFiles } = await import('../../terminal/recorded-files.ts')
+    const { document, views, folder } = await drawProfileFile(path, foldersOf(out).resultsDir)
+    const files = recordedFiles({ results: folder, traces: folder })
+    await this.show(document, files)
+    if (open) await this.openPage(pageIn(files, path))
+    return { profile: { views }, files: files.map((file) => file.path) }
   }
 }

@@ -13,6 +13,7 @@ import { messageOf } from '../../../machine/errors.ts'
 import type { Watch } from '../../capture/record-capture.ts'
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
+import { sourceLocator } from '../source-maps.ts'
 import { type InspectedThread, InspectorClient } from './inspector-client.ts'
 import { type InspectorPort, openInspector } from './inspector-port.ts'
 import { requireNode } from './node-process.ts'
@@ -102,12 +103,15 @@ class InspectorWatch implements Watch<Profiled> {
     const profiles: Profile[] = []
     const warnings: Warning[] = []
     this.#isSampling = false
+    const locate = sourceLocator()
     const fetched = [...this.#threads].map(async (thread) => {
       try {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
         const content = JSON.stringify(profile)
         raw.push({ name: `${fileName(thread.name)}.cpuprofile`, content })
-        profiles.push(parseCpuProfile(content, { thread: thread.name, ...this.#tidOf(thread) }))
+        profiles.push(
+          parseCpuProfile(content, { thread: thread.name, locate, ...this.#tidOf(thread) }),
+        )
       } catch (error) {
         warnings.push({
           code: 'thread-unread',

@@ -5,8 +5,6 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { PerfScriptParser } from '../../../../analysis/readers/profiles/perf-script.ts'
-import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { UserError } from '../../../machine/errors.ts'
@@ -16,13 +14,14 @@ import {
   perfSeesKernel,
   perfSeesSwitches,
   perfTracingMissing,
-  startPerfScript,
 } from '../../../machine/tools/perf.ts'
 import { type Attachment, requireAvailable } from '../../../machine/tools/tool.ts'
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { isNode } from '../node-executable.ts'
+import { sourceLocator } from '../source-maps.ts'
 import { cutStacksWarning } from './cut-stacks.ts'
+import { readPerfData } from './read-samples.ts'
 
 const CAPTURE = 'perf.data'
 /** V8 writes down where each function lies in memory, also those that it interprets. */
@@ -86,7 +85,9 @@ async function stop(
   const problems = await attachment.stop()
   const warnings: Warning[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
   const map = readMap(target.pid)
-  const profiles = existsSync(capturePath) ? await readSamples(capturePath, frequencyHz) : []
+  const profiles = existsSync(capturePath)
+    ? await readPerfData(capturePath, { title: '', frequencyHz, locate: sourceLocator() })
+    : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
   if (map === undefined && isNode(target.pid)) {
     warnings.push({
@@ -105,19 +106,6 @@ async function stop(
   const cut = cutStacksWarning(profiles)
   if (cut !== undefined) warnings.push(cut)
   return { profiles, raw, warnings }
-}
-
-async function readSamples(capturePath: string, frequencyHz: number): Promise<Profile[]> {
-  const parser = new PerfScriptParser({ title: '', frequencyHz })
-  await using script = await startPerfScript(capturePath)
-  script.stdout.setEncoding('utf8')
-  for await (const text of script.stdout as AsyncIterable<string>) parser.push(text)
-  const { code } = await script.exited
-  if (code === 0) return parser.end()
-  const words = script.stderrTail.trim().split('\n').at(-1) ?? ''
-  throw new UserError(`perf script could not read ${capturePath}: ${words}`, {
-    suggestion: 'perf record may have been cut short; the file is kept.',
-  })
 }
 
 function mapOf(pid: number): string {

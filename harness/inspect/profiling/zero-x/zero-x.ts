@@ -15,6 +15,7 @@ import { removeLeftovers } from '../../../machine/files/write.ts'
 import { readTicksPerSecond } from '../../../machine/process-sampler.ts'
 import type { OwnAgent } from '../../target/own-agent.ts'
 import type { Backend, Profiled } from '../backend.ts'
+import { sourceLocator } from '../source-maps.ts'
 
 /** The folder for what 0x writes, among the raw data. */
 const OUTPUT = '0x'
@@ -107,7 +108,13 @@ async function finish(
     })
   }
   const text = readFileSync(join(own, log), 'utf8')
-  const profile = parseProfLog(text, { title: '', thread: THREAD, fromS, toS })
+  const profile = parseProfLog(text, {
+    title: '',
+    thread: THREAD,
+    fromS,
+    toS,
+    locate: sourceLocator(),
+  })
   // The log itself stays; what 0x made of it on the way to its page is larger and nobody needs it.
   const passing = names(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
   await removeLeftovers(passing.map((name) => join(own, name)))

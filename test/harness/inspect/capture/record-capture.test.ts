@@ -22,19 +22,36 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 type Wanted = CaptureOptions & { readonly request: { readonly pid?: number } }
 
-const CLUSTER = { join: [], nodes: 2, probeIntervalMs: undefined }
+const CLUSTER = {
+  join: [],
+  nodes: 1,
+  probeIntervalMs: undefined,
+  nodes: 2,
+  probeIntervalMs: undefined,
+}
 const RECORDERS: Readonly<
   Record<string, (wanted: Wanted, observer: CaptureObserver) => Promise<unknown>>
 > = {
   'trace-syscalls': (wanted, observer) => {
     const filter = { calls: undefined, filterText: 'all' }
     return recordTrace(
-      { ...wanted, ...filter, join: [], tool: 'strace', hasControl: false },
+      {
+        ...wanted,
+        ...filter,
+        join: [],
+        nodes: 1,
+        probeIntervalMs: undefined,
+        tool: 'strace',
+        hasControl: false,
+      },
       observer,
     )
   },
   'perf-stat': (wanted, observer) =>
-    recordPerfStat({ ...wanted, join: [], hasControl: false }, observer),
+    recordPerfStat(
+      { ...wanted, join: [], nodes: 1, probeIntervalMs: undefined, hasControl: false },
+      observer,
+    ),
   flamegraph: (wanted, observer) => {
     const profiler = { backend: 'perf', frequencyHz: undefined, isOffCpu: false } as const
     return recordProfile({ ...wanted, ...CLUSTER, ...profiler, hasControl: false }, observer)

@@ -24,6 +24,8 @@ async function optionsIn(t: TestContext, more: Partial<PerfStatOptions>): Promis
   return {
     request: {},
     join: [],
+    nodes: 1,
+    probeIntervalMs: undefined,
     durationMs: 500,
     hasControl: false,
     resultsDir: join(folder.path, 'results'),

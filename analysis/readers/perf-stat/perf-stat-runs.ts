@@ -1,0 +1,67 @@
+/** Splits `perf stat` output into runs (`--append` writes several) and makes sure that nothing counts twice. */
+import { linesOf } from '../../records/text-lines.ts'
+import {
+  type CounterLine,
+  parseCsvOrJsonLine,
+  parseDecimal,
+  parseTableLine,
+} from './counter-line.ts'
+
+const RUN_START = /^(?:# started on |Performance counter stats for )/
+const TABLE_START = /^(?:Performance counter stats for |#\s+time\s)/
+/** Identifies a table that was copied without its heading. */
+const COMMON_EVENT = /^(?:(?:task|cpu)-clock|context-switches|page-faults|cycles|instructions)\b/
+const TIME = /^(\d{1,10}(?:[.,]\d+)?)\s+(?:\+-\s+\S+\s+)?seconds (time elapsed|user|sys)/
+
+class Run {
+  readonly lines = new Map<string, CounterLine>()
+  /** Null if the output does not state it. */
+  wallS: number | null = null
+  hasIntervals = false
+
+  /** False for a duplicate, such as an event that was counted in two groups. */
+  add(line: CounterLine): boolean {
+    const { timeS, scope, event, value } = line
+    // The totals that --summary prints after the intervals.
+    if (this.hasIntervals && timeS === undefined) return true
+    const key = `${timeS} ${scope} ${event}`
+    if (this.lines.has(key)) return false
+    this.lines.set(key, line)
+    if (timeS !== undefined) {
+      this.hasIntervals = true
+      this.wallS = timeS
+    } else if (event.startsWith('duration_time') && typeof value === 'number')
+      this.wallS = value / 1e9
+    return true
+  }
+}
+
+export function splitRuns(text: string): {
+  readonly runs: readonly Run[]
+  readonly skipped: readonly string[]
+} {
+  let run = new Run()
+  const runs = [run]
+  const skipped: string[] = []
+  let isInTable = false
+  for (const line of linesOf(text)) {
+    const trimmed = line.trim()
+    const [, seconds, clock] = TIME.exec(trimmed) ?? []
+    isInTable ||= TABLE_START.test(trimmed)
+    if (RUN_START.test(trimmed)) {
+      const isSummary = run.hasIntervals && !trimmed.startsWith('#')
+      if (isSummary) continue
+      run = new Run()
+      runs.push(run)
+    } else if (seconds !== undefined) {
+      if (clock === 'time elapsed') run.wallS = parseDecimal(seconds)
+      isInTable = false
+    } else if (trimmed !== '' && !trimmed.startsWith('# ')) {
+      const row = parseTableLine(line)
+      isInTable ||= COMMON_EVENT.test(row?.event ?? '')
+      const counter = parseCsvOrJsonLine(line.trimEnd()) ?? (isInTable ? row : undefined)
+      if (counter === undefined || !run.add(counter)) skipped.push(line)
+    }
+  }
+  return { runs: runs.filter(({ lines }) => lines.size > 0), skipped }
+}

@@ -1,0 +1,40 @@
+/** Reads a text file that a profiling tool wrote: plain or gzipped, in any encoding, or `-` for standard input. */
+import { basename } from 'node:path'
+import { formatBytes } from '../../analysis/figures/format.ts'
+import { decodeChunks } from '../../analysis/records/text-decoding.ts'
+import { UserError } from '../machine/errors.ts'
+import { captureBytes, DamagedArchive } from '../records/syscalls/capture-bytes.ts'
+
+export function inputName(path: string): string {
+  return path === '-' ? 'standard input' : basename(path)
+}
+
+export async function* inputChunks(path: string): AsyncGenerator<string, void> {
+  try {
+    yield* decodeChunks(captureBytes({ path, tid: undefined, isRegular: false }, process.stdin))
+  } catch (cause) {
+    if (!(cause instanceof DamagedArchive)) throw cause
+    throw new UserError(`${path} is a damaged or truncated gzip file`, {
+      suggestion: 'Copy it again, or recover the readable part with zcat.',
+      cause,
+    })
+  }
+}
+
+/** Joins chunks for a format that is parsed in memory. */
+export async function collectText(
+  path: string,
+  chunks: AsyncIterable<string>,
+  sizeMax: number,
+): Promise<string> {
+  let text = ''
+  for await (const chunk of chunks) {
+    text += chunk
+    if (text.length <= sizeMax) continue
+    throw new UserError(`${inputName(path)} exceeds the limit of ${formatBytes(sizeMax)}`, {
+      suggestion: 'Record for a shorter time.',
+      exitCode: 2,
+    })
+  }
+  return text
+}

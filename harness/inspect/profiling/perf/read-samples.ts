@@ -1,0 +1,35 @@
+/** Streams perf's samples into profiles. */
+import {
+  type PerfScriptOptions,
+  PerfScriptParser,
+} from '../../../../analysis/readers/profiles/perf-script.ts'
+import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import { decodeChunks } from '../../../../analysis/records/text-decoding.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { startPerfScript } from '../../../machine/tools/perf.ts'
+
+export async function readPerfScript(
+  chunks: AsyncIterable<string>,
+  options: PerfScriptOptions,
+): Promise<Profile[]> {
+  const parser = new PerfScriptParser(options)
+  for await (const chunk of chunks) parser.push(chunk)
+  return parser.end()
+}
+
+/** `fields` are arguments for `perf script`. With none, perf prints the fields that the recording has. */
+export async function readPerfData(
+  path: string,
+  options: PerfScriptOptions,
+  fields?: readonly string[],
+): Promise<Profile[]> {
+  await using script = await startPerfScript(path, fields)
+  const profiles = await readPerfScript(decodeChunks(script.stdout), options)
+  const { code } = await script.exited
+  if (code === 0) return profiles
+  const reason = script.stderrTail.trim().split('\n').at(-1) ?? ''
+  throw new UserError(`perf script could not read ${path}: ${reason}`, {
+    suggestion:
+      'The file may be truncated. If it comes from another machine, run perf script there and pass its output.',
+  })
+}
