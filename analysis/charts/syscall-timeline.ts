@@ -42,7 +42,7 @@ export function syscallTimeline(foreign: BusiestMoment | null): Chart | undefine
   const looks = LOOKS.filter(({ kind }) => moment.bars.some((bar) => kindOf(bar) === kind))
   return {
     id: 'syscall-timeline',
-    title: 'The busiest moment',
+    title: 'System calls in the busiest interval',
     summary: summaryOf(moment),
     heightPx: 84 + threads.length * ROW_PX,
     option: baseOption({
@@ -63,7 +63,7 @@ export function syscallTimeline(foreign: BusiestMoment | null): Chart | undefine
       series: looks.map((look) => seriesOf(look, moment)),
     }),
     table: {
-      columns: ['at', 'thread', 'call', 'carried', 'took'],
+      columns: ['time', 'thread', 'call', 'message', 'duration'],
       rows: moment.bars.map((bar) => [
         formatDuration(bar.startS),
         threads[bar.thread] ?? '',
@@ -101,7 +101,7 @@ function seriesOf({ kind, label, color: hue, status }: Look, moment: BusiestMome
     name: label,
     type: 'custom',
     renderItem: fn('strip'),
-    dimensions: ['thread', 'from', 'to', 'low', 'high', 'color', 'took'],
+    dimensions: ['thread', 'from', 'to', 'low', 'high', 'color', 'duration'],
     encode: { x: [1, 2], y: 0, tooltip: [6] },
     tooltip: { valueFormatter: fn('duration') },
     itemStyle: { color: color(hue) },
@@ -111,9 +111,9 @@ function seriesOf({ kind, label, color: hue, status }: Look, moment: BusiestMome
 }
 
 function summaryOf({ atS, lengthS, calls, left, threads }: BusiestMoment): string {
-  const rest = left === 0 ? '' : ` The ${plural(left, 'call')} after these are left out.`
+  const rest = left === 0 ? '' : ` The next ${plural(left, 'call')} are not shown.`
   return (
-    `${plural(calls, 'call')} that did not wait ended in ${formatDuration(lengthS)}, ` +
+    `${plural(calls, 'call')} (excluding waits) completed in ${formatDuration(lengthS)}, ` +
     `${formatDuration(atS)} into the capture, on ${plural(threads.length, 'thread')}. ` +
     `Thin grey bars are waits.${rest}`
   )

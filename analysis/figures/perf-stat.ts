@@ -31,7 +31,7 @@ const REASONS: Readonly<Record<PerfCounter['status'], string>> = {
   counted: '',
   'not-supported': 'not supported by this machine',
   'not-counted': 'not counted',
-  'not-permitted': 'not permitted: it happens in the kernel',
+  'not-permitted': 'no permission to count kernel events',
 }
 
 export function perfRows(report: CounterReport): PerfRow[] {
@@ -99,8 +99,8 @@ export function missingText({ counters }: CounterReport): string[] {
 /** `12 probe cycles ended meanwhile`, or why nobody knows. */
 export function cyclesText({ cycles }: CounterReport): string {
   return cycles === null
-    ? 'probe cycles are not known: only agents of swimbench tell of them'
-    : `${plural(cycles, 'probe cycle')} ended meanwhile`
+    ? 'the number of probe cycles is unknown: only a live swimbench agent reports it'
+    : `${plural(cycles, 'probe cycle')} completed during the capture`
 }
 
 function cores(clockMs: number, wallS: number): string {

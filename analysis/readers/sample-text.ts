@@ -34,7 +34,7 @@ function parseLines(text: string): ParsedSamples {
     if (entry === '') return
     const value = NUMBER.test(entry) ? Number(entry) : Number.NaN
     if (Number.isFinite(value)) values.push(value)
-    else found.add(`line ${index + 1} is no number: ${shown(entry)}`)
+    else found.add(`line ${index + 1} is not a number: ${shown(entry)}`)
   })
   return { shape: 'values', lists: [values], ...found.told() }
 }
@@ -46,7 +46,7 @@ function parseJson(text: string): ParsedSamples {
   const numbersOf = (list: readonly unknown[], where: string) =>
     list.filter((entry, index): entry is number => {
       const isNumber = typeof entry === 'number' && Number.isFinite(entry)
-      if (!isNumber) found.add(`entry ${where}[${index}] is no number: ${shownValue(entry)}`)
+      if (!isNumber) found.add(`entry ${where}[${index}] is not a number: ${shownValue(entry)}`)
       return isNumber
     })
   if (!entries.some(Array.isArray)) {
@@ -57,7 +57,7 @@ function parseJson(text: string): ParsedSamples {
       if (entry.length === 0) found.add(`entry [${index}] is an empty list`)
       return [numbersOf(entry, `[${index}]`)]
     }
-    found.add(`entry [${index}] is no list, as others are: ${shownValue(entry)}`)
+    found.add(`entry [${index}] is not a list, but other entries are: ${shownValue(entry)}`)
     return []
   })
   return { shape: 'runs', lists, ...found.told() }

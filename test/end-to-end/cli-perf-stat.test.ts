@@ -57,6 +57,6 @@ describe('swimbench perf-stat', { skip: await perfMissing() }, () => {
 test('swimbench perf-stat says what it needs to be told', async () => {
   const { code, stderr } = await cli(['perf-stat'])
   assert.equal(code, 2)
-  assert.match(stderr, /there is nothing to look at/)
+  assert.match(stderr, /no process was specified/)
   assert.match(stderr, /Name an address such as :9000, or a process with --pid\./)
 })

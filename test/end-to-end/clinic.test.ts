@@ -52,7 +52,7 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
     const args = ['clinic', 'heapprofiler', '--nodes', '2', '--duration', '10m', '--json']
     const { code, stdout } = await cli([...args, '--out', base.path], {
       onOutput: (soFar, kill) => {
-        if (/\nwatching with clinic heapprofiler for 10m\n$/.test(soFar.stderr)) kill('SIGINT')
+        if (/\nprofiling with clinic heapprofiler for 10m\n$/.test(soFar.stderr)) kill('SIGINT')
       },
     })
     assert.equal(code, 130)

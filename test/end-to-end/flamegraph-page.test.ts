@@ -157,7 +157,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
       await page.keyboard.type('send')
       assert.equal(
         await page.locator('#matched').innerText(),
-        '30.0 % in 1 function and what they call',
+        '30.0 % in 1 function, including callees',
       )
       await page.keyboard.press('Enter')
       assert.match(await told(page), /^send /)
@@ -189,13 +189,13 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     const off = profileFrom({ 'main;futex': 2, 'protocol;lock': 5 }, { kind: 'off-cpu' })
     await open(pageOf(on, off), DESKTOP, async (page) => {
       const tab = (name: string | RegExp) => page.getByRole('tab', { name })
-      assert.equal(await tab('Time on the CPU').getAttribute('aria-selected'), 'true')
+      assert.equal(await tab('On-CPU time').getAttribute('aria-selected'), 'true')
       assert.match(await told(page), /^protocol total 1\.00 ms/)
       await tab('all threads').click()
       assert.match(await told(page), /^all threads total 4\.00 ms/)
       assert.match(await page.locator('#functions tbody tr').first().innerText(), /^f\b/)
       await tab(/^protocol/).click()
-      await tab('Time off the CPU').click()
+      await tab('Off-CPU time').click()
       assert.match(await told(page), /^protocol total 5\.00 ms/)
       await tab(/^main/).click()
       await page.getByLabel('Flames upward').check()

@@ -287,7 +287,7 @@ describe('trace-syscalls asked wrongly', () => {
     ],
     ['a tool that is none', [':9000', '--tool', 'gdb'], /--tool knows no "gdb"/],
     ['no time at all', [':9000', '--duration', '0s'], /--duration must be above zero/],
-    ['neither address nor process', [], /there is nothing to look at/],
+    ['neither address nor process', [], /no process was specified/],
     ['a process that is none', ['--pid', '4194303'], /there is no process 4194303/],
     ['a comparison with one side', ['diff', 'x'], /[Mm]issing 1 required arg/],
   ] as const) {

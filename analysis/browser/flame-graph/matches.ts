@@ -41,6 +41,6 @@ export function findMatches(
   const summary =
     nodes.length === 0
       ? 'nothing matches'
-      : `${share} in ${plural(functions, 'function')} and what they call`
+      : `${share} in ${plural(functions, 'function')}, including callees`
   return { has, nodes, summary }
 }

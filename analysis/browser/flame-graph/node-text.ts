@@ -71,5 +71,5 @@ function tierText(tiers: Frame['tiers']): string {
   const texts = all.map(([tier, count]) =>
     all.length === 1 ? tier : `${tier} ${shareText(count, whole)}`,
   )
-  return `; ran ${texts.join(', ')}`
+  return `; JIT tier: ${texts.join(', ')}`
 }

@@ -78,7 +78,7 @@ export function diffProfiles(a: Profile, b: Profile, options: DiffOptions): Diff
     return { ok: false, problem: `one capture is ${a.kind}, the other ${b.kind}` }
   }
   if (measure === 'second' && !(a.durationS && b.durationS)) {
-    return { ok: false, problem: 'not both captures say how long they took' }
+    return { ok: false, problem: 'rates per second need the duration of both profiles' }
   }
   const isTimed = a.unit === b.unit
   const before = sideOf(isTimed ? a : countSamples(a), measure)

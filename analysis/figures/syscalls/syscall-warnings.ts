@@ -32,8 +32,8 @@ function nothing({ calls }: SyscallReport): Warning[] {
   return when(
     calls === 0,
     'no-calls',
-    'the capture has no system call',
-    'Watch for longer, or without a filter.',
+    'the capture contains no system calls',
+    'Increase --duration, or use --filter all.',
   )
 }
 
@@ -43,8 +43,8 @@ function unrecognizedLines({ lines }: SyscallReport): Warning[] {
   return when(
     count > 0,
     'unrecognized-lines',
-    `${plural(count, 'line')} of ${formatCount(lines?.lines)} ${isOne ? 'was' : 'were'} not recognized, so what ${isOne ? 'it says' : 'they say'} is missing`,
-    'The first few are shown: if they are of the tool, tell swimbench about them.',
+    `${plural(count, 'line')} of ${formatCount(lines?.lines)} ${isOne ? 'was' : 'were'} not recognized and skipped`,
+    'The full report lists the first few. If they are valid tracer output, please report a bug.',
   )
 }
 
@@ -52,8 +52,8 @@ function lostCalls({ lost, calls }: SyscallReport): Warning[] {
   return when(
     lost > 0,
     'lost-calls',
-    `the tool had no room for ${plural(lost, 'call')}; ${formatCount(calls)} were kept`,
-    'Watch fewer calls, with --filter network, or for a shorter time.',
+    `the tracer's buffer overflowed: ${plural(lost, 'call')} lost, ${formatCount(calls)} kept`,
+    'Trace fewer calls with --filter, or reduce --duration.',
   )
 }
 
@@ -61,12 +61,12 @@ function noTimes(report: SyscallReport): Warning[] {
   const { calls, spanS } = report
   if (calls === 0 || (hasDurations(report) && spanS !== null)) return []
   const [code, what, options] = hasDurations(report)
-    ? ['no-times', 'when calls were made: rates, the busiest moment and round trips', '-ttt']
+    ? ['no-times', 'timestamps: rates, the timeline and RTTs', '-ttt']
     : spanS !== null
-      ? ['no-durations', 'how long calls took: working and waiting', '-T']
-      : ['no-durations', 'when calls were made nor how long they took: all times', '-ttt -T']
-  const message = `the capture does not say ${what} are missing`
-  return [{ code, message, advice: `Have strace write it with ${options}.` }]
+      ? ['no-durations', 'call durations: active and waiting times', '-T']
+      : ['no-durations', 'timestamps or call durations: all timings', '-ttt -T']
+  const message = `the capture has no ${what} are unavailable`
+  return [{ code, message, advice: `Run strace with ${options}.` }]
 }
 
 /** Without them nothing is known of working and waiting, which is not the same as zero. */
@@ -78,8 +78,8 @@ function slowTool(report: SyscallReport, tool: string | null): Warning[] {
   return when(
     hasDurations(report) && tool === 'strace',
     'slow-tool',
-    'under strace every call stops the process twice, and every duration here includes that',
-    'It tells what happened and in which order; for how long things take, use --tool bpftrace.',
+    'strace stops the process twice per call, which inflates all durations',
+    'Counts and order are reliable. For timings, use --tool bpftrace.',
   )
 }
 
@@ -87,10 +87,10 @@ function outOfOrder({ inOrder }: SyscallReport, tool: string | null): Warning[] 
   return when(
     !inOrder,
     'out-of-order',
-    'calls did not come in the order of time: round trips across threads are not joined, and the busiest moment is that of a part',
+    'calls are not in time order: pings and acks on different threads are not matched, and the timeline covers only part of the capture',
     tool === 'bpftrace'
-      ? 'bpftrace could not keep up: watch fewer calls with --filter.'
-      : 'Have strace write all threads into one file: -f without -ff.',
+      ? 'bpftrace could not keep up: trace fewer calls with --filter.'
+      : 'Write all threads to one file: use strace -f instead of -ff.',
   )
 }
 
@@ -101,8 +101,8 @@ function undecoded({ protocol }: SyscallReport): Warning[] {
   return when(
     share > UNDECODED_SHARE_MAX,
     'undecoded',
-    `${formatPercent(share)} of the datagrams are no messages of the protocol, or were cut by the tool`,
-    'Have strace write them whole with -s 1500.',
+    `${formatPercent(share)} of the datagrams are truncated or are not protocol messages`,
+    'Run strace with -s 1500 to capture whole datagrams.',
   )
 }
 
@@ -112,8 +112,8 @@ function unanswered({ protocol }: SyscallReport): Warning[] {
   return when(
     count > 0,
     'unanswered-pings',
-    `${plural(count, 'ping')} of ${formatCount(pings)} got no ack within the capture; cycles are those of the ${formatNumber(answered)} that did`,
-    'Either the peer is down or slow, or the tool delayed one of the two: compare with a control run.',
+    `${plural(count, 'ping')} of ${formatCount(pings)} got no ack within the capture; cycle statistics cover the ${formatNumber(answered)} that did`,
+    'The peer is down or slow, or tracing delayed it. Compare with an untraced run.',
   )
 }
 
@@ -121,7 +121,7 @@ function leftOut({ rest }: SyscallReport): Warning[] {
   return when(
     rest.syscalls > 0,
     'left-out',
-    `${plural(rest.syscalls, 'call')} had names beyond the first 256 different ones and are counted together`,
-    'No kernel has so many in use: look at the capture.',
+    `${plural(rest.syscalls, 'call')} are grouped together because the capture has more than 256 call names`,
+    'Check that the file is not corrupted.',
   )
 }

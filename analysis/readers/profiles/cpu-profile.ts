@@ -23,7 +23,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   const thread = builder.thread(options.thread, options.tid)
   const given = parsed(text)
   if (given === undefined || !Array.isArray(given['nodes'])) {
-    builder.problem('not a CPU profile of V8')
+    builder.problem('not a V8 CPU profile')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
   const stacks = new Stacks(readNodes(given['nodes'], builder, options.locate), thread, builder)
@@ -45,7 +45,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
     if (nextUs < 0) late += 1
     stacks.hit(id, Math.max(0, nextUs) / 1e6, 1)
   })
-  builder.problem('samples that are older than the one before', late)
+  builder.problem('samples out of time order', late)
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
 }
 
@@ -73,7 +73,7 @@ class Stacks {
 
   hit(id: number, weight: number, samples: number): void {
     if (samples === 0) return
-    if (!this.nodes.has(id)) this.#builder.problem('samples of a stack that is not in the profile')
+    if (!this.nodes.has(id)) this.#builder.problem('samples that refer to a missing stack')
     else this.#thread.hit(this.#place(id), weight, samples)
   }
 
@@ -106,7 +106,7 @@ function readNodes(
   for (const each of given) {
     const { id, callFrame, hitCount, parent } = record(each)
     if (typeof id !== 'number') {
-      builder.problem('nodes without a number')
+      builder.problem('nodes without an id')
       continue
     }
     const { functionName, url, lineNumber, columnNumber } = record(callFrame)

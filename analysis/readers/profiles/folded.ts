@@ -50,7 +50,8 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
     const [, stack, digits] = /^(.*)[ \t](\d+)$/s.exec(line.trimEnd()) ?? []
     const count = Number(digits)
     if (stack === undefined || !Number.isSafeInteger(count)) {
-      if (line.trim() !== '') builder.problem('lines that are no folded stack')
+      if (line.trim() !== '')
+        builder.problem('lines skipped: not a stack followed by a whole number')
       continue
     }
     const texts = (hasThreads ? stack : stack.trim()).split(';')

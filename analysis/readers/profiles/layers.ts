@@ -41,7 +41,7 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
   },
   wire: { label: 'Wire', light: '#eedd88', dark: '#c9b760', holds: file(/^agent\/wire\//) },
   transport: {
-    label: 'Transport, koffi',
+    label: 'Transport',
     light: '#77aadd',
     dark: '#5c8fc2',
     holds: any(
@@ -50,7 +50,7 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     ),
   },
   telemetry: {
-    label: 'Telemetry, OpenTelemetry',
+    label: 'Telemetry',
     light: '#ffaabb',
     dark: '#d17f91',
     holds: any(file(/^agent\/telemetry\//), file(/^node_modules\/@opentelemetry\//)),

@@ -158,7 +158,7 @@ export class PerfScriptParser {
     const early = this.#clock.running(tid, timeS)
     if (early !== undefined) {
       this.#waited(tid, early)
-      this.#offCpu.problem('waits whose end was not seen: they hold the time on the CPU after them')
+      this.#offCpu.problem('waits with no recorded end, which include the CPU time that followed')
     }
     const isPreempted = /\bprev_state=R/.test(detail)
     this.#clock.switchedOut(tid, timeS, { frames, isPreempted })

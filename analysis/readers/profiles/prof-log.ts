@@ -50,7 +50,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
   const thread = builder.thread(options.thread)
   const log = parsed(text)
   if (log === undefined) {
-    builder.problem('not a preprocessed log of --prof')
+    builder.problem('not a preprocessed --prof log')
     return builder.build({ title, unit: 'samples', durationS: undefined })
   }
   const symbols = log.code

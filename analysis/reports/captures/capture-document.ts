@@ -21,7 +21,7 @@ export function captureDocument(
     case 'syscalls':
       return { ...syscallDocument(findingsOf(record)), ...endedEarly(record) }
     case 'perf-stat':
-      return documentOf(record, `Counters of ${where}`, perfStatBlocks(record.perfStat))
+      return documentOf(record, `Counters for ${where}`, perfStatBlocks(record.perfStat))
     case 'flamegraph':
       return documentOf(record, `Profile of ${where}`, profileBlocks(record.profile, profiles))
     // Its own page has the rest.
@@ -43,7 +43,7 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
     about: [
       id,
       target.startedByUs
-        ? `pid ${target.pid}, an agent of ours`
+        ? `pid ${target.pid}, started by swimbench`
         : `pid ${target.pid}: ${shortCommand(target.command)}`,
       [tool.name, tool.version, ...tool.options].join(' '),
       formatDurationShort(Number(durationS.toPrecision(3))),
@@ -54,7 +54,8 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
 
 function endedEarly({ outcome }: CaptureRecord): Pick<Document, 'verdict'> {
   if (outcome === 'complete') return {}
-  const how = outcome === 'interrupted' ? 'was interrupted' : 'ended with its target'
+  const how =
+    outcome === 'interrupted' ? 'was interrupted' : 'ended early because the process exited'
   return { verdict: { tone: 'attention', text: `The capture ${how}.` } }
 }
 
@@ -67,7 +68,7 @@ function costPart(cost: CaptureCost | null): Part | undefined {
       ? []
       : [['RTT p50', formatDuration(rttP50S.control), formatDuration(rttP50S.watched)]]),
   ]
-  return part('detail', 'cost', 'What it costs to look', [
-    tableOf('What it costs to look', { columns: ['', 'without', 'with'], rows }),
+  return part('detail', 'cost', 'Measurement overhead', [
+    tableOf('Measurement overhead', { columns: ['', 'without the tool', 'with the tool'], rows }),
   ])
 }

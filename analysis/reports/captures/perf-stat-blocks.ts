@@ -47,7 +47,7 @@ export function perfStatBlocks(report: CounterReport): Block[] {
 }
 
 function counterTable(report: CounterReport): Block | undefined {
-  const columns = ['', 'total', 'a second', 'a probe cycle', '']
+  const columns = ['', 'total', 'per second', 'per probe cycle', '']
   const rows = perfRows(report).map(({ label, total, perSecond, perCycle, note }): Cell[] => [
     ...[label, total, perSecond, perCycle],
     { text: note, look: 'quiet' },

@@ -51,10 +51,10 @@ function viewPart(view: ProfileView): Part | undefined {
   const thread = threads[shown ?? -1]
   const doubt = roughness(kind, thread?.busySamples ?? estimateBusySamples(view))
   const isIdle = thread === undefined || !view.functions.some(({ self }) => self > 0)
-  return part('answer', `time-${kind}`, `Time ${WORDS[kind].time}`, [
+  return part('answer', `time-${kind}`, WORDS[kind].time, [
     threads.length > 1 ? threadTable(view) : undefined,
     isIdle
-      ? textOf('nothing but waiting was seen')
+      ? textOf('the process was idle in every sample')
       : part('answer', `functions-${kind}`, `Thread ${threadLabel(thread)}`, [
           asideOf(layersText(view)),
           functionTable(view),
@@ -93,7 +93,7 @@ function functionTable({ functions, kind }: ProfileView): Block {
       { name: 'self', holds: 'number', rank: 0 },
       { name: 'total', holds: 'number', rank: 2 },
       { name: 'layer', holds: 'text', rank: 3 },
-      { name: 'where', holds: 'text', rank: 1 },
+      { name: 'source', holds: 'text', rank: 1 },
       { name: `${WORDS[kind].sample}s`, holds: 'number', rank: 4 },
     ],
     rows: functions

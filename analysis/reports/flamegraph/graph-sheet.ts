@@ -45,7 +45,7 @@ export function sheetOf(profile: Profile): GraphSheet {
   const first = threads.findIndex(({ tree }) => tree === main?.tree)
   const { unit, frames } = profile
   return {
-    label: `Time ${WORDS[profile.kind].time}`,
+    label: WORDS[profile.kind].time,
     unit,
     frames,
     first: Math.max(0, first),

@@ -26,7 +26,7 @@ export function profileDiffDocument(diff: ProfileDiff): Document {
   const facts = [
     ['before', `${before.title}: ${sideText(kind, before)}`],
     ['after', `${after.title}: ${sideText(kind, after)}`],
-    [`time ${WORDS[kind].time}`, measureText(diff)],
+    [WORDS[kind].time, measureText(diff)],
   ] as const
   return {
     command: 'flamegraph diff',
@@ -46,7 +46,7 @@ function changePart(direction: Direction, title: string, diff: ProfileDiff): Par
   const functions = diff.functions.filter(({ self }) =>
     direction === 'grew' ? self.after > self.before : self.after < self.before,
   )
-  const table = functions.length === 0 ? textOf('nothing') : changeTable(direction, diff, functions)
+  const table = functions.length === 0 ? textOf('none') : changeTable(direction, diff, functions)
   return part('answer', direction, title, [table])
 }
 
@@ -61,7 +61,7 @@ function changeTable(
     label: `Functions that ${direction}`,
     columns: [
       { name: 'function', holds: 'text', rank: 0 },
-      { name: 'where', holds: 'text', rank: 2 },
+      { name: 'source', holds: 'text', rank: 2 },
       { name: 'self before', holds: 'number', rank: 1 },
       { name: 'after', holds: 'number', rank: 1 },
       { name: 'change', holds: 'number', rank: 0 },
@@ -93,14 +93,14 @@ function sideText(kind: ProfileKind, { samples, busy, durationS, unit }: DiffSid
 
 function measureText({ measure }: ProfileDiff): string {
   return measure === 'share'
-    ? 'as shares of all that did not wait: where one function shrinks, the others’ shares grow'
-    : 'in each second of capture'
+    ? 'as a share of busy time, so when one function shrinks, the shares of the others grow'
+    : 'per second of capture'
 }
 
 /** What a reader should know before believing any of it. */
 function chanceText({ kind }: ProfileDiff): string {
   if (kind === 'off-cpu') {
-    return 'Waits differ in length, so their number does not say how sure a difference is: compare several captures.'
+    return 'Significance cannot be estimated for off-CPU time, because waits differ in length. Compare several captures.'
   }
-  return 'Sampling error: what counts of samples differ by when nothing has changed (5 %, over all functions together, after Holm). Two runs of the same build differ by more than that: what matters wants several captures, or swimbench compare.'
+  return 'Changes are tested against sampling error (5 % level, Holm-corrected across functions). Run-to-run variation is larger, so confirm a change with several captures or swimbench compare.'
 }

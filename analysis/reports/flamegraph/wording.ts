@@ -4,7 +4,7 @@ import type { Change, DiffSide, ProfileDiff } from '../../figures/profiles/diff-
 import type { Frame, Profile, ProfileKind } from '../../readers/profiles/profile.ts'
 
 type Words = {
-  /** After "time". */
+  /** The heading for this kind of time. */
   readonly time: string
   readonly sample: string
   /** What is left when waiting for something to do is left out. */
@@ -12,9 +12,9 @@ type Words = {
 }
 
 export const WORDS: Readonly<Record<ProfileKind, Words>> = {
-  wall: { time: 'by the clock', sample: 'sample', busy: 'busy' },
-  'on-cpu': { time: 'on the CPU', sample: 'sample', busy: 'busy' },
-  'off-cpu': { time: 'off the CPU', sample: 'wait', busy: 'held up' },
+  wall: { time: 'Wall-clock time', sample: 'sample', busy: 'busy' },
+  'on-cpu': { time: 'On-CPU time', sample: 'sample', busy: 'busy' },
+  'off-cpu': { time: 'Off-CPU time', sample: 'wait', busy: 'blocked' },
 }
 
 /** `agent/protocol/probing.ts:74`. */
@@ -45,7 +45,7 @@ export function roughness(kind: ProfileKind, samples: number): string {
 
 /** What the shares of a list of functions are of. */
 export function functionsOf(thread: string, kind: ProfileKind, samples: number): string {
-  return [`${thread}, without waiting`, roughness(kind, samples)]
+  return [`${thread}, excluding idle time`, roughness(kind, samples)]
     .filter((text) => text !== '')
     .join('; ')
 }

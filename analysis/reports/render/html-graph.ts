@@ -32,13 +32,13 @@ function graphSection(parts: { readonly switches?: Html; readonly legend?: Html 
 <div class="bar"><label>Search <input id="search" type="search" placeholder="function or file ( / )" autocomplete="off" spellcheck="false"></label><output id="matched" for="search"></output></div>
 <div class="bar"><button id="reset" type="button">Reset zoom</button>
 <label><input id="waiting" type="checkbox"> Show waiting</label>
-<label><input id="upright" type="checkbox"> Flames upward</label>${parts.switches}</div>
-<ul id="legend" class="legend" aria-label="${parts.legend === undefined ? 'Layers, with their share of time; each can be picked out' : 'Colours'}">${parts.legend}</ul>
+<label><input id="upright" type="checkbox"> Root at bottom</label>${parts.switches}</div>
+<ul id="legend" class="legend" aria-label="${parts.legend === undefined ? 'Layers, with their share of time; select one to highlight it' : 'Colours'}">${parts.legend}</ul>
 <ol id="crumbs" class="crumbs" aria-label="Zoomed into"></ol>
-<p id="all-waiting" class="muted" hidden>This thread did nothing but wait; its waiting is shown.</p>
+<p id="all-waiting" class="muted" hidden>This thread was idle in every sample, so its waiting time is shown.</p>
 <div id="pane"><div id="sizer"><canvas id="graph" tabindex="0" role="application" aria-label="Flame graph. Arrow keys move between functions, Enter zooms in, Escape out, Home resets." aria-describedby="told"></canvas></div></div>
 <p id="told" aria-live="polite"></p>
-<p class="muted after">Click zooms in, double click resets. / searches, Enter goes to the next match. With the keyboard on the graph: arrows, Enter, Escape, Home.</p>
+<p class="muted after">Click to zoom in and double-click to reset. Press / to search and Enter for the next match. In the graph, arrow keys move, Enter zooms in, Escape zooms out and Home resets.</p>
 <div id="tooltip" hidden></div>
 </section>`
 }
@@ -62,7 +62,7 @@ function functionSection(profile: ProfileSheet): Html {
   return html`<section aria-labelledby="hottest"><h2 id="hottest">Hottest functions</h2>
 <p class="muted" id="functions-of">${functionsOf(thread === undefined ? '' : threadLabel(thread), profile.kind, busySamples)}</p>
 <div class="scroll" role="region" aria-labelledby="hottest" tabindex="0"><table id="functions">
-<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">where</th><th scope="col" class="text">layer</th>${sorted('self', 'self', 'descending')}${sorted('total', 'total', 'none')}<th scope="col">self time</th><th scope="col">samples</th></tr></thead>
+<thead><tr><th scope="col" class="text">function</th><th scope="col" class="text">source</th><th scope="col" class="text">layer</th>${sorted('self', 'self', 'descending')}${sorted('total', 'total', 'none')}<th scope="col">self time</th><th scope="col">samples</th></tr></thead>
 <tbody>${rows}</tbody></table></div></section>`
 }
 

@@ -76,7 +76,7 @@ function diffTable({ per, rows }: SyscallDiff): Table | undefined {
       `B per ${per}`,
       'change',
       '',
-      `working per ${per}, A → B`,
+      `active time per ${per}, A → B`,
       'p50, A → B',
     ],
     rows: rows.map((row) => [
@@ -90,7 +90,7 @@ function diffTable({ per, rows }: SyscallDiff): Table | undefined {
     ]),
   }
   const look = { texts: [0, 4, 6], ranks: [0, 0, 0, 1, 0, 3, 2], rowsShort: ROWS_SHORT }
-  return tableOf('System calls on both sides', data, look)
+  return tableOf('System calls in A and B', data, look)
 }
 
 /** What became more stands out from what became less. */
@@ -105,13 +105,13 @@ function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   const unit = (count: number) =>
     per === 'cycle' ? plural(count, 'ping') : `${formatDuration(count)} long`
   const totals =
-    `A has ${formatNumber(calls.a)} calls per ${per} and ${formatDuration(workS.a)} of working, ` +
-    `B ${formatNumber(calls.b)} and ${formatDuration(workS.b)} (${unit(units.a)} and ${unit(units.b)})`
+    `A has ${formatNumber(calls.a)} calls and ${formatDuration(workS.a)} of active time per ${per}; ` +
+    `B has ${formatNumber(calls.b)} and ${formatDuration(workS.b)} (${unit(units.a)} and ${unit(units.b)})`
   const roundTrip =
     rtt === null
       ? []
       : [
-          `RTT p50 at the system-call boundary: ${formatDuration(rtt.a)} in A, ${formatDuration(rtt.b)} in B${verdictText(rtt)}`,
+          `RTT p50 from system calls: ${formatDuration(rtt.a)} in A, ${formatDuration(rtt.b)} in B${verdictText(rtt)}`,
         ]
   const toolText =
     tools.a === tools.b
@@ -123,7 +123,7 @@ function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
     totals,
     ...roundTrip,
     ...toolText,
-    'One capture each: a difference is for sure one of these two moments, and not yet one of the builds',
+    'With one capture per side, a difference may be run-to-run variation. Use swimbench compare to compare builds',
   ]
 }
 
@@ -137,10 +137,10 @@ function timeText({ presence, p50S }: CallDiff): string {
 function verdictText({ a, b, verdict }: Sides & { readonly verdict: DiffVerdict }): string {
   const change = changeText({ a, b })
   const words = {
-    more: `longer for sure (${change})`,
-    less: `shorter for sure (${change})`,
-    same: 'their intervals overlap',
-    'too-few': 'too few cycles for intervals',
+    more: `significantly longer (${change})`,
+    less: `significantly shorter (${change})`,
+    same: 'no significant difference',
+    'too-few': 'too few cycles for confidence intervals',
   }
   return `, ${words[verdict]}`
 }

@@ -50,7 +50,7 @@ export function syscallDocument(findings: SyscallFindings): Document {
     title: findings.title,
     about: [findings.about],
     blocks: syscallBlocks(findings),
-    note: 'Durations are as the tool saw them. A spread has one character for each doubling. Histograms have bins of less than 1 %; intervals are distribution-free, 95 %, within this capture.',
+    note: 'Durations include the tracer’s overhead. Each histogram character covers a doubling of duration. Percentiles have a resolution of 1 %. Confidence intervals (CI) are distribution-free and apply to this capture only.',
   }
 }
 
@@ -63,7 +63,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
     { kind: 'numbers', numbers: first },
     callPart(report),
     warningsOf(warnings),
-    part('detail', 'calls-besides', 'Also measured', [
+    part('detail', 'calls-besides', 'Other metrics', [
       textOf(callsText(report)),
       others.length === 0 ? undefined : { kind: 'numbers', numbers: others },
     ]),
@@ -72,7 +72,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
     waitPart(report),
     part('detail', 'threads', 'Threads', [
       short('Threads', threadTable(report), [0, 7], [0, 0, 6, 1, 2, 3, 4, 5]),
-      restOf(report.rest.threads, 'calls of other threads'),
+      restOf(report.rest.threads, 'calls on other threads'),
     ]),
     part('detail', 'peers', 'Peers', [
       short('Peers', peerTable(report), [0], [0, 0, 1, 0, 1]),
@@ -82,11 +82,11 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
       short('Descriptors', descriptorTable(report), [0, 1], [0, 1, 0, 4, 2, 3, 2, 3]),
       restOf(report.rest.descriptors, 'calls on other descriptors'),
     ]),
-    part('detail', 'capture', 'The capture', [
+    part('detail', 'capture', 'Overhead and coverage', [
       textOf(costText(findings), linesText(report)),
       unrecognized(report),
     ]),
-    part('reference', 'made-with', 'What it was made with', [
+    part('reference', 'made-with', 'Environment', [
       facts.length === 0 ? undefined : { kind: 'facts', facts },
     ]),
   ])
@@ -96,7 +96,7 @@ function callPart(report: SyscallReport): Part | undefined {
   return part('answer', 'calls', 'System calls', [
     callTable(report),
     asideOf(
-      `${hasDurations(report) ? 'Most working time first; shares are of working time.' : 'Most calls first.'}${restText(report.rest.syscalls)}`,
+      `${hasDurations(report) ? 'Sorted by active time, which excludes waiting. Shares are of total active time.' : 'Sorted by number of calls.'}${restText(report.rest.syscalls)}`,
     ),
   ])
 }
@@ -105,10 +105,10 @@ function callPart(report: SyscallReport): Part | undefined {
 function waitPart(report: SyscallReport): Part | undefined {
   if (!hasDurations(report)) return undefined
   return part('detail', 'waits', 'Waiting', [
-    short('Waits by their length', waitTable(report), [0, 1], [0, 0, 0, 1, 2, 3]),
+    short('Waits by duration', waitTable(report), [0, 1], [0, 0, 0, 1, 2, 3]),
     textOf(wakeUpText(report)),
     asideOf(
-      'Calls that wait and return within 50 µs count as working; receives, reads and writes of a millisecond and more count as waiting.',
+      'Polls and other waits that return within 50 µs count as active time. Receives, reads and writes that take 1 ms or more count as waiting.',
     ),
   ])
 }
@@ -116,17 +116,17 @@ function waitPart(report: SyscallReport): Part | undefined {
 function protocolPart(report: SyscallReport): Part | undefined {
   const { protocol } = report
   if (protocol === null) {
-    return part('detail', 'protocol', 'Round trips, inferred', [
+    return part('detail', 'protocol', 'Inferred RTT', [
       textOf(inferredText(report)),
       short('Inferred RTT per peer', inferredTable(report), [0], [0, 1, 0, 2, 1]),
     ])
   }
   return part('detail', 'protocol', 'Probe cycles', [
     textOf(cyclesText(report), boundaryText(report), answersText(report)),
-    part('detail', 'average-cycle', 'An average cycle', [
-      short('Calls of an average cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
+    part('detail', 'average-cycle', 'Average probe cycle', [
+      short('Calls in an average probe cycle', cycleTable(protocol), [0], [0, 0, 0, 1]),
       asideOf(
-        'A call that carries a message of a cycle is that cycle’s; waits and receives that found nothing are shared by the cycles that are open on their thread; calls that answer others are nobody’s.',
+        'A call belongs to the probe cycle whose message it carries. Waits and empty receives are split among the cycles in progress on that thread. Replies to other members are excluded.',
       ),
     ]),
     part('detail', 'messages', 'Messages', [
@@ -140,12 +140,12 @@ function busiestPart({ busiest }: SyscallReport): Part | undefined {
   if (timeline === undefined || busiest === null) return undefined
   const { calls, lengthS, atS } = busiest
   const told = `${plural(calls, 'call')} in ${formatDuration(lengthS)}, ${formatDuration(atS)} into the capture`
-  return part('detail', 'busiest', 'Where it was busiest', [chartsOf([timeline], [textOf(told)])])
+  return part('detail', 'busiest', 'Timeline', [chartsOf([timeline], [textOf(told)])])
 }
 
 function unrecognized({ unrecognized: lines }: SyscallReport): Part | undefined {
   if (lines.length === 0) return undefined
-  const title = 'Lines that were not recognized'
+  const title = 'Unrecognized lines'
   const table: Table = {
     kind: 'table',
     label: title,

@@ -40,7 +40,7 @@ export function findingsOf(record: SyscallCapture): SyscallFindings {
   ]
   return {
     title: `System calls of ${targetLabel(target)}`,
-    about: `${id}: ${tool.name} for ${formatDurationShort(durationS)}${target.startedByUs ? ', an agent started for it' : ''}`,
+    about: `${id}: ${tool.name} for ${formatDurationShort(durationS)}${target.startedByUs ? ', agent started by swimbench' : ''}`,
     report: record.syscalls,
     tool: tool.name,
     cost: record.cost,

@@ -17,7 +17,7 @@ export function syscallNumbers({ report, cost, tool }: SyscallFindings): Headlin
     {
       label: 'System calls',
       value: formatCount(calls),
-      note: callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} a second`,
+      note: callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`,
       alarming: false,
     },
     ...(protocol === null || protocol.cycles.pings === 0 ? [] : cycleNumbers(protocol, calls)),
@@ -27,19 +27,19 @@ export function syscallNumbers({ report, cost, tool }: SyscallFindings): Headlin
       : {
           label: 'Wake-ups per datagram',
           value: formatNumber(wakeUpsPerDatagram),
-          note: 'on threads that receive',
+          note: 'on receiving threads',
           alarming: false,
         },
     receives.calls === 0
       ? undefined
       : {
-          label: 'Receives that found nothing',
+          label: 'Empty receives',
           value: formatPercent(receives.nothing / receives.calls),
           note: `${formatCount(receives.nothing)} of ${formatCount(receives.calls)}`,
           alarming: false,
         },
-    ratio('RTT while watched', cost?.rttP50S, tool, formatDuration),
-    ratio('CPU while watched', cost?.cpuCores, tool, formatPercent),
+    ratio('RTT while traced', cost?.rttP50S, tool, formatDuration),
+    ratio('CPU while traced', cost?.cpuCores, tool, formatPercent),
   ]
   return numbers.filter((number) => number !== undefined)
 }
@@ -52,17 +52,17 @@ function cycleNumbers(
     {
       label: 'Calls per probe cycle',
       value: formatNumber(cycles.callsPerCycle),
-      note: `from ping to ack; ${formatNumber(calls / cycles.pings)} with all else the process does`,
+      note: `from ping to ack; ${formatNumber(calls / cycles.pings)} including all other calls`,
       alarming: false,
     },
-    median('Working per cycle, p50', cycles.work),
-    median('RTT p50 at the boundary', cycles.rtt),
+    median('Active time per cycle, p50', cycles.work),
+    median('RTT p50 from system calls', cycles.rtt),
     cycles.reported === null
       ? undefined
       : {
-          label: 'RTT p50, the agent’s own',
+          label: 'RTT p50 reported by the agent',
           value: formatDuration(cycles.reported.agentP50S),
-          note: `${formatCount(cycles.reported.joined)} cycles; ${formatDuration(cycles.reported.boundaryP50S)} at the boundary`,
+          note: `${formatCount(cycles.reported.joined)} cycles; ${formatDuration(cycles.reported.boundaryP50S)} from system calls`,
           alarming: false,
         },
   ]
@@ -72,7 +72,7 @@ function median(label: string, { p50S, intervals, count }: CallTiming): Headline
   const note =
     p50S === null
       ? `needs ${samplesNeeded(0.5)} samples, has ${formatCount(count)}`
-      : `95 %: ${formatInterval(intervals.p50)}`
+      : `95 % CI: ${formatInterval(intervals.p50)}`
   return { label, value: formatDuration(p50S), note, alarming: false }
 }
 

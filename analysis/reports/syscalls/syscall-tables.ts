@@ -31,7 +31,7 @@ export function callTable({ bySyscall }: SyscallReport): Table | undefined {
     columns: [
       { name: 'call', holds: 'text', rank: 0 },
       { name: 'calls', holds: 'number', rank: 0 },
-      { name: 'working', holds: 'number', rank: 3 },
+      { name: 'active', holds: 'number', rank: 3 },
       { name: 'share', holds: 'number', rank: 1 },
       { name: 'waiting', holds: 'number', rank: 5 },
       { name: 'mean', holds: 'number', rank: 9 },
@@ -62,7 +62,7 @@ export function callTable({ bySyscall }: SyscallReport): Table | undefined {
 
 export function waitTable({ waits, waitS }: SyscallReport): DataTable {
   return {
-    columns: ['wait', 'length', 'calls', 'time', 'of all waiting', 'timed out'],
+    columns: ['wait', 'length', 'calls', 'time', 'share of waiting', 'timed out'],
     rows: waits.map(({ length, fromS, toS, calls, totalS, timedOut }) => [
       length,
       toS === null
@@ -84,11 +84,11 @@ export function threadTable(report: SyscallReport): DataTable {
       'thread',
       'calls',
       'failed',
-      'working',
+      'active',
       'waiting',
       'wake-ups',
       'datagrams in',
-      'mostly',
+      'top calls',
     ],
     rows: report.threads.map((thread) => [
       threadName(thread),
@@ -105,7 +105,7 @@ export function threadTable(report: SyscallReport): DataTable {
 
 export function descriptorTable({ descriptors }: SyscallReport): DataTable {
   return {
-    columns: ['descriptor', 'what', 'calls', 'failed', 'sent', 'bytes', 'received', 'bytes'],
+    columns: ['descriptor', 'target', 'calls', 'failed', 'sent', 'bytes', 'received', 'bytes'],
     rows: descriptors.map(({ fd, what, calls, errors, sent, received }) => [
       fd < 0 ? 'unknown' : String(fd),
       what,
@@ -131,7 +131,7 @@ export function peerTable({ peers }: SyscallReport): DataTable {
 /** The calls of an average cycle, from the ping's send call to the receiving of its ack. */
 export function cycleTable({ cycles }: ProtocolReport): DataTable {
   return {
-    columns: ['call', 'per cycle', 'working', 'waiting'],
+    columns: ['call', 'per cycle', 'active', 'waiting'],
     rows: cycles.byCall.map(({ name, calls, workS: work, waitS }) => [
       name,
       formatNumber(calls),
@@ -150,7 +150,7 @@ export function messageTable({ messages, undecoded, toItself }: ProtocolReport):
   ])
   const others = [
     ...(undecoded === 0 ? [] : [['not decoded', '', formatCount(undecoded), '']]),
-    ...(toItself === 0 ? [] : [['to itself', 'rehearsal', formatCount(toItself), '']]),
+    ...(toItself === 0 ? [] : [['to itself', 'sent', formatCount(toItself), '']]),
   ]
   return { columns: ['message', 'direction', 'datagrams', 'bytes'], rows: [...rows, ...others] }
 }
@@ -199,7 +199,7 @@ function spreads(rows: readonly SyscallRow[]): { heading: string; of(row: Syscal
   const longestS = Math.max(0, ...bins.map(({ toS }) => toS))
   const range = `${formatDurationShort(edges[0])} – ${formatDurationShort(longestS)}`
   return {
-    heading: edges.length === 0 ? 'spread' : `spread, ${range}`,
+    heading: edges.length === 0 ? 'histogram' : `histogram, ${range}`,
     of({ histogram }) {
       const most = Math.max(...histogram.map(({ count }) => count))
       const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))

@@ -17,12 +17,12 @@ import type { SyscallFindings } from './syscall-findings.ts'
 export function callsText(report: SyscallReport): string {
   const { calls, spanS, callsPerSecond, workS, waitS, threads, rest } = report
   const span =
-    spanS === null ? '' : ` in ${formatDuration(spanS)} (${formatNumber(callsPerSecond)} a second)`
+    spanS === null
+      ? ''
+      : ` in ${formatDuration(spanS)} (${formatNumber(callsPerSecond)} per second)`
   const more = rest.threads > 0 ? 'more than ' : ''
   const times =
-    workS + waitS > 0
-      ? `: ${formatDuration(workS)} of working, ${formatDuration(waitS)} of waiting`
-      : ''
+    workS + waitS > 0 ? `: ${formatDuration(workS)} active, ${formatDuration(waitS)} waiting` : ''
   return `${plural(calls, 'call')}${span} on ${more}${plural(threads.length, 'thread')}${times}`
 }
 
@@ -37,7 +37,7 @@ export function linesText({ lines, unfinished }: SyscallReport): string | undefi
     plural(lines.continuations, 'continuation'),
     `${formatCount(lines.unrecognized)} unrecognized`,
   ]
-  const open = unfinished === 0 ? '' : `; ${plural(unfinished, 'call')} had no end`
+  const open = unfinished === 0 ? '' : `; ${plural(unfinished, 'call')} unfinished`
   return `${plural(lines.lines, 'line')} = ${parts.join(' + ')}${open}`
 }
 
@@ -45,11 +45,11 @@ export function wakeUpText({ wakeUps, wakeUpsPerDatagram, receives }: SyscallRep
   const each =
     wakeUpsPerDatagram === null
       ? ''
-      : `, ${formatNumber(wakeUpsPerDatagram)} for each datagram received on the threads that receive`
+      : `, ${formatNumber(wakeUpsPerDatagram)} per datagram on receiving threads`
   const nothing =
     receives.calls === 0
       ? ''
-      : `; ${formatCount(receives.nothing)} of ${plural(receives.calls, 'receive')} (${formatPercent(receives.nothing / receives.calls)}) found nothing`
+      : `; ${formatCount(receives.nothing)} of ${plural(receives.calls, 'receive')} (${formatPercent(receives.nothing / receives.calls)}) returned no data`
   return `${plural(wakeUps, 'wake-up')}${each}${nothing}`
 }
 
@@ -60,15 +60,15 @@ export function cyclesText({ protocol, calls }: SyscallReport): string | undefin
   const outcome = [
     `${formatCount(answered)} acked`,
     relayed === 0 ? '' : `${formatCount(relayed)} acked through a relay`,
-    open === 0 ? '' : `${formatCount(open)} open at the end`,
+    open === 0 ? '' : `${formatCount(open)} in flight at the end`,
     `${formatCount(unanswered)} unanswered`,
   ].filter((part) => part !== '')
-  const rest = stray === 0 ? '' : ` (${plural(stray, 'ack')} of pings before the capture)`
+  const rest = stray === 0 ? '' : ` (${plural(stray, 'ack')} for pings sent before the capture)`
   const each =
     callsPerCycle === null
       ? ''
-      : `. A cycle takes ${formatNumber(callsPerCycle)} calls between ping and ack and ${formatDuration(work.p50S ?? work.meanS)} in them without waiting (${work.p50S === null ? 'mean' : 'p50'})`
-  return `${plural(pings, 'ping')} sent: ${outcome.join(', ')}${rest}${each}. All the process does comes to ${formatNumber(calls / pings)} calls per ping`
+      : `. A cycle takes ${formatNumber(callsPerCycle)} calls between ping and ack and ${formatDuration(work.p50S ?? work.meanS)} of active time (${work.p50S === null ? 'mean' : 'p50'})`
+  return `${plural(pings, 'ping')} sent: ${outcome.join(', ')}${rest}${each}. In total, the process makes ${formatNumber(calls / pings)} calls per ping`
 }
 
 /** Undefined without a round trip. */
@@ -78,8 +78,8 @@ export function boundaryText({ protocol }: SyscallReport): string | undefined {
   const beside =
     reported === null
       ? ''
-      : `. For the ${plural(reported.joined, 'cycle')} of which the agent told its own RTT, its p50 is ${formatDuration(reported.agentP50S)} and the boundary’s ${formatDuration(reported.boundaryP50S)}; on average the agent’s is ${formatDuration(Math.abs(reported.meanDifferenceS))} ${reported.meanDifferenceS < 0 ? 'shorter' : 'longer'}`
-  return `RTT at the system-call boundary, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${beside}`
+      : `. For the ${plural(reported.joined, 'cycle')} that the agent also timed, it reports a p50 of ${formatDuration(reported.agentP50S)}, against ${formatDuration(reported.boundaryP50S)} from system calls; on average the agent’s RTT is ${formatDuration(Math.abs(reported.meanDifferenceS))} ${reported.meanDifferenceS < 0 ? 'shorter' : 'longer'}`
+  return `RTT from system calls, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${beside}`
 }
 
 /** Undefined where nobody pinged. */
@@ -87,24 +87,22 @@ export function answersText({ protocol }: SyscallReport): string | undefined {
   if (protocol === null || protocol.answers.pings === 0) return undefined
   const { pings, answered, time } = protocol.answers
   const took =
-    time.count === 0
-      ? ''
-      : `, from the end of the call that received a ping to the end of the one that sent its ack: ${medianText(time)}`
-  return `${formatCount(answered)} of ${plural(pings, 'ping')} received acked${took}`
+    time.count === 0 ? '' : `. Time from receiving a ping to sending its ack: ${medianText(time)}`
+  return `The process acked ${formatCount(answered)} of ${plural(pings, 'ping')} received${took}`
 }
 
 /** Undefined where nothing was inferred. */
 export function inferredText({ inferred }: SyscallReport): string | undefined {
   if (inferred === null) return undefined
-  return `The datagrams are in no format that swimbench reads. RTT inferred from what was heard of a peer next after something was sent to it: ${medianText(inferred.rtt)}`
+  return `The datagram format is unknown, so RTT is inferred from each send to the next datagram from the same peer: ${medianText(inferred.rtt)}`
 }
 
-/** `p50 250 µs (95 %: 240 µs … 260 µs), max 1.2 ms, 45 samples`. */
+/** `p50 250 µs (95 % CI: 240 µs … 260 µs), max 1.2 ms, 45 samples`. */
 function medianText({ count, p50S, maxS, intervals }: CallTiming): string {
   const median =
     p50S === null
       ? `p50 needs ${samplesNeeded(0.5)} samples`
-      : `p50 ${formatDuration(p50S)} (95 %: ${formatInterval(intervals.p50)})`
+      : `p50 ${formatDuration(p50S)} (95 % CI: ${formatInterval(intervals.p50)})`
   return `${median}, max ${formatDuration(maxS)}, ${plural(count, 'sample')}`
 }
 
@@ -115,10 +113,10 @@ export function costText({ cost, tool }: SyscallFindings): string | undefined {
   const cpu = changeText(cost.cpuCores, formatPercent)
   const source = cost.rttSource === null ? '' : ` (${cost.rttSource})`
   const parts = [
-    rtt === undefined ? 'its cost in RTT is not known' : `RTT p50 went ${rtt}${source}`,
-    cpu === undefined ? 'its cost in CPU is not known' : `CPU of the process went ${cpu} of a core`,
+    rtt === undefined ? 'the effect on RTT is unknown' : `RTT p50 went ${rtt}${source}`,
+    cpu === undefined ? 'the effect on CPU usage is unknown' : `CPU usage went ${cpu} of a core`,
   ]
-  return `Watched by ${tool ?? 'the tool'}, ${parts.join('; ')}`
+  return `Under ${tool ?? 'the tool'}, ${parts.join('; ')}`
 }
 
 function changeText(

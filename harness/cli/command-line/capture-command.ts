@@ -19,7 +19,7 @@ export abstract class CaptureCommand extends ReportCommand {
     const { filesOfCapture, pageIn } = await import('../terminal/recorded-files.ts')
     const display = captureProgress(process.stderr)
     using interruption = listenForInterruption(() =>
-      display.note('Stopping; what was seen is kept. Ctrl-C again ends at once.'),
+      display.note('Stopping and saving the capture. Press Ctrl-C again to exit immediately.'),
     )
     const recording = record(interruption.signal, display)
     const { record: made, folders } = await recording.finally(() => display.close())

@@ -4,14 +4,14 @@ import { CaptureCommand } from '../command-line/capture-command.ts'
 import { clinicArgs, clinicFlags, clinicOptionsFrom } from '../flags/clinic-flags.ts'
 
 export default class ClinicCommand extends CaptureCommand {
-  static override summary = 'Run an agent under clinic.js and keep the page that it makes.'
+  static override summary = 'Profile an agent with clinic.js.'
   static override description =
-    "Keeps a cluster busy and starts one of its agents under clinic, or, with --bind, an agent of its own. clinic sees one thread and its event loop, so that agent runs its protocol in the main thread, over node:dgram. Leaves clinic's page and data in traces/<capture>/ and capture.json in results/<capture>/. clinic is an optional dependency: npm install --save-dev clinic@13. Ctrl-C ends it early; the page is made of what was seen."
+    "Starts an agent under clinic, with peers to probe. clinic sees only the main thread, so the agent runs its protocol there, over node:dgram. Writes clinic's report and data to traces/<capture>/ and capture.json to results/<capture>/. Ctrl-C stops early and still writes the report. Install clinic first: npm install --save-dev clinic@13."
   static override usage = 'clinic TOOL [FLAGS]'
   static override examples = [
     '<%= config.bin %> clinic doctor --open',
     {
-      description: 'What an agent allocates that joins a cluster which runs',
+      description: 'Profile the allocations of an agent that joins a running swimbench cluster',
       command:
         '<%= config.bin %> clinic heapprofiler --bind :9010 --join 127.0.0.1:9000 --duration 30s',
     },

@@ -6,9 +6,9 @@ import { inputFileFrom, targetArgs, targetRequestFrom } from '../flags/capture-f
 import { perfStatFlags, perfStatOptionsFrom } from '../flags/perf-stat-flags.ts'
 
 export default class PerfStat extends CaptureCommand {
-  static override summary = "Count a process's CPU time, context switches and faults."
+  static override summary = "Count a process's CPU time, context switches and page faults."
   static override description =
-    'Counts with perf stat, cycles and cache misses too where the machine can, for the whole process and thread by thread, a second and a probe cycle. Where nothing is bound at the address, an agent of ours is started there; only such an agent tells of its probe cycles. What the machine cannot count is said. Leaves results/<capture>/ (capture.json, report.md) and traces/<capture>/. Ctrl-C ends it early and keeps what was counted.'
+    'Runs perf stat on the process at ADDRESS. If the address is free or omitted, starts an agent with peers and measures it. Reports totals per process and thread, rates per second and, for swimbench agents, the cost per probe cycle. Includes CPU cycles and cache misses if the hardware counts them. Writes results/<capture>/ (capture.json, report.md) and traces/<capture>/. Ctrl-C stops early and keeps the counts.\n\nFILE is saved perf stat output: the default table, CSV (-x) or JSON (-j).'
   static override usage = 'perf-stat [ADDRESS | FILE] [FLAGS]'
   static override examples = [
     '<%= config.bin %> perf-stat :9000',
@@ -17,11 +17,11 @@ export default class PerfStat extends CaptureCommand {
       command: '<%= config.bin %> perf-stat counters.txt',
     },
     {
-      description: 'An agent of ours that joins a cluster for as long as it is counted',
+      description: 'Measure a new agent that joins a running swimbench cluster',
       command: '<%= config.bin %> perf-stat :9010 --join 127.0.0.1:9000 --duration 1m',
     },
     {
-      description: 'Context switches of a process, for a script',
+      description: 'Extract the number of context switches in a script',
       command:
         '<%= config.bin %> perf-stat --pid 4711 --json | jq \'.perfStat.counters[] | select(.event == "context-switches").value\'',
     },

@@ -22,28 +22,29 @@ export const targetArgs = {
 export const captureFlags = {
   duration: durationFlag({
     char: 'd',
-    summary: 'How long to watch.',
+    summary: 'Duration of the capture.',
     default: 10_000,
     defaultHelp: async () => '10s',
   }),
   pid: Flags.integer({
-    summary: 'The process, by its id; also says which one when several share an address.',
+    summary: 'Process id to attach to. Required if several processes share the address.',
     min: 1,
     helpValue: '<n>',
   }),
   join: Flags.string({
-    summary: 'A member for an agent of ours to join through; may be given more than once.',
+    summary:
+      'Join an existing cluster through this member instead of starting peers. Repeatable. The key of your local swimbench cluster is found automatically.',
     multiple: true,
     multipleNonGreedy: true,
     helpValue: '<address>',
   }),
   'key-file': keyFileFlag,
   control: Flags.boolean({
-    summary: 'Leave the process alone for a moment first, to tell what watching costs it.',
+    summary: 'Measure the process without the tool first, to report the overhead.',
     default: true,
     allowNo: true,
   }),
-  open: Flags.boolean({ summary: 'Open the page in the browser.' }),
+  open: Flags.boolean({ summary: 'Open the report in the browser.' }),
   out: outFlag,
 }
 
@@ -51,14 +52,15 @@ export const captureFlags = {
 export const busyClusterFlags = {
   nodes: Flags.integer({
     char: 'n',
-    summary: 'Without an address: agents in the cluster, one of which is watched.',
+    summary: 'Number of agents to start, including the inspected one.',
     default: 4,
     min: 1,
     max: 200,
     helpValue: '<n>',
   }),
   'probe-interval': durationFlag({
-    summary: 'How often agents of ours probe; without an address every 2ms, else every second.',
+    summary:
+      'Probe interval of the agents that are started; a longer one gives fewer samples. Default: 2ms for flamegraph and clinic, 10ms for trace-syscalls and perf-stat, 1s with --join.',
   }),
 }
 
@@ -126,8 +128,8 @@ export function targetOrClusterFrom(
 ): Pick<TargetOrClusterOptions, 'request' | 'nodes' | 'probeIntervalMs'> {
   const isCluster = request.address === undefined && request.pid === undefined
   if (isCluster && flags.join !== undefined) {
-    throw new UserError('--join needs the address that the agent is to have', {
-      suggestion: `As in: swimbench ${example} --join 127.0.0.1:9000`,
+    throw new UserError('--join needs an address for the new agent', {
+      suggestion: `For example: swimbench ${example} --join 127.0.0.1:9000`,
       exitCode: 2,
     })
   }

@@ -27,7 +27,7 @@ export const clinicArgs = {
 export const clinicFlags = {
   duration,
   bind: Flags.string({
-    summary: 'The address of an agent to watch, instead of one in a cluster of ours.',
+    summary: 'Address of the profiled agent (default: a free loopback port).',
     helpValue: '<address>',
   }),
   join,

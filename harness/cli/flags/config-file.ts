@@ -115,7 +115,7 @@ function unknownOption(path: string, name: string, known: readonly string[]): Us
   return new UserError(`${path}: there is no option ${JSON.stringify(name)}`, {
     suggestion:
       near === undefined
-        ? 'Options are named as flags are: swimbench run --help lists them.'
+        ? 'Options have the same names as the flags in swimbench run --help.'
         : `Did you mean ${near}?`,
     exitCode: 2,
   })

@@ -18,9 +18,9 @@ const DURATION_MS_MAX = 600_000
 export const profileFlags = {
   backend: Flags.option({
     char: 'b',
-    summary: 'What looks at the process: inspector for Node, perf for others.',
+    summary: 'Profiler (default: inspector for Node.js, perf for other programs).',
     description:
-      'inspector: the JavaScript of every thread of a running Node process, by the clock, no flags needed. perf: any process, with native code and the kernel, on the CPU and off it; JavaScript has names where an agent of ours is started for it, or the process runs with --perf-basic-prof. 0x: starts an agent under it, with the protocol on the main thread, and keeps its own page too.',
+      'inspector: wall-clock samples of the JavaScript in every thread of a Node.js process. perf: on-CPU and off-CPU samples of any process, including native and kernel code; JavaScript function names need --perf-basic-prof, which swimbench sets for agents it starts. 0x: starts a single-threaded agent under 0x and also keeps the 0x report.',
     options: BACKEND_NAMES,
   })(),
   duration,
@@ -28,10 +28,11 @@ export const profileFlags = {
   join,
   'key-file': captureFlags['key-file'],
   'off-cpu': Flags.boolean({
-    summary: 'perf: also what threads wait for, and for how long.',
+    summary: 'Also record where threads block and for how long (needs --backend perf).',
   }),
   frequency: Flags.integer({
-    summary: 'Samples a second of each thread; 997 by default, 1000 with 0x.',
+    summary:
+      'Samples per second per thread (default: 997; always 1000 with 0x). Higher rates add overhead.',
     min: 1,
     max: 20_000,
     helpValue: '<n>',

@@ -37,7 +37,7 @@ const FILES_ONLY = ['html', 'run']
 export const traceArgs = {
   subject: Args.string({
     description:
-      'Where the process is bound: :9000, 127.0.0.1:9000 or [::1]:9000. Where nothing is, an agent of ours is started for the time of the capture. Or files of one capture; - is standard input.',
+      'Address of the process (:9000, 127.0.0.1:9000 or [::1]:9000), or the files of a saved trace (- for standard input). If the address is free or omitted, swimbench starts an agent with peers.',
     multiple: true,
     ignoreStdin: true,
   }),
@@ -46,15 +46,15 @@ export const traceArgs = {
 export const traceFlags = {
   tool: Flags.option({
     char: 't',
-    summary: 'What watches the process.',
+    summary: 'Tracer to use.',
     description:
-      'bpftrace: what calls were made and the first 160 bytes of datagrams, at little cost; needs root. perf: calls without their datagrams, to the microsecond; needs root. strace: everything, but it stops the process twice for every call. auto: the first of these that works here. All follow new threads, perf and strace children too.',
+      'bpftrace: calls and the first 160 bytes of each datagram, with low overhead; needs root. perf: calls without datagram contents; needs root. strace: calls with all arguments, but stops the process twice per call. auto: the first of these that is available. All follow new threads; perf and strace also follow child processes.',
     options: TOOL_CHOICES,
     default: 'auto' as ToolChoice,
   })(),
   duration,
   filter: Flags.string({
-    summary: 'Which calls: network, all, or names with commas between.',
+    summary: 'Calls to trace: network, all, or a comma-separated list of names.',
     description: `network: ${[...NETWORK_CALLS].join(', ')}.`,
     default: 'network',
     helpValue: '<calls>',
@@ -65,11 +65,11 @@ export const traceFlags = {
   ...busyClusterFlags,
   control,
   html: Flags.string({
-    summary: 'Of files: write the report to this page, too.',
+    summary: 'With FILE: also write an HTML report to this path.',
     helpValue: '<file>',
   }),
   run: Flags.string({
-    summary: 'Of files: the run that was captured; its agents say what round trips took.',
+    summary: 'With FILE: the run that was traced, to compare with the RTTs its agents reported.',
     helpValue: '<run>',
   }),
   open,
@@ -90,26 +90,27 @@ export function traceSubjectFrom(
   const isFile = first === '-' || others.length > 0 || (first !== undefined && existsSync(first))
   const needless = given.find((name) => (isFile ? LIVE_ONLY : FILES_ONLY).includes(name))
   if (isFile) {
-    if (needless !== undefined) throw refused(`--${needless} is for watching a process`, FILE_GIVEN)
+    if (needless !== undefined)
+      throw refused(`--${needless} applies only to live captures`, FILE_GIVEN)
     if (flags.open && flags.html === undefined) {
-      throw refused('--open needs --html FILE', 'A file has no page of its own.')
+      throw refused('--open needs --html FILE', 'For example: --html report.html --open')
     }
     return { files: words }
   }
   if (needless !== undefined) {
     throw refused(
-      `--${needless} is for files that a tool wrote`,
-      'Name them instead of an address.',
+      `--${needless} applies only to saved traces`,
+      'Omit the flag, or pass a file instead of an address.',
     )
   }
   if (first === undefined || /^\d+$|:\d+$/.test(first)) return { address: first }
   throw refused(
-    `${JSON.stringify(first)} is no address and no file`,
-    'Write :9000, 127.0.0.1:9000 or [::1]:9000, or the path of a file that strace wrote.',
+    `${JSON.stringify(first)} is neither an address nor a file`,
+    'Use :9000, 127.0.0.1:9000, [::1]:9000 or the path of an strace file.',
   )
 }
 
-const FILE_GIVEN = 'What a file holds was watched already: leave the flag out, or name an address.'
+const FILE_GIVEN = 'Omit the flag, or pass an address instead of a file.'
 
 function refused(message: string, suggestion: string): UserError {
   return new UserError(message, { suggestion, exitCode: 2 })
@@ -141,8 +142,8 @@ export function callFilterFrom(text: string): CallFilter {
 function unknownCall(name: string): UserError {
   const near = closest(name, ['network', 'all', ...KNOWN_CALLS])
   const meant = near === undefined ? '' : ` Did you mean ${near}?`
-  return new UserError(`--filter: there is no system call ${JSON.stringify(name)}`, {
-    suggestion: `Write network, all, or names as in --filter sendto,recvmmsg.${meant}`,
+  return new UserError(`--filter: unknown system call ${JSON.stringify(name)}`, {
+    suggestion: `Use network, all, or a list such as --filter sendto,recvmmsg.${meant}`,
     exitCode: 2,
   })
 }

@@ -54,7 +54,11 @@ export async function recordCapture<R extends CaptureRecord>(
   const facts = { id, startedAt: startedAt.toISOString(), commit, environment }
   const capturing = new Capturing(folders, { schemaVersion: 1, ...facts }, options, observer)
   try {
-    observer.progress({ phase: 'finding the process', elapsedMs: 0, plannedMs: undefined })
+    observer.progress({
+      phase: 'finding or starting the process',
+      elapsedMs: 0,
+      plannedMs: undefined,
+    })
     const record = await make(capturing)
     await writeCapture(folders, record)
     return { record, folders }
@@ -66,7 +70,7 @@ export async function recordCapture<R extends CaptureRecord>(
     // After Ctrl-C such an error is only a symptom: an agent was killed while it started, a tool while it
     // attached.
     const isCutShort = options.signal.aborted && !capturing.hasAttached
-    throw isCutShort ? interrupted('interrupted before anything was seen', error) : error
+    throw isCutShort ? interrupted('interrupted before the capture started', error) : error
   }
 }
 
@@ -117,7 +121,7 @@ export class Capturing {
   /** Measures the process without the tool, for as long as it will be watched, but at most for `msMax`. */
   async leaveAlone(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<Moment> {
     using moment = await WatchedMoment.begin(target)
-    await this.pass('leaving it alone', Math.min(this.#options.durationMs, msMax), target)
+    await this.pass('measuring the baseline', Math.min(this.#options.durationMs, msMax), target)
     return moment.end()
   }
 
@@ -145,7 +149,7 @@ export class Capturing {
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
     const during = await moment?.end()
-    const seen = await whileShown('reading what was seen', observer, () => watch.stop())
+    const seen = await whileShown('processing the capture', observer, () => watch.stop())
     const { pid, address = null, command, isOurs, cluster } = target
     const source = `reported by the agent on ${address ?? 'its address'}`
     return {

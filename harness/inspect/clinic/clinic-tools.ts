@@ -13,13 +13,13 @@ export const CLINIC_TOOLS: Readonly<
   >
 > = {
   doctor: {
-    summary: 'CPU, memory, event loop and handles over time, and what clinic thinks of them',
+    summary: 'a diagnosis from CPU usage, memory, event loop delay and handles',
     closesStdin: false,
   },
   flame: { summary: 'a flame graph of the main thread', closesStdin: false },
   bubbleprof: {
-    summary: 'where time goes between asynchronous operations',
+    summary: 'delays between asynchronous operations',
     closesStdin: false,
   },
-  heapprofiler: { summary: 'which functions allocate memory', closesStdin: true },
+  heapprofiler: { summary: 'memory allocations by function', closesStdin: true },
 }

@@ -11,7 +11,7 @@ export function findClinic(project?: string): Clinic {
   if (found === undefined || program === undefined) {
     throw new ToolUnavailableError('clinic is not installed', {
       suggestion:
-        'It is an optional dependency of 650 packages: npm install --save-dev clinic@13, with --global where swimbench is.',
+        'Install it with npm install --save-dev clinic@13 (or --global, if swimbench is installed globally).',
     })
   }
   return { bin: join(found.folder, program), version: found.version }

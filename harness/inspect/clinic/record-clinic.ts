@@ -51,12 +51,12 @@ export async function recordClinic(
       folder,
     })
     const attach = async () => watchOf(target, tool)
-    const phase = `watching with clinic ${tool}`
+    const phase = `profiling with clinic ${tool}`
     const { seen: words, ...facts } = await capture.watch(phase, target, attach, undefined)
     if (!existsSync(join(folder, page))) {
-      if (signal.aborted) throw interrupted('interrupted before clinic had seen enough')
-      throw new UserError(`clinic ${tool} made no page: ${words}`, {
-        suggestion: 'swimbench flamegraph does without clinic.',
+      if (signal.aborted) throw interrupted('interrupted before clinic had collected enough data')
+      throw new UserError(`clinic ${tool} wrote no report: ${words}`, {
+        suggestion: 'Try swimbench flamegraph, which does not need clinic.',
       })
     }
     const conclusion =
@@ -98,7 +98,7 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): AgentLauncher {
 /** clinic watches the agent from its start, and makes its page when the agent has shut down. */
 function watchOf(target: Target, tool: ClinicTool): Watch<string> {
   const { agent } = target
-  if (agent === undefined) throw new Error('clinic watches only what it started')
+  if (agent === undefined) throw new Error('clinic cannot attach to a running process')
   return {
     childPid: descendantsOf(target.pid).at(-1)?.pid ?? target.pid,
     async stop() {
@@ -114,17 +114,17 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
 
 function lastWords({ process: { stderrTail } }: OwnAgent): string {
   const words = stderrTail.trim().split('\n').slice(-LAST_WORDS).join('; ')
-  return words === '' ? 'it said nothing' : words
+  return words === '' ? 'no error output' : words
 }
 
 const ONE_THREAD: Warning = {
   code: 'one-thread',
   message:
-    'clinic sees one thread and its event loop: the agent ran its protocol there, beside its telemetry, over node:dgram; its latencies are not those of a run',
-  advice: 'swimbench flamegraph sees every thread of an agent as it usually runs.',
+    'the agent ran single-threaded over node:dgram, as clinic requires, so its latencies differ from a normal run',
+  advice: 'Use swimbench flamegraph to profile an agent in its normal configuration.',
 }
 const ALONE: Warning = {
   code: 'alone',
-  message: 'the agent was alone: what clinic saw is an idle one',
-  advice: 'Leave --bind out for a cluster under load, or name a member with --join.',
+  message: 'the agent had no peers, so it was idle',
+  advice: 'Increase --nodes, or use --join.',
 }

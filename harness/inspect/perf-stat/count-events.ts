@@ -42,7 +42,7 @@ export function attachPerfStat(
       environment: { LC_ALL: 'C' },
       install: 'sudo apt-get install linux-perf',
       isWatching: hasEvents,
-      suggestion: 'Be root, or: sudo sysctl kernel.perf_event_paranoid=1',
+      suggestion: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
     },
     options,
   )

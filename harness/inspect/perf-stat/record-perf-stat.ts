@@ -52,8 +52,8 @@ export async function recordPerfStat(
     const reckoned = Math.round((perSecond ?? 0) * facts.durationS) || null
     const cycles = cyclesTold ?? reckoned
     if (counted.counters.length === 0) {
-      throw new UserError(`perf counted nothing of process ${facts.target.pid}`, {
-        suggestion: problems[0] ?? 'swimbench doctor says what perf can do here.',
+      throw new UserError(`perf returned no counters for process ${facts.target.pid}`, {
+        suggestion: problems[0] ?? 'Run swimbench doctor to check perf.',
       })
     }
     const record: PerfStatRecord = {
@@ -123,11 +123,11 @@ async function cyclesOf({ agent }: Target): Promise<number | undefined> {
 
 const ALONE: Warning = {
   code: 'no-probe-cycles',
-  message: 'no probe cycle ended meanwhile: what was counted is an idle agent',
-  advice: '--join HOST:PORT makes it a member of a cluster; a longer --duration gives it time.',
+  message: 'no probe cycle completed during the capture, so the counters describe an idle agent',
+  advice: 'Give the agent peers with --nodes or --join, or increase --duration.',
 }
 const RECKONED: Warning = {
   code: 'cycles-reckoned',
-  message: 'probe cycles are reckoned from the probe interval that the agent was started with',
-  advice: 'An agent that is alone has none.',
+  message: "the number of probe cycles is estimated from the agent's configured probe interval",
+  advice: 'The estimate is too high if the agent has no peers or has slowed its probing.',
 }

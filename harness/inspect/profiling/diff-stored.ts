@@ -44,10 +44,13 @@ export async function diffStored(
       : [diffProfiles(withMatchingThread(one, other), other, { title, measure })]
   })
   if (pairs.length === 0) {
-    throw new UserError(`${a.name} has time ${kindsOf(a)}, ${b.name} time ${kindsOf(b)}`, {
-      suggestion: 'Compare captures of the same backend.',
-      exitCode: 2,
-    })
+    throw new UserError(
+      `cannot compare ${a.name} (${kindsOf(a)} time) with ${b.name} (${kindsOf(b)} time)`,
+      {
+        suggestion: 'Record both profiles with the same backend.',
+        exitCode: 2,
+      },
+    )
   }
   const diffs = pairs.map(diffOf)
   const assets = readPageAssets()
@@ -73,7 +76,7 @@ function withMatchingThread(before: Profile, after: Profile): Profile {
 
 function diffOf(result: DiffResult): ProfileDiff {
   if (result.ok) return result.diff
-  throw new UserError(`these cannot be compared: ${result.problem}`, { exitCode: 2 })
+  throw new UserError(`cannot compare the profiles: ${result.problem}`, { exitCode: 2 })
 }
 
 function kindsOf({

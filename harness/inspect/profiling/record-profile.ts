@@ -96,8 +96,8 @@ async function profile(
 
 function frequencyFor(backend: Backend, { frequencyHz, isOffCpu }: ProfileOptions): number {
   if (isOffCpu && !backend.seesOffCpu) {
-    throw new UserError(`${backend.name} does not see what a thread waits for`, {
-      suggestion: '--off-cpu takes --backend perf.',
+    throw new UserError(`the ${backend.name} backend cannot measure off-CPU time`, {
+      suggestion: 'Use --off-cpu with --backend perf.',
       exitCode: 2,
     })
   }
@@ -105,7 +105,7 @@ function frequencyFor(backend: Backend, { frequencyHz, isOffCpu }: ProfileOption
   if (fixedHz === undefined) return frequencyHz ?? FREQUENCY_HZ
   if (frequencyHz === undefined || frequencyHz === fixedHz) return fixedHz
   throw new UserError(`${backend.name} always samples ${fixedHz} times a second`, {
-    suggestion: 'Leave --frequency out.',
+    suggestion: 'Omit --frequency.',
     exitCode: 2,
   })
 }
@@ -117,12 +117,13 @@ function requireSamples(
 ): void {
   if (hasSamples(profiles)) return
   if (outcome === 'target-ended' && backend.name === 'inspector') {
-    throw new UserError(`process ${pid} ended and took its profile with it`, {
-      suggestion: '--backend perf keeps what was seen until then.',
+    throw new UserError(`process ${pid} exited before its profile could be read`, {
+      suggestion: 'Use --backend perf, which keeps the samples if the process exits.',
     })
   }
-  throw new UserError(`process ${pid} was not seen running`, {
-    suggestion: 'Profile for longer, give it something to do, or see what it waits for: --off-cpu.',
+  throw new UserError(`no samples: process ${pid} was idle during the capture`, {
+    suggestion:
+      'Increase --duration, put the process under load, or use --off-cpu to see where it waits.',
   })
 }
 

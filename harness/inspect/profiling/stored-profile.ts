@@ -27,10 +27,10 @@ export async function readProfiles(
     return { name: basename(argument), profiles: await readProfileFile(argument) }
   const stored = await readCapture(argument, folders)
   if (hasSamples(stored.profiles)) return stored
-  throw new UserError(`${argument} holds no stacks`, { suggestion: KNOWN })
+  throw new UserError(`${argument} contains no stack samples`, { suggestion: KNOWN })
 }
 
-const KNOWN = 'Name a capture of swimbench flamegraph, a .cpuprofile, or a file of folded stacks.'
+const KNOWN = 'Pass a swimbench flamegraph capture or a profile file.'
 
 async function readCapture(
   argument: string,
@@ -38,7 +38,7 @@ async function readCapture(
 ): Promise<StoredProfiles> {
   const { id, folder, record } = await resolveCapture(argument, resultsDir)
   if (record.kind !== 'flamegraph') {
-    throw new UserError(`${id} is a capture of ${record.kind} and has no stacks`, {
+    throw new UserError(`${id} is a ${record.kind} capture and has no stacks`, {
       suggestion: KNOWN,
     })
   }
@@ -60,7 +60,7 @@ async function textOf(path: string): Promise<string> {
     return await readText(path)
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${messageOf(error)}`, {
-      suggestion: 'A capture is compared by what it left in traces/.',
+      suggestion: 'Comparing a capture requires its files in traces/.',
       cause: error,
     })
   }

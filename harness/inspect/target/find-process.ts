@@ -49,8 +49,8 @@ export async function findByPid(
   const info = readProcess(pid)
   if (info === undefined || info.isZombie) {
     throw new UserError(
-      info === undefined ? `there is no process ${pid}` : `process ${pid} has ended already`,
-      { suggestion: 'ps -e lists those there are; an address such as :9000 finds the owner.' },
+      info === undefined ? `there is no process ${pid}` : `process ${pid} has already exited`,
+      { suggestion: 'List processes with ps -e, or pass an address such as :9000.' },
     )
   }
   requireOpen(info)
@@ -63,9 +63,7 @@ export async function findByPid(
   const bound = [...new Set(held.map(addressOf))].slice(0, SHOWN_MAX).join(', ')
   throw new UserError(`process ${pid} is not bound to ${describe(wanted)}`, {
     suggestion:
-      bound === ''
-        ? 'Leave the address out.'
-        : `It is bound to ${bound}; or leave the address out.`,
+      bound === '' ? 'Omit the address.' : `It is bound to ${bound}. Use that address, or omit it.`,
     exitCode: 2,
   })
 }
@@ -107,13 +105,13 @@ function requireOpen({ pid, uid }: ProcessInfo): void {
   if (isOpenToUs(pid)) return
   // It may have ended since it was found.
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
-  throw new UserError(`no permission to look into process ${pid}, which belongs to user ${uid}`, {
+  throw new UserError(`no permission to inspect process ${pid}, which belongs to user ${uid}`, {
     suggestion: 'Run this as that user or as root (sudo).',
   })
 }
 
 export function endedMeanwhile(pid: number): UserError {
-  return new UserError(`process ${pid} ended meanwhile`, {
+  return new UserError(`process ${pid} exited before the capture started`, {
     suggestion: 'Start it again, and keep it running until the capture is over.',
   })
 }
@@ -121,7 +119,7 @@ export function endedMeanwhile(pid: number): UserError {
 function notOurs(socket: BoundSocket): UserError {
   const what = `${addressOf(socket)} (${socket.protocol})`
   return new UserError(
-    `${what} is bound by a process of user ${socket.uid} that this user may not see`,
+    `${what} is bound by a process of user ${socket.uid}, which you lack permission to inspect`,
     { suggestion: 'Run this as that user or as root (sudo).' },
   )
 }
@@ -134,7 +132,10 @@ function severalOwners(wanted: TargetAddress, holders: readonly Holder[]): UserE
   const more = holders.length > SHOWN_MAX ? ` and ${holders.length - SHOWN_MAX} more` : ''
   return new UserError(
     `${describe(wanted)} is bound by ${holders.length} processes: ${shown.join('; ')}${more}`,
-    { suggestion: `Say which: --pid ${holders.map(({ pid }) => pid)[0]}`, exitCode: 2 },
+    {
+      suggestion: `Select one, for example: --pid ${holders.map(({ pid }) => pid)[0]}`,
+      exitCode: 2,
+    },
   )
 }
 

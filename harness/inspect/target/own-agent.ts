@@ -181,7 +181,8 @@ export class OwnAgent implements AsyncDisposable {
 }
 
 function endedEarly(address: string, one: LaunchedProcess): UserError {
-  return new UserError(`the agent on ${address} ended at once (${one.describeEnd()})`, {
-    suggestion: 'See that the members named by --join run, and that nothing holds its address.',
+  return new UserError(`the agent on ${address} exited during start-up (${one.describeEnd()})`, {
+    suggestion:
+      'Check that the address is free, that the --join members are running, and that --key-file is their key.',
   })
 }

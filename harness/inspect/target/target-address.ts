@@ -18,10 +18,10 @@ export function parseTargetAddress(text: string, mayBeProcess = true): TargetAdd
   const parsed = Number.isNaN(port) ? parseAddress(text) : { host: undefined, port }
   if (parsed === undefined || parsed.port < 1 || parsed.port > PORT_MAX) {
     const isPort = /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= PORT_MAX
-    throw new UserError(`${JSON.stringify(text)} is no address`, {
+    throw new UserError(`${JSON.stringify(text)} is not a valid address`, {
       suggestion: isPort
-        ? `For the port write :${text}${mayBeProcess ? `, for the process --pid ${text}` : ''}.`
-        : 'Write :9000, or with a numeric host 127.0.0.1:9000 or [::1]:9000.',
+        ? `For a port, use :${text}${mayBeProcess ? `; for a process id, use --pid ${text}` : ''}.`
+        : 'Use :9000, or an IP address and port such as 127.0.0.1:9000 or [::1]:9000.',
       exitCode: 2,
     })
   }

@@ -46,10 +46,13 @@ export async function openTarget(request: TargetRequest, start: StartAgent): Pro
   const found = await findRunning(request.pid, wanted)
   if (found !== undefined) {
     if (start.join.length === 0) return targetOf(found)
-    throw new UserError(`--join is for an agent of ours, and process ${found.pid} runs already`, {
-      suggestion: 'Leave --join out, or name a free port.',
-      exitCode: 2,
-    })
+    throw new UserError(
+      `--join starts a new agent, but process ${found.pid} is already running there`,
+      {
+        suggestion: 'Omit --join, or choose a free port.',
+        exitCode: 2,
+      },
+    )
   }
   const address = addressOf({ host: wanted?.host ?? HOST, port: wanted?.port ?? 0 })
   const agent = await OwnAgent.start(address, start)
@@ -66,8 +69,8 @@ export async function findRunning(
 ): Promise<FoundProcess | undefined> {
   if (pid !== undefined) return findByPid(pid, wanted)
   if (wanted !== undefined) return findByAddress(wanted)
-  throw new UserError('there is nothing to look at', {
-    suggestion: 'Name an address such as :9000, or a process with --pid.',
+  throw new UserError('no process was specified', {
+    suggestion: 'Pass an address such as :9000, or a process id with --pid.',
     exitCode: 2,
   })
 }

@@ -45,7 +45,7 @@ export async function analyzeCapture(
   }
   const findings: SyscallFindings = {
     title: `System calls in ${what}${more}`,
-    about: `${tool}${report.lines === null ? '' : `, ${plural(report.lines.lines, 'line')}`}${stored === undefined ? '' : `, of run ${stored.id}`}`,
+    about: `${tool}${report.lines === null ? '' : `, ${plural(report.lines.lines, 'line')}`}${stored === undefined ? '' : `, from run ${stored.id}`}`,
     report,
     tool,
     cost: null,
@@ -59,7 +59,7 @@ export async function analyzeCapture(
 function noRtts(run: string) {
   return {
     code: 'no-reported-rtts',
-    message: `the traces of ${run} tell no round trips with their sequence numbers`,
-    advice: 'They are in spans.jsonl of a run with spans, or in events.jsonl of one over ffi.',
+    message: `the traces of ${run} contain no RTTs with sequence numbers`,
+    advice: 'Record the run with spans enabled or with --transport ffi.',
   }
 }

@@ -37,13 +37,13 @@ export async function chooseTool(choice: ToolChoice, machine: Machine): Promise<
   }
   const reasons = refused.map(({ reason }) => reason).join('; ')
   const advice = refused.map((one) => one.advice).join(' Or: ')
-  throw new ToolUnavailableError(`no tool can watch system calls here: ${reasons}`, {
+  throw new ToolUnavailableError(`no system call tracer is available: ${reasons}`, {
     suggestion: advice,
   })
 }
 
 const WHY: Readonly<Record<ToolName, string>> = {
-  bpftrace: 'it disturbs the process least',
-  perf: 'it disturbs the process less than strace, but shows no datagrams',
-  strace: 'it works everywhere, but stops the process twice for every call',
+  bpftrace: 'it has the lowest overhead',
+  perf: 'it has less overhead than strace, but does not capture datagrams',
+  strace: 'it is the only available tracer, and stops the process twice per call',
 }

@@ -64,7 +64,7 @@ export function withRoundTrips(
     ...cost,
     rttP50S: { control: before.p50S, watched: watched.p50S },
     rttSamples: { control: before.count, watched: watched.count },
-    rttSource: 'at the system-call boundary; bpftrace watched before',
+    rttSource: 'from system calls; baseline measured with bpftrace',
   }
 }
 

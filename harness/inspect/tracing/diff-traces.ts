@@ -15,9 +15,12 @@ export async function diffTraces(a: string, b: string, resultsDir: string): Prom
   const [one, other] = [await loadTrace(a, resultsDir), await loadTrace(b, resultsDir)]
   const diff = diffSummaries(one.report, other.report)
   if (diff === undefined) {
-    throw new UserError('one of the captures has neither probe cycles nor times to count by', {
-      suggestion: 'Have strace write it with -ttt.',
-    })
+    throw new UserError(
+      'one of the captures has neither probe cycles nor timestamps, so rates cannot be compared',
+      {
+        suggestion: 'Run strace with -ttt.',
+      },
+    )
   }
   return {
     diff,

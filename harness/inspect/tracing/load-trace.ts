@@ -25,8 +25,8 @@ export async function loadTrace(argument: string, resultsDir: string): Promise<L
   if (record.kind === 'syscalls') {
     return { name: record.id, tool: record.tool.name, report: record.syscalls }
   }
-  throw new UserError(`${record.id} is a capture of ${record.kind}, not of system calls`, {
-    suggestion: 'Name captures of swimbench trace-syscalls, or files of strace.',
+  throw new UserError(`${record.id} is a ${record.kind} capture, not a system call trace`, {
+    suggestion: 'Pass swimbench trace-syscalls captures or strace files.',
     exitCode: 2,
   })
 }

@@ -37,7 +37,7 @@ export async function recordTrace(
   observer: CaptureObserver,
 ): Promise<Captured<SyscallCapture>> {
   const { tool, version, why } = await chooseTool(options.tool, thisMachine())
-  if (why !== undefined) observer.note(`Watching with ${tool.name}: ${why}.`)
+  if (why !== undefined) observer.note(`Tracing with ${tool.name}: ${why}.`)
   return recordCapture('syscalls', options, observer, async (capture) => {
     const capturePath = join(capture.folders.traces, tool.captureName)
     const traced = await trace(options, observer, tool, capture, capturePath)
@@ -96,7 +96,7 @@ async function trace(
   target.agent?.listen({ event: (event) => rtts.take(event) })
   noteThreads()
   const attach = () => tool.attach({ pids: [pid], calls, capturePath, signal })
-  const watched = await capture.watch('watching', target, attach, control?.moment)
+  const watched = await capture.watch('tracing', target, attach, control?.moment)
   noteThreads()
   return { ...watched, control, known: { address, rtts, threadNames } }
 }
@@ -104,7 +104,7 @@ async function trace(
 function endedWarning(pid: number): Warning {
   return {
     code: 'target-ended',
-    message: `process ${pid} ended while it was watched; the capture goes as far as it does`,
+    message: `process ${pid} exited during the capture; the trace ends there`,
     advice: null,
   }
 }

@@ -115,12 +115,12 @@ class RunningAttachment implements Attachment {
     await running.lastWords()
     if (!isToEnd) {
       // A tool ends when all processes that it watches have ended, and that is no problem.
-      return this.#isAllGone ? [] : [`${file} ended by itself: ${lastWords(running)}`]
+      return this.#isAllGone ? [] : [`${file} exited unexpectedly: ${lastWords(running)}`]
     }
     if (exit.signal !== 'SIGKILL') return []
     // The kernel detaches a killed tool, but a process that the tool has stopped may stay stopped.
     for (const pid of this.#pids) if (STOPPED.includes(stateOf(pid))) resume(pid)
-    return [`${file} did not end when it was told to: its capture may lack its last part`]
+    return [`${file} did not stop in time, so the end of the capture may be missing`]
   }
 }
 

@@ -62,7 +62,7 @@ export const bpftrace: Tool = {
         install: INSTALL,
         // bpftrace prints nothing before all of its probes are attached.
         isWatching: () => readText(capturePath)?.includes(CAPTURE_MARK) ?? false,
-        suggestion: 'swimbench doctor says what it needs.',
+        suggestion: 'Run swimbench doctor to check its requirements.',
         detachMs: PRINTING_MS_MAX,
       },
       options,

@@ -32,7 +32,7 @@ export const perfTrace: Tool = {
     if (!machine.isRoot) {
       return {
         ok: false,
-        reason: 'perf needs root to see system calls',
+        reason: 'perf needs root to trace system calls',
         advice: 'Run this with sudo.',
       }
     }
@@ -57,7 +57,7 @@ export const perfTrace: Tool = {
         ],
         install: INSTALL,
         isWatching: isRecording,
-        suggestion: 'Be root, and have tracefs: mount -t tracefs nodev /sys/kernel/tracing',
+        suggestion: 'Run as root, with tracefs mounted: mount -t tracefs nodev /sys/kernel/tracing',
       },
       options,
     )

@@ -23,14 +23,14 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
   const said = await machine.run('perf', ['--version'])
   if (said === undefined || said.code !== 0) {
     const advice = installCommand(machine, 'linux-perf')
-    return { ok: false, reason: 'perf is not installed, or not for this kernel', advice }
+    return { ok: false, reason: 'perf is not installed, or does not match this kernel', advice }
   }
   const level = paranoia(machine)
   if (!machine.isRoot && level > USER_SPACE_ONLY) {
     return {
       ok: false,
-      reason: `perf may not be used here: kernel.perf_event_paranoid is ${level}`,
-      advice: 'Be root, or: sudo sysctl kernel.perf_event_paranoid=1',
+      reason: `no permission to use perf: kernel.perf_event_paranoid is ${level}`,
+      advice: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
     }
   }
   return { ok: true, version: /\d+(?:\.\d+)+/.exec(said.text)?.[0] ?? 'unknown' }
@@ -45,7 +45,7 @@ export async function perfTracingMissing(
   return {
     ok: false,
     reason: 'this perf was built without tracepoints (libtraceevent)',
-    advice: `Use the one of your distribution: ${installCommand(machine, 'linux-perf')}`,
+    advice: `Install your distribution's perf: ${installCommand(machine, 'linux-perf')}`,
   }
 }
 
@@ -87,7 +87,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
       install: INSTALL,
       isWatching: isRecording,
       suggestion:
-        'Be root, or: sudo sysctl kernel.perf_event_paranoid=1; a rate too high is refused: --frequency 97',
+        'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1. If the sampling rate was rejected, try --frequency 97.',
     },
     options,
   )

@@ -40,12 +40,12 @@ export const strace: Tool = {
     const [major = 0, minor = 0] = version.split('.').map(Number)
     if (major < VERSION_MIN[0] || (major === VERSION_MIN[0] && minor < VERSION_MIN[1])) {
       const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
-      return { ok: false, reason, advice: 'Install a newer one.' }
+      return { ok: false, reason, advice: 'Install a newer version.' }
     }
     // At level 1 strace may only attach to its own children, and we start the agents.
     const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
     if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
-      const reason = `strace may not attach: kernel.yama.ptrace_scope is ${scope}`
+      const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`
       return { ok: false, reason, advice: scopeAdvice(scope) }
     }
     return { ok: true, version }
@@ -61,7 +61,7 @@ export const strace: Tool = {
         install: 'sudo apt-get install strace',
         isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
         suggestion:
-          'Be root; in a container, start it with --cap-add SYS_PTRACE. A process has one tracer at most: no debugger may be attached.',
+          'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',
       },
       options,
     )
@@ -80,8 +80,8 @@ function only(calls: CallFilter): string[] {
 
 function scopeAdvice(scope: number): string {
   return scope >= 3
-    ? 'Only a reboot lifts level 3.'
-    : 'Be root, or: sudo sysctl kernel.yama.ptrace_scope=0'
+    ? 'Level 3 cannot be lowered without a reboot.'
+    : 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0'
 }
 
 /** Whether `tracer` traces every thread of the process. Threads that have ended do not matter. */

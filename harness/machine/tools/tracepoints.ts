@@ -16,7 +16,7 @@ export function tracepointsMissing(
     return undefined
   return {
     ok: false,
-    reason: 'there are no tracepoints of system calls in /sys/kernel/tracing',
+    reason: '/sys/kernel/tracing has no system call tracepoints',
     advice: 'mount -t tracefs nodev /sys/kernel/tracing',
   }
 }

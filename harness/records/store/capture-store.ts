@@ -101,7 +101,7 @@ async function captureIn(folder: string): Promise<StoredCapture> {
   const read = await readCapture(folder)
   if (read.ok) return { id: read.record.id, folder, record: read.record }
   throw new UserError(`${join(folder, CAPTURE_FILE)} is not a capture record: ${read.problem}`, {
-    suggestion: 'See `swimbench report` for those that are.',
+    suggestion: 'Run `swimbench report` to list valid captures.',
   })
 }
 

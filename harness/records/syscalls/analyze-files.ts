@@ -42,6 +42,6 @@ export async function analyzeFiles(
 const NO_DATAGRAMS: Warning = {
   code: 'no-datagrams',
   message:
-    'perf shows neither addresses nor bytes of datagrams: probe cycles, round trips and what others said of the process are not seen',
-  advice: 'bpftrace and strace show them: --tool bpftrace',
+    'perf does not capture datagram addresses or contents, so probe cycles, RTTs and suspicions are not reported',
+  advice: 'Use --tool bpftrace or --tool strace.',
 }

@@ -4,6 +4,7 @@
  */
 import { readdirSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 
 /** Standard input. */
@@ -27,7 +28,7 @@ export function captureFiles(paths: readonly string[]): CaptureFile[] {
   if (files.length > 0) return files
   throw new UserError('there is no capture to read', {
     exitCode: 2,
-    suggestion: 'Name a file, several that belong together, or - for standard input.',
+    suggestion: 'Pass one or more files from the same trace, or - for standard input.',
   })
 }
 
@@ -43,7 +44,7 @@ function filesAt(path: string): CaptureFile[] {
   if (stats.isDirectory()) {
     throw new UserError(`${path} is a folder`, {
       exitCode: 2,
-      suggestion: `Name the file in it, as in ${join(path, 'strace.txt')}.`,
+      suggestion: `Pass a file in it, such as ${join(path, 'strace.txt')}.`,
     })
   }
   return [{ path, tid: tidOf(path), isRegular: stats.isFile() }]
@@ -81,13 +82,14 @@ export function unreadable(path: string, cause: unknown): UserError {
   if (code === 'ENOENT') {
     return new UserError(`there is no file ${path}`, {
       exitCode: 2,
-      suggestion: 'strace -ff writes FILE.PID for every thread: FILE stands for all of them.',
+      suggestion:
+        'Check the path. For strace -ff output (FILE.PID), pass FILE to read all threads.',
       cause,
     })
   }
   if (code === 'EACCES' || code === 'EPERM') {
-    return new UserError(`${path} may not be read`, {
-      suggestion: `It is somebody else's: sudo chmod a+r ${path}`,
+    return new UserError(`no permission to read ${path}`, {
+      suggestion: `Make it readable: sudo chmod a+r ${shellWord(path)}`,
       cause,
     })
   }

@@ -38,13 +38,13 @@ export class DatagramWatch {
     if (!this.#isSeen || suspect + dead === 0) return []
     const what =
       dead > 0
-        ? `was declared dead (${plural(dead, 'datagram')} said so${suspect > 0 ? `, ${formatCount(suspect)} that it is suspect` : ''})`
-        : `was suspected (${plural(suspect, 'datagram')} said so)`
+        ? `was declared dead (in ${plural(dead, 'datagram')}${suspect > 0 ? `; suspected in ${formatCount(suspect)}` : ''})`
+        : `was suspected (in ${plural(suspect, 'datagram')})`
     return [
       {
         code: 'member-doubted',
-        message: `${this.#watched} ${what} while it was watched`,
-        advice: `${tool} may have slowed it down too much: look at it with --tool bpftrace, or for a shorter time.`,
+        message: `${this.#watched} ${what} during the capture`,
+        advice: `${tool} may have slowed it down. Use --tool bpftrace or a shorter --duration.`,
       },
     ]
   }

@@ -6,6 +6,7 @@
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
 import { plural } from '../../../analysis/figures/format.ts'
+import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import type { CountedCall } from '../../../analysis/readers/strace/count-table.ts'
 import { StraceParser } from '../../../analysis/readers/strace/strace-parser.ts'
 import type {
@@ -173,18 +174,18 @@ function doubts({ counts }: ParseOutcome, countedByStrace: readonly CountedCall[
   if (counts.calls > 0) return []
   const code = NOT_A_CAPTURE
   if (countedByStrace.length > 0) {
-    const message = 'a table of strace -c, which has counts and no single call'
-    return [{ code, message, advice: `Leave out -c: ${STRACE_AT_BEST}` }]
+    const message = 'this is an strace -c summary, which has no individual calls to analyze'
+    return [{ code, message, advice: `Record again without -c: ${STRACE_AT_BEST}` }]
   }
   if (counts.unrecognized === 0) return []
-  const message = `no capture: there is no system call in ${plural(counts.lines, 'line')}`
-  const advice = `What strace, perf trace and bpftrace write is read, best of all: ${STRACE_AT_BEST}`
+  const message = `no system calls found in ${plural(counts.lines, 'line')}`
+  const advice = `Pass output from strace, perf trace or bpftrace. Recommended: ${STRACE_AT_BEST}`
   return [{ code, message, advice }]
 }
 
 function damaged(path: string, { cause }: DamagedArchive): Warning {
-  const message = `${nameOf(path)} is damaged or was cut (${messageOf(cause)}): what came before that was read`
-  return { code: 'damaged-archive', message, advice: `gzip -t ${path} says more.` }
+  const message = `${nameOf(path)} is damaged or truncated (${messageOf(cause)}); only the part before the damage was read`
+  return { code: 'damaged-archive', message, advice: `Check it with gzip -t ${shellWord(path)}` }
 }
 
 function empty(path: string): Warning {
@@ -194,23 +195,25 @@ function empty(path: string): Warning {
 function nothingIn(warnings: readonly Warning[]): UserError {
   const [first, ...others] = warnings
   const message = first?.message ?? 'there is nothing to read'
-  return new UserError(others.length === 0 ? message : `${message}, and so are all others`, {
-    suggestion:
-      first?.advice ?? 'Nothing was captured: strace writes a call down when it has happened.',
-  })
+  return new UserError(
+    others.length === 0 ? message : `${message}, and the other files have no data either`,
+    {
+      suggestion: first?.advice ?? 'Check that the process made system calls while it was traced.',
+    },
+  )
 }
 
 function mixed(one: Part, other: Part): UserError {
   return new UserError(
-    `${nameOf(one.path)} is of ${one.tool} and ${nameOf(other.path)} of ${other.tool}`,
-    { exitCode: 2, suggestion: 'Their clocks differ: analyse them one by one.' },
+    `${nameOf(one.path)} is from ${one.tool}, but ${nameOf(other.path)} is from ${other.tool}`,
+    { exitCode: 2, suggestion: 'Their clocks differ, so analyze them separately.' },
   )
 }
 
 function perfData(path: string): UserError {
-  return new UserError(`${nameOf(path)} is data of perf record`, {
+  return new UserError(`${nameOf(path)} is a binary perf recording`, {
     exitCode: 2,
-    suggestion: `If perf trace record wrote it: perf trace -i ${path} > trace.txt`,
+    suggestion: `For a CPU profile, use swimbench flamegraph. For perf trace record data, convert it first: perf trace -i ${shellWord(path)} -o trace.txt`,
   })
 }
 

@@ -22,7 +22,7 @@ export async function findingsOfRun(
     const analyzed = await analyzeFiles([join(tracesFolder, tool.captureName)], { rtts })
     return {
       title: `System calls of run ${id}`,
-      about: `All agents together, as ${tool.name} ${environment.tools[tool.name] ?? ''} saw them`,
+      about: `All agents combined, traced with ${tool.name} ${environment.tools[tool.name] ?? ''}`,
       cost: null,
       facts: [],
       ...analyzed,

@@ -34,7 +34,7 @@ describe('the figures of perf stat', () => {
       assert.ok(perfRows({ ...perfStat, cycles }).every(({ perCycle }) => perCycle === ''))
     }
     assert.match(cyclesText({ ...perfStat, cycles: null }), /not known/)
-    assert.equal(cyclesText(perfStat), '5 probe cycles ended meanwhile')
+    assert.equal(cyclesText(perfStat), '5 probe cycles completed during the capture')
   })
 
   test('say what the machine does not count', () => {

@@ -23,8 +23,8 @@ describe('plain samples', () => {
     assert.deepEqual(lists, [[1, 2]])
     assert.equal(bad, 7)
     assert.deepEqual(problems.slice(0, 2), [
-      'line 2 is no number: fast',
-      'line 4 is no number: 1,5',
+      'line 2 is not a number: fast',
+      'line 4 is not a number: 1,5',
     ])
     assert.equal(problems.length, 5)
   })
@@ -46,9 +46,9 @@ describe('plain samples', () => {
     assert.deepEqual(lists, [[1], [], [3]])
     assert.equal(bad, 4)
     assert.deepEqual(problems, [
-      'entry [0][1] is no number: null',
-      'entry [0][2] is no number: "2"',
-      'entry [1] is no list, as others are: 7',
+      'entry [0][1] is not a number: null',
+      'entry [0][2] is not a number: "2"',
+      'entry [1] is not a list, but other entries are: 7',
       'entry [2] is an empty list',
     ])
   })

@@ -13,30 +13,34 @@ type Diffed = {
 }
 
 const CAPTURE =
-  'An id of a flamegraph capture, its beginning, "latest", a capture\'s folder, a .cpuprofile, or folded stacks.'
+  'The baseline: a capture id or id prefix, "latest", a capture directory, or a profile file.'
 
 export default class FlamegraphDiff extends ReportCommand {
   static override summary = 'Compare two profiles: a differential flame graph.'
   static override description =
-    'What grew is red and what shrank is blue, in shares of what did not wait or, with --per-second, of each second. Functions are matched by name and file. What counts of samples would do by chance alone is said to be that.'
+    'Functions that grew are red and those that shrank are blue. Compares shares of busy time, or time per second with --per-second. Functions are matched by name and file. Changes within sampling error are marked.'
   static override examples = [
     '<%= config.bin %> flamegraph diff 20261123-0914 20261123-0920',
     {
-      description: 'Two files of V8',
+      description: 'Compare two V8 profiles',
       command: '<%= config.bin %> flamegraph diff before.cpuprofile after.cpuprofile --open',
     },
   ]
   static override args = {
     before: Args.string({ description: CAPTURE, required: true, ignoreStdin: true }),
-    after: Args.string({ description: 'The same, later.', required: true, ignoreStdin: true }),
+    after: Args.string({
+      description: 'The capture or file to compare with the baseline.',
+      required: true,
+      ignoreStdin: true,
+    }),
   }
   static override flags = {
     to: Flags.directory({
-      summary: 'Folder to write the page and the list to, instead of one in results/comparisons/.',
+      summary: 'Output directory (default: a directory in results/comparisons/).',
       helpValue: '<folder>',
     }),
     'per-second': Flags.boolean({
-      summary: 'Compare time in each second watched, and not shares of the whole.',
+      summary: 'Compare time per second of capture instead of shares of busy time.',
     }),
     open: Flags.boolean({ summary: 'Open the flame graph in the browser.' }),
     out: outFlag,

@@ -12,9 +12,9 @@ type FileResult = {
 }
 
 export default class Flamegraph extends CaptureCommand {
-  static override summary = 'Profile a process and draw its flame graph.'
+  static override summary = 'Draw a flame graph of a process or a saved profile.'
   static override description =
-    'Without an address, a cluster is kept busy and one of its agents profiled. With one, whoever is bound there; where nobody is, an agent of ours is started there. Leaves results/<capture>/ (flamegraph.html, flamegraph.md, capture.json) and traces/<capture>/ (raw data, folded stacks, pprof, speedscope). The inspector is open to the users of this machine as long as it is used, and closed again. Ctrl-C ends the capture early and keeps what was seen.'
+    'Profiles the process at ADDRESS. If the address is free or omitted, starts an agent with peers and profiles it. Writes results/<capture>/ (flamegraph.html, flamegraph.md, capture.json) and traces/<capture>/ (raw data, folded stacks, pprof, speedscope). Ctrl-C stops early and keeps the samples. The Node.js inspector port is open to all local users during the capture.\n\nFILE is perf.data, perf script output, folded stacks or a .cpuprofile. Its flame graph is written to results/comparisons/.'
   static override usage = 'flamegraph [ADDRESS | FILE] [FLAGS]'
   static override examples = [
     '<%= config.bin %> flamegraph --open',
@@ -23,11 +23,11 @@ export default class Flamegraph extends CaptureCommand {
       command: '<%= config.bin %> flamegraph perf.data',
     },
     {
-      description: 'The process bound to port 9000, whatever it is',
+      description: 'Profile any program on port 9000, including the time it is blocked',
       command: '<%= config.bin %> flamegraph :9000 --backend perf --off-cpu',
     },
     {
-      description: 'An agent of ours that joins a cluster for as long as it is profiled',
+      description: 'Profile a new agent that joins a running swimbench cluster',
       command: '<%= config.bin %> flamegraph :9010 --join 127.0.0.1:9000 --probe-interval 2ms',
     },
   ]

@@ -5,23 +5,27 @@ import { ReportCommand } from '../../command-line/report-command.ts'
 import { foldersOf, outFlag } from '../../flags/run-flags.ts'
 
 const CAPTURE =
-  'An id of a capture of trace-syscalls, its beginning, "latest", a folder, or a file that strace wrote.'
+  'The baseline: a capture id or id prefix, "latest", a capture directory, or an strace file.'
 
 export default class TraceSyscallsDiff extends ReportCommand {
   static override summary = 'Compare two captures of system calls.'
   static override description =
-    'Calls per probe cycle, or per second where there are none; time per call; calls that are new and that vanished. What moved the most working time comes first.'
+    'Shows calls per probe cycle (or per second if there are no cycles), time per call, and calls that appear in only one capture. Sorted by the change in active time.'
   static override usage = 'trace-syscalls diff A B [FLAGS]'
   static override examples = [
     '<%= config.bin %> trace-syscalls diff 20261122-1933 latest',
     {
-      description: 'Two files',
+      description: 'Compare two strace files',
       command: '<%= config.bin %> trace-syscalls diff before.strace after.strace.gz',
     },
   ]
   static override args = {
     a: Args.string({ description: CAPTURE, required: true, ignoreStdin: true }),
-    b: Args.string({ description: 'The same, later.', required: true, ignoreStdin: true }),
+    b: Args.string({
+      description: 'The capture or file to compare with the baseline.',
+      required: true,
+      ignoreStdin: true,
+    }),
   }
   static override flags = { out: outFlag }
 

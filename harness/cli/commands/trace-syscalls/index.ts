@@ -25,30 +25,30 @@ type FileOptions = {
 }
 
 export default class TraceSyscalls extends CaptureCommand {
-  static override summary = 'Say what a process asks of the kernel, live or from a file.'
+  static override summary = "Trace a process's system calls, or analyze a saved trace."
   static override description =
-    'Watches whoever is bound to the address; where nobody is, an agent of ours is started there. Datagrams of ours are read: calls belong to probe cycles, and round trips stand beside what the agent says of them. Leaves results/<capture>/ (report.html, report.md, capture.json) and traces/<capture>/ (what the tool wrote). Ctrl-C ends the capture early and keeps what was seen. Of files it reads what strace writes with any of its options, gzipped or not, all files of one strace -ff together, and what perf trace and bpftrace wrote for it. Every line is accounted for. A file says most when times and datagrams are there: strace -f -ttt -T -yy -x -s 1500 -o FILE.'
+    "Traces the process at ADDRESS. If the address is free or omitted, starts an agent with peers and traces it. Decodes datagrams to attribute calls to probe cycles and to measure RTT. Writes results/<capture>/ (report.html, report.md, capture.json) and the raw trace to traces/<capture>/. Ctrl-C stops early and keeps the trace.\n\nFILE is output from strace (including all files from strace -ff), perf trace or swimbench's bpftrace program, optionally gzipped. For a complete report, record with: strace -f -ttt -T -yy -x -s 1500 -o FILE."
   static override usage = 'trace-syscalls [ADDRESS | FILE...] [FLAGS]'
   static override examples = [
     '<%= config.bin %> trace-syscalls :9000',
     {
-      description: 'An agent of ours that joins a cluster for as long as it is watched',
+      description: 'Trace a new agent that joins a running swimbench cluster',
       command: '<%= config.bin %> trace-syscalls :9010 --join 127.0.0.1:9000',
     },
     {
-      description: 'Every call of any process, with its arguments',
+      description: 'Trace all calls of a process, with their arguments',
       command: '<%= config.bin %> trace-syscalls --pid 4022 --tool strace --filter all',
     },
     {
-      description: 'What strace wrote before, all threads of strace -ff -o capture',
+      description: 'Analyze the per-thread files from strace -ff -o capture',
       command: '<%= config.bin %> trace-syscalls capture.*',
     },
     {
-      description: 'The same from standard input, as data',
+      description: 'Read a trace from standard input and print JSON',
       command: 'zcat capture.gz | <%= config.bin %> trace-syscalls - --json',
     },
     {
-      description: 'Two captures side by side',
+      description: 'Compare two captures',
       command: '<%= config.bin %> trace-syscalls diff 20261122-1933 latest',
     },
   ]

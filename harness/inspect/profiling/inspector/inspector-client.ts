@@ -56,7 +56,8 @@ export class InspectorClient {
     const socket = new WebSocket(url)
     const opened = Promise.withResolvers<void>()
     socket.onopen = () => opened.resolve()
-    socket.onerror = () => opened.reject(new UserError(`the inspector at ${url} refused us`))
+    socket.onerror = () =>
+      opened.reject(new UserError(`could not connect to the inspector at ${url}`))
     const abandon = () => {
       opened.reject(signal.reason)
       socket.close()
@@ -130,7 +131,8 @@ export class InspectorClient {
     if (message.id !== undefined) {
       const answer = this.#answers.get(`${sessionId} ${message.id}`)
       if (message.error === undefined) answer?.resolve(message.result)
-      else answer?.reject(new UserError(`the inspector refused: ${message.error.message}`))
+      else
+        answer?.reject(new UserError(`the inspector returned an error: ${message.error.message}`))
       return
     }
     const { params } = message
@@ -166,8 +168,8 @@ export class InspectorClient {
   }
 }
 
-const BUSY = 'It may be busy or stopped. --backend perf needs no answers.'
+const BUSY = 'The process may be busy or stopped. Try --backend perf.'
 
 function goneError(): UserError {
-  return new UserError('the process, or its inspector, is gone')
+  return new UserError('the process exited or closed its inspector')
 }

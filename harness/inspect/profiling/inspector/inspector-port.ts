@@ -29,7 +29,7 @@ export async function openInspector(pid: number, signal: AbortSignal): Promise<I
   if (open !== undefined) return portAt(pid, open, true, signal)
   if (!opensOnSignal) {
     throw new UserError(`process ${pid} does not open its inspector on a signal`, {
-      suggestion: 'It runs with --disable-sigusr1. --backend perf can watch it.',
+      suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })
   }
   process.kill(pid, 'SIGUSR1')
@@ -78,12 +78,12 @@ async function askForUrl(pid: number, at: string, signal: AbortSignal): Promise<
     const response = await fetch(`http://${at}/json/list`, { signal: within })
     const [first] = (await response.json()) as { webSocketDebuggerUrl?: string }[]
     if (first?.webSocketDebuggerUrl !== undefined) return first.webSocketDebuggerUrl
-    throw new Error('it offers nothing to debug')
+    throw new Error('it lists no debugging target')
   } catch (error) {
     signal.throwIfAborted()
     throw new UserError(
       `the inspector of process ${pid} does not answer on ${at}: ${messageOf(error)}`,
-      { suggestion: '--backend perf does without it.', cause: error },
+      { suggestion: 'Use --backend perf, which does not need the inspector.', cause: error },
     )
   }
 }
@@ -92,12 +92,12 @@ async function unopened(pid: number, port: number): Promise<UserError> {
   const owner = await portOwner(port)
   return owner === undefined || owner.pid === pid
     ? new UserError(`process ${pid} did not open its inspector`, {
-        suggestion: '--backend perf does without it.',
+        suggestion: 'Use --backend perf, which does not need the inspector.',
       })
     : new UserError(
         `process ${pid} could not open its inspector: port ${port} is held by process ${owner.pid} (${owner.command})`,
         {
-          suggestion: `End that one's debugging, start the agent with ${PICK_A_PORT}, or use --backend perf.`,
+          suggestion: `Free that port, start the agent with ${PICK_A_PORT}, or use --backend perf.`,
         },
       )
 }

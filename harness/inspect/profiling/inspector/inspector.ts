@@ -36,7 +36,7 @@ export const inspector: Backend = {
     if (machine.read('/proc/self/status') === undefined) {
       return {
         ok: false,
-        reason: 'there is no /proc to find the inspector in',
+        reason: '/proc is required to find the inspector port',
         advice: 'Use Linux.',
       }
     }
@@ -115,14 +115,14 @@ class InspectorWatch implements Watch<Profiled> {
       } catch (error) {
         warnings.push({
           code: 'thread-unread',
-          message: `what thread ${thread.name} did is lost: ${messageOf(error)}`,
-          advice: '--backend perf keeps samples outside of the process.',
+          message: `could not read the samples of thread ${thread.name}: ${messageOf(error)}`,
+          advice: 'Use --backend perf, which stores samples outside the process.',
         })
       }
     })
     await Promise.all(fetched)
     if (this.#lost > 0) {
-      const message = `${plural(this.#lost, 'thread')} ended meanwhile and took the samples along`
+      const message = `samples are missing for ${plural(this.#lost, 'thread')} that exited during the capture`
       warnings.push({ code: 'thread-ended', message, advice: null })
     }
     warnings.push(...(await this.#release()))

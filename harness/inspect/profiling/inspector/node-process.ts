@@ -18,13 +18,13 @@ const PORT_OPTION = /^--inspect(?:-brk|-wait|-port)?=(?:.*:)?(\d+)$/
 const NODE_OPTIONS = 'NODE_OPTIONS='
 /** SIGUSR1 is the tenth signal. */
 const SIGUSR1_BIT = 1n << 9n
-const USE_PERF = '--backend perf can watch any process.'
+const USE_PERF = 'Use --backend perf, which can profile any process.'
 
 /** Throws a `UserError` for a process that the inspector backend must not touch. */
 export function requireNode(pid: number): NodeProcess {
   const executable = executableOf(pid)
   if (executable === undefined) {
-    throw new UserError(`process ${pid} has ended, or may not be looked into`, {
+    throw new UserError(`process ${pid} has exited, or you lack permission to inspect it`, {
       suggestion: 'Run this as the same user or as root (sudo).',
     })
   }
@@ -36,12 +36,12 @@ export function requireNode(pid: number): NodeProcess {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   if (/^State:\s+[Tt]/m.test(status)) {
     throw new UserError(`process ${pid} is stopped and cannot answer`, {
-      suggestion: `Let it go on first: kill -CONT ${pid}`,
+      suggestion: `Resume it first: kill -CONT ${pid}`,
     })
   }
   if (readlinkSync(`/proc/${pid}/ns/net`) !== readlinkSync('/proc/self/ns/net')) {
     throw new UserError(`the inspector of process ${pid} opens in another network namespace`, {
-      suggestion: `Run this in the same one (nsenter --net --target ${pid}), or: ${USE_PERF}`,
+      suggestion: `Enter that namespace with nsenter --net --target ${pid}, or use --backend perf.`,
     })
   }
   const caught = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)

@@ -27,8 +27,8 @@ export function cutStacksWarning(profiles: readonly Profile[]): Warning | undefi
   const percent = Math.round((100 * cut) / all)
   return {
     code: 'stacks-cut',
-    message: `${percent} % of the stacks are cut: who called is lost where code keeps no frame pointers, as in libc and in calls through FFI`,
-    advice: '--backend inspector tells which JavaScript makes those calls.',
+    message: `${percent} % of the stacks are truncated by code without frame pointers, such as libc and FFI calls`,
+    advice: 'For Node.js, --backend inspector shows the JavaScript callers.',
   }
 }
 

@@ -43,9 +43,9 @@ export const perf: Backend = {
     const missing = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
     if (missing !== undefined) requireAvailable(missing)
     if (isOffCpu && !perfSeesSwitches(thisMachine())) {
-      throw new UserError('perf may not watch context switches here', {
+      throw new UserError('perf cannot access the context switch tracepoint', {
         suggestion:
-          'Be root; where tracefs is missing: mount -t tracefs tracefs /sys/kernel/tracing',
+          'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
       })
     }
     const capturePath = `${folder}/${CAPTURE}`
@@ -92,15 +92,15 @@ async function stop(
   if (map === undefined && isNode(target.pid)) {
     warnings.push({
       code: 'javascript-unnamed',
-      message: 'JavaScript has no names here: the process was not started to write them down',
+      message: 'JavaScript function names are missing because the process did not write a perf map',
       advice: `Start it with NODE_OPTIONS="${NAMES_OPTIONS.join(' ')}", or use --backend inspector.`,
     })
   }
   if (!perfSeesKernel(thisMachine())) {
     warnings.push({
       code: 'kernel-unseen',
-      message: 'what the kernel does is not in it',
-      advice: 'Be root, or: sudo sysctl kernel.perf_event_paranoid=1',
+      message: 'the profile excludes kernel code',
+      advice: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
     })
   }
   const cut = cutStacksWarning(profiles)

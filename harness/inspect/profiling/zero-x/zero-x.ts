@@ -29,9 +29,8 @@ const END_MARGIN_S = 0.2
 const RENDER_MS_MAX = 120_000
 const ONE_THREAD: Warning = {
   code: 'one-thread',
-  message:
-    '0x sees no worker threads: the agent ran its protocol in the main thread, beside its telemetry',
-  advice: '--backend inspector sees the agent as it usually runs.',
+  message: 'the agent ran single-threaded because 0x cannot profile worker threads',
+  advice: 'Use --backend inspector to profile the agent in its normal configuration.',
 }
 
 const resolver = createRequire(import.meta.url)
@@ -73,7 +72,7 @@ export const zeroX: Backend = {
 
   async watch(target, { folder }) {
     const { agent } = target
-    if (agent === undefined) throw new Error('0x watches only what it started')
+    if (agent === undefined) throw new Error('0x cannot attach to a running process')
     const pid = childOf(target.pid)
     const ticksPerSecond = await readTicksPerSecond()
     const fromS = ageS(pid, ticksPerSecond)
@@ -103,8 +102,8 @@ async function finish(
   const log = names(own).find((name) => name.endsWith('-v8.log.json'))
   if (log === undefined) {
     const words = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
-    throw new UserError(`0x left no ticks: ${words}`, {
-      suggestion: '--backend inspector and --backend perf do without it.',
+    throw new UserError(`0x recorded no samples: ${words}`, {
+      suggestion: 'Try --backend inspector or --backend perf.',
     })
   }
   const text = readFileSync(join(own, log), 'utf8')

@@ -144,7 +144,7 @@ describe('a difference of profiles', () => {
     assert.equal(refused(profile, off, 'share'), 'one capture is on-cpu, the other off-cpu')
     assert.equal(
       refused(profile, { ...profile, durationS: undefined }, 'second'),
-      'not both captures say how long they took',
+      'rates per second need the duration of both profiles',
     )
   })
 })

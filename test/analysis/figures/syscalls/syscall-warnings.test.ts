@@ -50,14 +50,12 @@ describe('reasons to doubt a capture', () => {
       const report = feed(new SyscallSummary(), calls).summary()
       return syscallWarnings(report, 'strace').map(({ code, advice }) => `${code}: ${advice}`)
     }
-    assert.deepEqual(adviceOf({ tookUs: Number.NaN }), [
-      'no-durations: Have strace write it with -T.',
-    ])
+    assert.deepEqual(adviceOf({ tookUs: Number.NaN }), ['no-durations: Run strace with -T.'])
     assert.deepEqual(adviceOf({ tookUs: Number.NaN, atUs: Number.NaN }), [
-      'no-durations: Have strace write it with -ttt -T.',
+      'no-durations: Run strace with -ttt -T.',
     ])
     const [untimed, slow] = adviceOf({ atUs: Number.NaN })
-    assert.equal(untimed, 'no-times: Have strace write it with -ttt.')
+    assert.equal(untimed, 'no-times: Run strace with -ttt.')
     assert.match(slow ?? '', /^slow-tool/)
     assert.deepEqual(codesOf([...probing(2), ...probing(2)]), ['out-of-order'])
     assert.deepEqual(codesOf([]), ['no-calls'])

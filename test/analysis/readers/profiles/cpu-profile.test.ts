@@ -85,9 +85,9 @@ describe('a CPU profile of V8', () => {
       timeDeltas: [10, -5, 10],
     })
     assert.deepEqual(problems, [
-      { what: 'nodes without a number', count: 1 },
-      { what: 'samples of a stack that is not in the profile', count: 1 },
-      { what: 'samples that are older than the one before', count: 1 },
+      { what: 'nodes without an id', count: 1 },
+      { what: 'samples that refer to a missing stack', count: 1 },
+      { what: 'samples out of time order', count: 1 },
     ])
   })
 

@@ -78,7 +78,9 @@ describe('folded stacks', () => {
 
   test('that are none are counted, and never refused', () => {
     const { problems, threads } = parseFolded('nonsense\n\na;b x\na;b 1\n', OPTIONS)
-    assert.deepEqual(problems, [{ what: 'lines that are no folded stack', count: 2 }])
+    assert.deepEqual(problems, [
+      { what: 'lines skipped: not a stack followed by a whole number', count: 2 },
+    ])
     assert.equal(threads.length, 1)
     fc.assert(
       fc.property(fc.string({ unit: 'binary-ascii' }), (text) => void parseFolded(text, OPTIONS)),

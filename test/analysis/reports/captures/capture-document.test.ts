@@ -11,7 +11,7 @@ describe('the document of a capture', () => {
     assert.equal(title, 'Counters of 127.0.0.1:9000')
     assert.deepEqual(about, [
       '20261123-021949-perf-stat-ab12',
-      'pid 50, an agent of ours',
+      'pid 50, started by swimbench',
       'perf 6.1.187 stat',
       '5 s',
     ])
@@ -21,7 +21,7 @@ describe('the document of a capture', () => {
   test('has what it saw first, then what it cost to look, and doubts last', () => {
     const document = captureDocument(sampleProfile())
     assert.deepEqual(outlineOf(document), ['text', 'graph', 'cost', 'warnings'])
-    assert.deepEqual(rowsIn(document, 'What it costs to look'), [
+    assert.deepEqual(rowsIn(document, 'Measurement overhead'), [
       ['CPU', '8.00 %', '17.0 %'],
       ['RTT p50', '50.0 µs', '51.0 µs'],
     ])
@@ -32,7 +32,7 @@ describe('the document of a capture', () => {
     const { cost } = samplePerfStat()
     const silent = cost && { ...cost, rttP50S: { control: null, watched: null } }
     const document = captureDocument(samplePerfStat({ cost: silent }))
-    assert.equal(rowsIn(document, 'What it costs to look').length, 1)
+    assert.equal(rowsIn(document, 'Measurement overhead').length, 1)
   })
 
   test('says what to doubt, and how it ended', () => {
@@ -47,7 +47,7 @@ describe('the document of a capture', () => {
     assert.equal(document.about[1], 'pid 7: node x.js')
     assert.deepEqual(document.verdict, {
       tone: 'attention',
-      text: 'The capture ended with its target.',
+      text: 'The capture ended early because the process exited.',
     })
     assert.deepEqual(warningsIn(document), ['it was idle'])
   })

@@ -19,7 +19,7 @@ test('what perf counted: totals, rates, costs of a cycle, and who did it', () =>
   ])
   assert.equal(
     saidIn(counted),
-    `Instructions per CPU cycle: 0.750. Clock: 0.800 GHz. Not supported by this machine: cache misses. 5 probe cycles ended meanwhile.
+    `Instructions per CPU cycle: 0.750. Clock: 0.800 GHz. Not supported by this machine: cache misses. 5 probe cycles completed during the capture.
 1 thread never ran`,
   )
 })

@@ -8,8 +8,8 @@ describe('where a profile saw the time go', () => {
   const profile = { blocks: profileBlocks(sampleProfileReport()) }
 
   test('opens with who was busy', () => {
-    assert.equal(partIn(profile, 'time-wall').title, 'Time by the clock')
-    assert.match(saidIn(profile), /^Time by the clock: 944 samples of 2 threads, 44\.0 ms busy\.$/m)
+    assert.equal(partIn(profile, 'time-wall').title, 'Wall-clock time')
+    assert.match(saidIn(profile), /^Wall-clock time: 944 samples of 2 threads, 44\.0 ms busy\.$/m)
     assert.deepEqual(rowsIn(profile, 'Threads'), [
       ['protocol (12)', '940', '40.0 ms', '900 ms'],
       ['main (11)', '4', '4.00 ms', '0 s'],

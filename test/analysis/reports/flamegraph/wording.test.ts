@@ -14,10 +14,13 @@ describe('shares of a few samples', () => {
   test('are not doubted where there are enough, nor where waits were timed', () => {
     assert.equal(roughness('wall', 1000), '')
     assert.equal(roughness('off-cpu', 5), '')
-    assert.equal(functionsOf('main (7)', 'wall', 1000), 'main (7), without waiting')
+    assert.equal(functionsOf('main (7)', 'wall', 1000), 'main (7), excluding idle time')
   })
 
   test('have the doubt beside what they are shares of', () => {
-    assert.match(functionsOf('main (7)', 'wall', 5), /^main \(7\), without waiting; only 5 busy/)
+    assert.match(
+      functionsOf('main (7)', 'wall', 5),
+      /^main \(7\), excluding idle time; only 5 busy/,
+    )
   })
 })

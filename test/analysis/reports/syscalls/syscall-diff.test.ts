@@ -13,7 +13,7 @@ const documentOf = (b: string) =>
   syscallDiffDocument(diff, { a: 'before', b: 'after' }, { a: 'strace', b })
 const document = documentOf('strace')
 const rowOf = (call: string) =>
-  rowsIn(document, 'System calls on both sides').find(([name]) => name === call)
+  rowsIn(document, 'System calls in A and B').find(([name]) => name === call)
 
 describe('two captures side by side', () => {
   test('say what they are', () => {
@@ -35,7 +35,7 @@ describe('two captures side by side', () => {
 
   test('say of what did not change that it did not', () => {
     assert.deepEqual(rowOf('recvfrom')?.slice(1, 5), ['2.00', '2.00', '0 %', ''])
-    assert.match(saidIn(document), /100 µs in A, 100 µs in B, their intervals overlap/)
+    assert.match(saidIn(document), /100 µs in A, 100 µs in B, no significant difference/)
   })
 
   test('warn of times by different tools', () => {

@@ -34,7 +34,7 @@ describe('the document of captured system calls', () => {
       'made-with',
     ])
     assert.match(numberIn(document, 'Calls per probe cycle'), /^3\.00 /)
-    assert.match(numberIn(document, 'RTT p50 at the boundary'), /^100 µs \(95 %: /)
+    assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs \(95 % CI: /)
     assert.match(numberIn(document, 'RTT while watched'), /^3\.00 × \(100 µs without strace/)
     assert.match(numberIn(document, 'CPU while watched'), /^4\.00 × \(1\.00 % without strace/)
     assert.match(
@@ -56,7 +56,7 @@ describe('the document of captured system calls', () => {
     const told = saidIn(partIn(document, 'protocol'))
     assert.match(told, /^40 pings sent: 40 acked, 0 unanswered\. A cycle takes 3\.00 calls/)
     assert.match(told, /For the 40 cycles of which the agent told its own RTT, its p50 is 120 µs/)
-    assert.deepEqual(rowsIn(document, 'Calls of an average cycle')[0], [
+    assert.deepEqual(rowsIn(document, 'Calls in an average probe cycle')[0], [
       'sendto',
       '1.00',
       '20.0 µs',
@@ -76,7 +76,7 @@ describe('the document of captured system calls', () => {
       saidIn(partIn(document, 'capture')),
       /203 lines = 200 calls \+ 1 signal \+ 0 exits \+ 1 notice \+ 0 continuations \+ 1 unrecognized; 2 calls had no end/,
     )
-    assert.deepEqual(rowsIn(document, 'Lines that were not recognized'), [['7', 'what is this?']])
+    assert.deepEqual(rowsIn(document, 'Unrecognized lines'), [['7', 'what is this?']])
   })
 
   test('has a picture of the busiest moment', () => {
@@ -88,7 +88,7 @@ describe('the document of captured system calls', () => {
 
   test('marks what it only infers', () => {
     const foreign = syscallDocument(sampleCapture({ isForeign: true }))
-    assert.equal(partIn(foreign, 'protocol').title, 'Round trips, inferred')
+    assert.equal(partIn(foreign, 'protocol').title, 'Inferred RTT')
     assert.match(numberIn(foreign, 'RTT p50, inferred'), /^100 µs /)
     assert.ok(rowsIn(foreign, 'Inferred RTT per peer').length > 0)
     assert.ok(!partIds(foreign).includes('average-cycle'))

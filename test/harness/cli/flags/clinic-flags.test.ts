@@ -30,7 +30,7 @@ test('what cannot be is refused', async () => {
   await assert.rejects(options('doctor', '-d', '0'), { exitCode: 2 })
   await assert.rejects(options('doctor', '-d', '1h'), { exitCode: 2 })
   await assert.rejects(options('doctor', '--join', ':9000'), {
-    message: '--join needs the address that the agent is to have',
+    message: '--join needs an address for the new agent',
     exitCode: 2,
   })
 })

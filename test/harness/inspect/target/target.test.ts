@@ -122,7 +122,7 @@ describe('the owner of an address', async () => {
     assert.match(byAddress, /^127\.0\.0\.1:\d+ \(udp\) is bound by a process of user 0 that/)
     assert.match(byAddress, /\nRun this as that user or as root \(sudo\)\.$/)
     const byPid = await asNobody({ pid })
-    assert.match(byPid, /^no permission to look into process \d+, which belongs to user 0\n/)
+    assert.match(byPid, /^no permission to inspect process \d+, which belongs to user 0\n/)
   })
 })
 
@@ -280,7 +280,7 @@ test('--join is refused where somebody is bound already', async (t) => {
   const start = { ...NO_START, join: ['127.0.0.1:1'] }
   for (const request of [{ address: `:${port}` }, { pid }]) {
     const { message, exitCode } = await refusal(openTarget(request, start))
-    assert.equal(message, `--join is for an agent of ours, and process ${pid} runs already`)
+    assert.equal(message, `--join starts a new agent, but process ${pid} is already running there`)
     assert.equal(exitCode, 2)
   }
 })

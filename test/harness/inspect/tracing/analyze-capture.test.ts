@@ -39,7 +39,7 @@ test('what is no capture is refused, with how to make one', async () => {
     return `${error.message}. ${error.suggestion}`
   }
   const prose = await refusal('README.md', '# swimbench\n\nBenchmarks SWIM clusters.\n')
-  assert.match(prose, /^README\.md: no capture: there is no system call in 3 lines\. .*strace -f/)
+  assert.match(prose, /^README\.md: no system calls found in 3 lines\. .*strace -f/)
   const table = [
     '% time     seconds  usecs/call     calls    errors syscall',
     '------ ----------- ----------- --------- --------- ----------------',

@@ -25,7 +25,7 @@ async function chosen(machine: FakeMachine): Promise<string> {
 
 describe('the tool that is chosen', () => {
   test('is the one that disturbs least of those that work here', async () => {
-    assert.match(await chosen(WHOLE), /^bpftrace: it disturbs the process least$/)
+    assert.match(await chosen(WHOLE), /^bpftrace: it has the lowest overhead$/)
     const { 'bpftrace --version': _, ...others } = TOOLS
     assert.match(
       await chosen({ ...WHOLE, programs: others }),
@@ -52,7 +52,7 @@ describe('the tool that is chosen', () => {
   test('is none where none works, and that is told of each', async () => {
     await assert.rejects(
       chooseTool('auto', fakeMachine()),
-      /no tool can watch system calls here: bpftrace is not installed; perf is not installed.*; strace is not installed/,
+      /no system call tracer is available: bpftrace is not installed; perf is not installed.*; strace is not installed/,
     )
   })
 })

@@ -30,8 +30,8 @@ describe('strace', () => {
     const scoped = fakeMachine({ programs: installed, files: { [SCOPE]: '1' } })
     assert.deepEqual(await strace.availability(scoped), {
       ok: false,
-      reason: 'strace may not attach: kernel.yama.ptrace_scope is 1',
-      advice: 'Be root, or: sudo sysctl kernel.yama.ptrace_scope=0',
+      reason: 'strace has no permission to attach: kernel.yama.ptrace_scope is 1',
+      advice: 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0',
     })
   })
 

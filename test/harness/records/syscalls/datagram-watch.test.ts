@@ -37,7 +37,7 @@ describe('who watches datagrams', () => {
     assert.equal(others.length, 0)
     assert.equal(
       warning?.message,
-      '127.0.0.1:9000 was declared dead (1 datagram said so, 1 that it is suspect) while it was watched',
+      '127.0.0.1:9000 was declared dead (in 1 datagram; suspected in 1) during the capture',
     )
     assert.match(warning?.advice ?? '', /^strace may have slowed it down/)
   })

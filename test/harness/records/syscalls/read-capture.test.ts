@@ -98,8 +98,8 @@ describe('it says what to do', () => {
       [['missing'], /there is no file .*missing/, 2],
       [['folder'], /folder is a folder/, 2],
       [['archive.gz'], /archive\.gz is damaged or was cut/, 1],
-      [['perf.data'], /perf\.data is data of perf record/, 2],
-      [['one', 'other'], /one is of strace and .*other of bpftrace/, 2],
+      [['perf.data'], /perf\.data is a binary perf recording/, 2],
+      [['one', 'other'], /one is from strace, but .*other is from bpftrace/, 2],
       [[], /there is no capture to read/, 2],
     ]
     for (const [names, message, exitCode] of cases) {
