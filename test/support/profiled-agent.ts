@@ -33,7 +33,7 @@ export async function watchAgent(
   const { durationMs = 3000, isOffCpu = false } = options
   const request = {}
   const pair = { request, join: [], nodes: 2, probeIntervalMs: 1, signal: NEVER }
-  await using target = await openTargetOrCluster(pair, { tool: backend, folder: folder })
+  await using target = await openTargetOrCluster(pair, { tool: backend, folder })
   const watchOptions = { frequencyHz: 997, isOffCpu, folder, signal: NEVER }
   let watched = SHOWN
   {

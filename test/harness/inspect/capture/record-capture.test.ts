@@ -24,8 +24,6 @@ type Wanted = CaptureOptions & { readonly request: { readonly pid?: number } }
 
 const CLUSTER = {
   join: [],
-  nodes: 1,
-  probeIntervalMs: undefined,
   nodes: 2,
   probeIntervalMs: undefined,
 }
