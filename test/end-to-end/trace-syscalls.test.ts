@@ -283,7 +283,7 @@ describe('trace-syscalls asked wrongly', () => {
     [
       'a call that is none',
       [':9000', '--filter', 'sendtoo'],
-      /no system call "sendtoo"[\s\S]*sendto\?/,
+      /unknown system call "sendtoo"[\s\S]*sendto\?/,
     ],
     ['a tool that is none', [':9000', '--tool', 'gdb'], /--tool knows no "gdb"/],
     ['no time at all', [':9000', '--duration', '0s'], /--duration must be above zero/],

@@ -71,7 +71,8 @@ function eventsOf(lines: readonly CounterLine[]): Map<string, PerfEvent> {
   const events = new Map<string, PerfEvent>()
   const texts = new Set(lines.map(({ event }) => event))
   for (const group of Map.groupBy(texts, (text) => eventOf(text).base).values()) {
-    const isAmbiguous = new Set(group.map((text) => eventOf(text).spelling)).size > 1
+    const coreKinds = new Set(group.map((text) => OF_CORES.test(text) && text.split('/')[0]))
+    const isAmbiguous = group.length > coreKinds.size
     for (const text of group) {
       const parsed = eventOf(text)
       events.set(text, isAmbiguous ? { ...parsed, event: parsed.spelling } : parsed)

@@ -1,4 +1,3 @@
-import { isAbsolute } from 'node:path'
 import { UserError } from '../../machine/errors.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { findByAddress } from './find-process.ts'

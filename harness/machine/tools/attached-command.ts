@@ -6,7 +6,9 @@
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type RunningCommand, startCommand } from '../command.ts'
-import { UserError } from '../errors.ts'
+import { messageOf, UserError } from '../errors.ts'
+import { isRegular } from '../files/read.ts'
+import { rewriteLines } from '../files/rewrite-lines.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
@@ -33,17 +35,19 @@ export type AttachedCommand = {
   readonly suggestion: string
   /** How long it may take to write what it still holds, if longer than usual. */
   readonly detachMs?: number
+  /** Applied to each line of the capture once the tool has ended. */
+  readonly maskLine?: (line: string) => string
 }
 
 export async function attachCommand(
   command: AttachedCommand,
-  { pids, signal }: AttachOptions,
+  { pids, signal, capturePath }: AttachOptions,
 ): Promise<Attachment> {
   signal.throwIfAborted()
   const { file, args, environment = {}, install } = command
   const running = await startCommand(file, args, { bound: true, install, environment })
   running.stdout.resume()
-  const attachment = new RunningAttachment(command, running, pids)
+  const attachment = new RunningAttachment(command, running, pids, capturePath)
   try {
     await untilWatching(command, running, signal)
   } catch (error) {
@@ -78,9 +82,16 @@ class RunningAttachment implements Attachment {
   readonly #command: AttachedCommand
   readonly #running: RunningCommand
   readonly #pids: readonly number[]
+  readonly #capturePath: string
   #stopped: Promise<readonly string[]> | undefined
 
-  constructor(command: AttachedCommand, running: RunningCommand, pids: readonly number[]) {
+  constructor(
+    command: AttachedCommand,
+    running: RunningCommand,
+    pids: readonly number[],
+    capturePath: string,
+  ) {
+    this.#capturePath = capturePath
     this.pid = running.pid
     this.#command = command
     this.#running = running
@@ -92,7 +103,7 @@ class RunningAttachment implements Attachment {
   }
 
   stop(): Promise<readonly string[]> {
-    this.#stopped ??= this.#stop()
+    this.#stopped ??= this.#stop().then(async (problems) => [...problems, ...(await this.#mask())])
     return this.#stopped
   }
 
@@ -102,6 +113,15 @@ class RunningAttachment implements Attachment {
 
   get #isAllGone(): boolean {
     return this.#pids.every((pid) => GONE.includes(stateOf(pid)))
+  }
+
+  async #mask(): Promise<readonly string[]> {
+    const { maskLine } = this.#command
+    if (maskLine === undefined || !isRegular(this.#capturePath)) return []
+    return rewriteLines(this.#capturePath, maskLine).then(
+      () => [],
+      (error) => [`the capture may still contain credentials: ${messageOf(error)}`],
+    )
   }
 
   async #stop(): Promise<readonly string[]> {

@@ -7,6 +7,7 @@
  * To check: start it through `taskset` below, then `swimbench overhead --arm strace` before and after.
  */
 import { readdirSync, readFileSync } from 'node:fs'
+import { maskStraceLine } from '../credentials.ts'
 import { installCommand } from '../doctor/tools.ts'
 import { attachCommand } from './attached-command.ts'
 import type { CallFilter } from './call-filter.ts'
@@ -59,6 +60,7 @@ export const strace: Tool = {
         file: 'strace',
         args: [...ARGS, ...only(calls), '-o', capturePath, ...whom],
         install: 'sudo apt-get install strace',
+        maskLine: maskStraceLine,
         isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
         suggestion:
           'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',

@@ -33,7 +33,7 @@ describe('the figures of perf stat', () => {
     for (const cycles of [null, 0]) {
       assert.ok(perfRows({ ...perfStat, cycles }).every(({ perCycle }) => perCycle === ''))
     }
-    assert.match(cyclesText({ ...perfStat, cycles: null }), /not known/)
+    assert.match(cyclesText({ ...perfStat, cycles: null }), /unknown/)
     assert.equal(cyclesText(perfStat), '5 probe cycles completed during the capture')
   })
 

@@ -12,7 +12,7 @@ test('what is made from the record is made again', async () => {
   await renderCapture(record, folder.path)
   assert.match(
     await readFile(join(folder.path, 'report.md'), 'utf8'),
-    /^## swimbench: Counters of 127/,
+    /^## swimbench: Counters for 127/,
   )
 })
 

@@ -34,7 +34,7 @@ describe('a node is told', () => {
     }))
     assert.match(
       textsOf({ ...view, frames })[1] ?? '',
-      /; ran turbofan 75\.0 %, interpreted 25\.0 % /,
+      /tier: turbofan 75\.0 %, interpreted 25\.0 % /,
     )
   })
 

@@ -12,8 +12,7 @@ import {
 describe('a file', () => {
   const names = {
     'file:///srv/swimbench/agent/protocol/swim.ts': 'agent/protocol/swim.ts',
-    '/opt/lib/node_modules/swimbench/dist/agent/main.js':
-      'node_modules/swimbench/dist/agent/main.js',
+    '/opt/lib/node_modules/swimbench/dist/agent/main.js': 'agent/main.js',
     '/srv/dist/agent/wire/codec.js': 'agent/wire/codec.js',
     '/srv/node_modules/a/node_modules/koffi/index.js': 'node_modules/koffi/index.js',
     'node:internal/timers': 'node:internal/timers',

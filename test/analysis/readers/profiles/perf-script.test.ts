@@ -182,7 +182,7 @@ describe('the text of perf script', () => {
 
   test('may be anything: what is no sample is counted', () => {
     const { problems, threads } = only('# captured on: x\nnonsense\n\t 12 f (x)\n')
-    assert.deepEqual(problems, [{ what: 'lines that are no part of a sample', count: 2 }])
+    assert.deepEqual(problems, [{ what: 'unrecognized lines', count: 2 }])
     assert.deepEqual(threads, [])
     assert.deepEqual(
       parse('').map(({ kind }) => kind),

@@ -8,7 +8,7 @@ import { sampleProfile } from '../../../support/sample-profile.ts'
 describe('the document of a capture', () => {
   test('says what was watched, by what, and for how long', () => {
     const { title, about, verdict } = captureDocument(samplePerfStat())
-    assert.equal(title, 'Counters of 127.0.0.1:9000')
+    assert.equal(title, 'Counters for 127.0.0.1:9000')
     assert.deepEqual(about, [
       '20261123-021949-perf-stat-ab12',
       'pid 50, started by swimbench',
@@ -43,7 +43,7 @@ describe('the document of a capture', () => {
         target: { pid: 7, address: null, command: 'node x.js', startedByUs: false },
       }),
     )
-    assert.equal(document.title, 'Counters of process 7')
+    assert.equal(document.title, 'Counters for process 7')
     assert.equal(document.about[1], 'pid 7: node x.js')
     assert.deepEqual(document.verdict, {
       tone: 'attention',
@@ -56,7 +56,7 @@ describe('the document of a capture', () => {
     const { perfStat: _, ...rest } = samplePerfStat()
     const clinic = { view: 'doctor', page: 'agent.clinic-doctor.html' } as const
     const document = captureDocument({ ...rest, kind: 'clinic', clinic })
-    assert.equal(document.title, 'doctor of 127.0.0.1:9000, by clinic')
+    assert.equal(document.title, 'clinic doctor for 127.0.0.1:9000')
     assert.deepEqual(outlineOf(document), ['cost'])
   })
 })

@@ -9,7 +9,7 @@ describe('where a profile saw the time go', () => {
 
   test('opens with who was busy', () => {
     assert.equal(partIn(profile, 'time-wall').title, 'Wall-clock time')
-    assert.match(saidIn(profile), /^Wall-clock time: 944 samples of 2 threads, 44\.0 ms busy\.$/m)
+    assert.match(saidIn(profile), /^Wall-clock time: 944 samples, 44\.0 ms busy\.$/m)
     assert.deepEqual(rowsIn(profile, 'Threads'), [
       ['protocol (12)', '940', '40.0 ms', '900 ms'],
       ['main (11)', '4', '4.00 ms', '0 s'],
@@ -32,7 +32,7 @@ describe('where a profile saw the time go', () => {
   test('says so when there was nothing but waiting', () => {
     const idle = sampleProfileReport('protocol-1;wait (agent/transport/linux/epoll.ts:45) 7')
     const blocks = profileBlocks(idle)
-    assert.match(saidIn({ blocks }), /Nothing but waiting was seen\./)
+    assert.match(saidIn({ blocks }), /idle in every sample\./)
     assert.deepEqual(partIds({ blocks }), ['time-wall'])
   })
 })

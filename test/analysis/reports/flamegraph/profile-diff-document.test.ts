@@ -29,7 +29,7 @@ test('a difference says what grew, what shrank, and what chance may have done', 
   assert.deepEqual(rowsIn(document, 'Functions that shrank'), [
     ['f', 'agent/wire/codec.ts', '50.0 %', '40.0 %', '−10.0 %', '50.0 %', '40.0 %', sure],
   ])
-  assert.match(saidIn(document), /Two runs of the same build differ by more/)
+  assert.match(saidIn(document), /Run-to-run variation/)
 })
 
 test('what may be chance stands back', () => {

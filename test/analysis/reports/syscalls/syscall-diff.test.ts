@@ -45,6 +45,6 @@ describe('two captures side by side', () => {
   })
 
   test('are never more than two captures', () => {
-    assert.match(saidIn(document), /One capture each/)
+    assert.match(saidIn(document), /one capture per side/)
   })
 })

@@ -35,12 +35,9 @@ describe('the document of captured system calls', () => {
     ])
     assert.match(numberIn(document, 'Calls per probe cycle'), /^3\.00 /)
     assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs \(95 % CI: /)
-    assert.match(numberIn(document, 'RTT while watched'), /^3\.00 × \(100 µs without strace/)
-    assert.match(numberIn(document, 'CPU while watched'), /^4\.00 × \(1\.00 % without strace/)
-    assert.match(
-      warningsIn(document).join('\n'),
-      /^under strace every call stops the process twice/m,
-    )
+    assert.match(numberIn(document, 'RTT while traced'), /^3\.00 × \(100 µs without strace/)
+    assert.match(numberIn(document, 'CPU while traced'), /^4\.00 × \(1\.00 % without strace/)
+    assert.match(warningsIn(document).join('\n'), /^strace stops the process twice/m)
   })
 
   test('of a capture that does not say how long calls took has no times, and no zeros for them', () => {
@@ -55,7 +52,7 @@ describe('the document of captured system calls', () => {
   test('tells what became of the cycles, and what agents say of the same', () => {
     const told = saidIn(partIn(document, 'protocol'))
     assert.match(told, /^40 pings sent: 40 acked, 0 unanswered\. A cycle takes 3\.00 calls/)
-    assert.match(told, /For the 40 cycles of which the agent told its own RTT, its p50 is 120 µs/)
+    assert.match(told, /40 cycles .* p50 of 120 µs/)
     assert.deepEqual(rowsIn(document, 'Calls in an average probe cycle')[0], [
       'sendto',
       '1.00',
@@ -74,7 +71,7 @@ describe('the document of captured system calls', () => {
   test('accounts for every line, and shows those that it could not read', () => {
     assert.match(
       saidIn(partIn(document, 'capture')),
-      /203 lines = 200 calls \+ 1 signal \+ 0 exits \+ 1 notice \+ 0 continuations \+ 1 unrecognized; 2 calls had no end/,
+      /203 lines = 200 calls \+ 1 signal \+ 0 exits \+ 1 notice \+ 0 continuations \+ 1 unrecognized; 2 calls unfinished/,
     )
     assert.deepEqual(rowsIn(document, 'Unrecognized lines'), [['7', 'what is this?']])
   })

@@ -38,7 +38,7 @@ describe('the flags of flamegraph', () => {
   })
 
   for (const [argv, message] of [
-    [['--join', '127.0.0.1:9000'], /--join needs the address/],
+    [['--join', '127.0.0.1:9000'], /--join needs an address/],
     [['--duration', '0'], /--duration must be above zero/],
     [['--duration', '1h'], /at most 10m/],
   ] as const) {

@@ -22,6 +22,8 @@ describe('the flags of trace-syscalls', () => {
     assert.deepEqual(await options(), {
       request: { address: ':9000' },
       join: [],
+      nodes: 4,
+      probeIntervalMs: undefined,
       keyFile: undefined,
       tool: 'auto',
       calls: NETWORK_CALLS,
@@ -45,7 +47,7 @@ describe('the flags of trace-syscalls', () => {
       (error) =>
         error instanceof UserError &&
         error.exitCode === 2 &&
-        /no system call "recvmsgg"/.test(error.message) &&
+        /unknown system call "recvmsgg"/.test(error.message) &&
         /Did you mean recvmsg\?/.test(error.suggestion ?? ''),
     )
     assert.throws(() => callFilterFrom(''), UserError)

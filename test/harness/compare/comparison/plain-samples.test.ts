@@ -100,7 +100,7 @@ describe('plain samples', () => {
     )
     assert.equal(side.runs.length, 2)
     assert.equal(problems.length, 7)
-    assert.match(problems[0] ?? '', /a\.txt: line 2 is no number: x$/)
+    assert.match(problems[0] ?? '', /a\.txt: line 2 is not a number: x$/)
     assert.match(problems[5] ?? '', /a\.txt: 4 more like these$/)
     assert.match(problems[6] ?? '', /b\.txt: it is empty$/)
   })
@@ -108,7 +108,7 @@ describe('plain samples', () => {
   test('without a number are refused, with the first reason', async () => {
     await assert.rejects(
       readFrom({ 'a.txt': 'a\nb\n' }, 'main=a.txt'),
-      refusing(/^there is no number in/, /line 1 is no number: a/),
+      refusing(/^there is no number in/, /line 1 is not a number: a/),
     )
   })
 

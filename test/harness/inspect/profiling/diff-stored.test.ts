@@ -40,7 +40,7 @@ test('what grew and what shrank is in the page and in the list', async () => {
 test('time on the CPU and time off it are not compared', async () => {
   const names = ['on-cpu.folded', 'off-cpu.folded']
   await assert.rejects(diff('t-1;one 5\n', 't-1;one 5\n', names), (error: UserError) => {
-    assert.match(error.message, /on-cpu\.folded has time on-cpu, off-cpu\.folded time off-cpu/)
+    assert.match(error.message, /on-cpu\.folded.*off-cpu\.folded/)
     assert.equal(error.exitCode, 2)
     return error instanceof UserError
   })

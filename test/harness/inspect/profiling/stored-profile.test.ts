@@ -60,7 +60,7 @@ test('what holds no stacks is refused, and it is said what would do', async () =
     ['c.png', 'x'],
   ] as const) {
     await assert.rejects(read(name, text), (error: UserError) => {
-      assert.match(error.suggestion ?? '', /Name a capture/)
+      assert.match(error.suggestion ?? '', /\.cpuprofile/)
       return error instanceof UserError
     })
   }

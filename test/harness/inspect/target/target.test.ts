@@ -12,6 +12,7 @@ import {
 import { findProgram, runCommand } from '../../../../harness/machine/command.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
+import { readProcess } from '../../../../harness/machine/process-info.ts'
 import { startAgent } from '../../../support/agent-child.ts'
 import { networkMissing } from '../../../support/network-missing.ts'
 import { holdSocket } from '../../../support/socket-holder.ts'
@@ -119,7 +120,7 @@ describe('the owner of an address', async () => {
   }, async (t) => {
     const { pid, port } = await holdSocket(t)
     const byAddress = await asNobody({ address: `:${port}` })
-    assert.match(byAddress, /^127\.0\.0\.1:\d+ \(udp\) is bound by a process of user 0 that/)
+    assert.match(byAddress, /^127\.0\.0\.1:\d+ \(udp\) is bound by a process of user 0,/)
     assert.match(byAddress, /\nRun this as that user or as root \(sudo\)\.$/)
     const byPid = await asNobody({ pid })
     assert.match(byPid, /^no permission to inspect process \d+, which belongs to user 0\n/)
@@ -192,13 +193,9 @@ describe('a process by its id', () => {
     const parent = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'ignore'] })
     t.after(() => parent.kill('SIGKILL'))
     const [pid] = await once(createInterface({ input: parent.stdout }), 'line')
-    const isZombie = async () => {
-      const { message } = await refusal(openTarget({ pid: Number(pid) }, NO_START)).catch(() => ({
-        message: '',
-      }))
-      return /has ended already/.test(message)
-    }
-    while (!(await isZombie())) await new Promise((resolve) => setImmediate(resolve))
+    while (readProcess(Number(pid))?.isZombie === false)
+      await new Promise((resolve) => setImmediate(resolve))
+    assert.match((await refusal(openTarget({ pid: Number(pid) }, NO_START))).message, /exited/)
   })
 })
 
@@ -213,7 +210,7 @@ test('what is no address is refused, with how one is written', async (t) => {
     ':9000\u001b[2J',
   ]) {
     const { message, suggestion, exitCode } = await refusal(open(t, { address }))
-    assert.match(message, /is no address$/)
+    assert.match(message, /is not a valid address$/)
     assert.ok(!message.includes('\u001b'))
     assert.match(suggestion ?? '', /:9000/)
     assert.equal(exitCode, 2)
@@ -257,7 +254,7 @@ describe('where nothing is bound', () => {
     const [port, nobody] = await takePorts('127.0.0.1', 0, 2)
     const start = { ...NO_START, join: [`127.0.0.1:${nobody}`], protocol: HASTY }
     const { message } = await refusal(openTarget({ address: `:${port}` }, start))
-    assert.match(message, /ended at once \(exit code 1: .*no seed answered/)
+    assert.match(message, /exited during start-up \(exit code 1: .*no seed answered/)
   })
 
   test('an interruption while it starts ends it', async () => {

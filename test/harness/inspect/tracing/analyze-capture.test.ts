@@ -45,10 +45,7 @@ test('what is no capture is refused, with how to make one', async () => {
     '------ ----------- ----------- --------- --------- ----------------',
     '100.00    0.000010          10         1           read',
   ]
-  assert.match(
-    await refusal('c.txt', table.join('\n')),
-    /table of strace -c, .* Leave out -c: strace/,
-  )
+  assert.match(await refusal('c.txt', table.join('\n')), /strace -c .* without -c: strace/)
 })
 
 test('a run has what its tool saw, and nothing where no tool watched', async () => {

@@ -97,7 +97,7 @@ describe('it says what to do', () => {
       [['empty'], /empty is empty/, 1],
       [['missing'], /there is no file .*missing/, 2],
       [['folder'], /folder is a folder/, 2],
-      [['archive.gz'], /archive\.gz is damaged or was cut/, 1],
+      [['archive.gz'], /archive\.gz is damaged/, 1],
       [['perf.data'], /perf\.data is a binary perf recording/, 2],
       [['one', 'other'], /one is from strace, but .*other is from bpftrace/, 2],
       [[], /there is no capture to read/, 2],

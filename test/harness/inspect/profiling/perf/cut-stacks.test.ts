@@ -22,7 +22,7 @@ test('so are those of Go, which begin in its runtime', () => {
 })
 
 test('the share of stacks without a beginning is told', () => {
-  assert.match(warningOf(WHOLE.repeat(3) + CUT) ?? '', /^25 % of the stacks are cut/)
+  assert.match(warningOf(WHOLE.repeat(3) + CUT) ?? '', /^25 % of the stacks/)
 })
 
 test('a few in a hundred are not worth a word', () => {

@@ -1,0 +1,45 @@
+/** A new agent has peers to probe. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Target } from '../../../../harness/inspect/target/target.ts'
+import { openTargetOrCluster } from '../../../../harness/inspect/target/target-or-cluster.ts'
+import { takePorts } from '../../../../harness/machine/ports.ts'
+
+const OPTIONS = {
+  request: {},
+  join: [],
+  nodes: 2,
+  probeIntervalMs: 50,
+  signal: new AbortController().signal,
+}
+
+async function freeAddress(): Promise<string> {
+  return `:${(await takePorts('127.0.0.1', 0, 1))[0]}`
+}
+
+async function getsAcks({ agent }: Target): Promise<boolean> {
+  for (let attempt = 0; attempt < 200; attempt++) {
+    if ((await agent?.report())?.counters.probesAcked) return true
+    await sleep(50)
+  }
+  return false
+}
+
+test('a free address gets an agent with peers', async () => {
+  const address = await freeAddress()
+  await using target = await openTargetOrCluster({ ...OPTIONS, request: { address } })
+  assert.equal(target.address, `127.0.0.1${address}`)
+  assert.ok(await getsAcks(target))
+})
+
+test('--join finds the generated key of a local cluster', async () => {
+  await using seed = await openTargetOrCluster({ ...OPTIONS, nodes: 1 })
+  await using target = await openTargetOrCluster({
+    ...OPTIONS,
+    request: { address: await freeAddress() },
+    join: [seed.address ?? ''],
+  })
+  assert.equal(target.cluster, undefined)
+  assert.ok(await getsAcks(target))
+})
