@@ -1,3 +1,5 @@
+/** Lets `--join` work against `swimbench cluster`, which generates a new key file each time. */
+import { isAbsolute } from 'node:path'
 import { UserError } from '../../machine/errors.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { findByAddress } from './find-process.ts'
