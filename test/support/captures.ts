@@ -108,7 +108,7 @@ export async function observed(
   const observations: Observation[] = []
   const captures = files.map((file, index) => ({
     name: `${index}.pcap`,
-    open: () => inPieces(file, chunkBytes),
+    open: () => Array.from(inPieces(file, chunkBytes), (piece) => Buffer.from(piece)),
   }))
   const [coverage] = await readCaptures(captures, {
     keys,

@@ -10,8 +10,11 @@ type Totals = {
   readonly skipped: Readonly<Record<string, number>>
   readonly hasKeys: boolean
   readonly isOneSided: boolean
+  readonly saturatedS: number
 }
 
+/** A burst of joins or events drains sooner. */
+const SATURATED_S = 30
 const CAPTURE_ADVICE =
   'Capture the gossip port on a member: tcpdump -i any -w gossip.pcap "port PORT or icmp"'
 /** A smaller share of undecodable packets is stray traffic. */
@@ -21,7 +24,7 @@ export function captureWarnings(
   captures: readonly NamedSummary[],
   totals: Totals,
 ): CoverageWarning[] {
-  const { understood, skipped, hasKeys, isOneSided } = totals
+  const { understood, skipped, hasKeys, isOneSided, saturatedS } = totals
   const {
     truncated = 0,
     encrypted = 0,
@@ -61,7 +64,13 @@ export function captureWarnings(
       "Sort the capture with Wireshark's reordercap.",
     )
   }
-  if (isOneSided) {
+  if (saturatedS >= SATURATED_S) {
+    warn(
+      `gossip was full of application messages for ${formatDuration(saturatedS)}; packets cannot show whether queues overflowed`,
+      'Search the logs for "queue depth" and "queue full".',
+    )
+  }
+  if (isOneSided && truncated === 0) {
     warn(
       'most acks have no matching ping: the capture may have only one direction',
       'Capture without src, dst or -Q filters.',

@@ -17,6 +17,7 @@ import type { Ping } from './ping.ts'
 import { probeEvidence } from './probe-evidence.ts'
 import { type ProbeListener, ProbeTracker } from './probe-tracker.ts'
 import { Rejections } from './rejections.ts'
+import { Saturation } from './saturation.ts'
 
 /** A decoded datagram between two members. */
 export type Datagram = Delivery & { readonly decoded: Decoded; readonly sizeBytes: number }
@@ -30,6 +31,7 @@ const MDNS_PORT = 5353
 
 export class PacketObserver {
   readonly counts = new PacketCounts()
+  readonly saturation = new Saturation()
   readonly probes: ProbeTracker
   readonly members: MemberTable
   readonly #decoders: readonly Decoder[]
@@ -104,6 +106,7 @@ export class PacketObserver {
     }
     const isTruncated = packet.payload.length < packet.length
     this.counts.datagram(datagram.decoded, datagram.decoder, isTruncated)
+    this.saturation.add(datagram.decoded, packet.length, seen.sentNs)
     const first = datagram.decoded.messages[0]
     if (first?.kind === 'ping' && first.source !== undefined) {
       const sender = this.#advertise(packet.from, first.source.address, seen)

@@ -77,7 +77,7 @@ export class PacketPipeline implements FrameSink {
   }
 
   coverage(captures: readonly NamedSummary[]): SourceCoverage {
-    const { counts, probes } = this.observer
+    const { counts, probes, saturation } = this.observer
     const { understood, ...rest } = counts.packets
     const skipped: Record<string, number> = {}
     for (const byReason of [rest, ...captures.map((capture) => capture.skipped)]) {
@@ -90,6 +90,7 @@ export class PacketPipeline implements FrameSink {
       skipped,
       hasKeys: this.#options.hasKeys,
       isOneSided: probes.isOneSided,
+      saturatedS: saturation.longestS,
     }
     return {
       source: captures.length === 1 ? (this.#names[0] ?? '') : plural(captures.length, 'capture'),

@@ -34,6 +34,8 @@ export type Message =
 export type Decoded = {
   /** Empty for application data. */
   readonly messages: readonly Message[]
+  /** How many messages belong to the application, such as Serf's events. */
+  readonly applicationMessages?: number
   /** Why some or all of the input could not be read. */
   readonly problem?: string | undefined
   readonly label?: string | undefined

@@ -47,7 +47,15 @@ export class MemberlistDecoder implements Decoder {
     const { messages, problem } = readPlaintext(plaintext ?? body)
     const isOpaque = messages.length === 0 && mayBeCiphertext(body)
     const encryption = plaintext ? 'decrypted' : isOpaque ? 'undecryptable' : undefined
-    return { messages: this.#translate(messages, to), problem, label: labelText(label), encryption }
+    const translated = this.#translate(messages, to)
+    const applicationMessages = messages.length - translated.length
+    return {
+      messages: translated,
+      applicationMessages,
+      problem,
+      label: labelText(label),
+      encryption,
+    }
   }
 
   stream(bytes: Uint8Array, { request, isComplete }: StreamContext): ReturnType<Decoder['stream']> {
@@ -94,6 +102,8 @@ export class MemberlistDecoder implements Decoder {
 
   #translate(wire: readonly (MemberlistMessage | StreamMessage)[], to: string): Message[] {
     for (const message of wire) this.#learnNames(message, to)
+    const only = wire.length === 1 ? wire[0] : undefined
+    if (only?.kind === 'ping' || only?.kind === 'ack') return [only]
     const messages: Message[] = []
     for (const message of wire) {
       switch (message.kind) {

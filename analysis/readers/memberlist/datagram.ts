@@ -28,6 +28,10 @@ export function readPlaintext(bytes: Uint8Array): MemberlistDatagram {
 }
 
 function readParts(datagram: Uint8Array): MemberlistDatagram {
+  if (datagram[0] !== TYPES.compound && datagram[0] !== TYPES.compressed) {
+    const read = readMessage(datagram)
+    return typeof read === 'string' ? { messages: [], problem: read } : { messages: [read] }
+  }
   const messages: MemberlistMessage[] = []
   const problems: string[] = []
   let room = UNPACKED_BYTES_MAX

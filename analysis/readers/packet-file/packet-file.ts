@@ -61,7 +61,17 @@ export class PacketFileParser {
   }
 
   push(piece: Uint8Array): void {
-    if (this.#damage !== undefined) return
+    // Completing the pending packet first avoids copying the whole piece.
+    const hasHeader = this.#kind === 'pcap' && this.#rest.length >= PACKET_HEADER_BYTES
+    const missing = hasHeader
+      ? PACKET_HEADER_BYTES + viewOf(this.#rest).getUint32(8, this.#isLittle) - this.#rest.length
+      : 0
+    if (missing > 0) this.#parse(piece.subarray(0, missing))
+    this.#parse(missing > 0 ? piece.subarray(missing) : piece)
+  }
+
+  #parse(piece: Uint8Array): void {
+    if (this.#damage !== undefined || piece.length === 0) return
     const bytes = this.#rest.length === 0 ? piece : concatenate([this.#rest, piece])
     const view = viewOf(bytes)
     let at = 0

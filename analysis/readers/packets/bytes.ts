@@ -16,14 +16,20 @@ export function uint32(bytes: Uint8Array, at: number): number {
   return uint16(bytes, at) * 0x10000 + uint16(bytes, at + 2)
 }
 
-/** One step of FNV-1a. */
+/** One step of a multiplicative hash. */
 export function mix(hash: number, value: number): number {
-  return Math.imul(hash ^ value, 0x01000193)
+  const product = Math.imul(hash ^ value, 0x9e3779b1)
+  return product ^ (product >>> 15)
 }
 
 export function hashBytes(bytes: Uint8Array, start: number, end: number): number {
-  let hash = 0x811c9dc5 | 0
-  for (let at = start; at < end; at++) hash = mix(hash, bytes[at] as number)
+  let hash = end - start
+  let at = start
+  for (; at + 4 <= end; at += 4) {
+    const low = (bytes[at] as number) | ((bytes[at + 1] as number) << 8)
+    hash = mix(hash, low | ((bytes[at + 2] as number) << 16) | ((bytes[at + 3] as number) << 24))
+  }
+  for (; at < end; at++) hash = mix(hash, bytes[at] as number)
   return hash
 }
 
@@ -38,7 +44,7 @@ export function concatenate(parts: readonly Uint8Array[]): Uint8Array {
 }
 
 type Format = (bytes: Uint8Array, start: number, end: number) => string
-const CACHE_SLOTS = 4096
+const CACHE_SLOTS = 16_384
 const CACHED_BYTES_MAX = 256
 
 /** Caches a conversion to text: a capture repeats a few names and addresses millions of times. */

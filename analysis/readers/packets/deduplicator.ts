@@ -14,7 +14,7 @@ type Held = {
   readonly capture: number
   readonly frame: number
   readonly key: number
-  /** The previous packet with the same key. */
+  /** The previous packet in the same slot. */
   older: Held | undefined
 }
 
@@ -23,6 +23,8 @@ const HOLD_NS = 500e6
 /** Shorter than a gossip interval or a TCP retransmission timeout, after which the same bytes are really sent again. */
 const SAME_CAPTURE_NS = 20e6
 const HELD_MAX = 50_000
+/** A chained hash table: a Map is slow when every entry is deleted soon. */
+const SLOTS = 65_536
 const CANDIDATES_MAX = 16
 
 /** Hashes the fields that routers and NAT leave unchanged into a non-negative 30-bit integer. */
@@ -40,20 +42,20 @@ export function hasIdentifier({ ipId, sequence, acknowledged }: Packet): boolean
 export class Deduplicator {
   readonly #emit: (packet: Packet, sighting: Sighting) => void
   readonly #queue = new Queue<Held>()
-  readonly #newest = new Map<number, Held>()
+  readonly #newest = new Array<Held | undefined>(SLOTS)
 
   constructor(emit: (packet: Packet, sighting: Sighting) => void) {
     this.#emit = emit
   }
 
-  /** Takes packets in time order. Returns false for a copy. */
+  /** Takes packets roughly in time order. Returns false for a copy. */
   add(packet: Packet, atNs: number, capture: number, frame: number): boolean {
     this.advance(atNs)
     const key = fingerprint(packet)
-    const older = this.#newest.get(key)
+    const older = this.#newest[key % SLOTS]
     let candidate = older
     for (let tried = 0; candidate !== undefined && tried < CANDIDATES_MAX; tried++) {
-      if (isCopy(candidate, packet, atNs, capture)) {
+      if (candidate.key === key && isCopy(candidate, packet, atNs, capture)) {
         merge(candidate, packet, atNs)
         return false
       }
@@ -69,23 +71,27 @@ export class Deduplicator {
       key,
       older,
     }
-    this.#newest.set(key, held)
-    this.#queue.push(held)
+    this.#newest[key % SLOTS] = held
+    this.#queue.insert(held, isEarlier)
     return true
   }
 
   /** Emits the packets that have waited long enough. Returns the time up to which all have been emitted. */
   advance(nowNs: number): number {
     for (let held = this.#queue.first; held !== undefined; held = this.#queue.first) {
-      if (Math.abs(nowNs - held.sentNs) <= HOLD_NS && this.#queue.length < HELD_MAX) break
+      if (nowNs - held.sentNs <= HOLD_NS && this.#queue.length < HELD_MAX) break
       this.#queue.dropFirst()
-      if (this.#newest.get(held.key) === held) this.#newest.delete(held.key)
+      if (this.#newest[held.key % SLOTS] === held) this.#newest[held.key % SLOTS] = undefined
       held.older = undefined
       const { packet, sentNs, arrivesNs, capture, frame, inside } = held
       this.#emit(packet, { sentNs, arrivesNs, capture, frame, inside })
     }
     return nowNs - HOLD_NS
   }
+}
+
+function isEarlier(one: Held, other: Held): boolean {
+  return one.sentNs < other.sentNs
 }
 
 function isCopy(held: Held, packet: Packet, atNs: number, capture: number): boolean {

@@ -2,6 +2,7 @@
  * Merges captures into one stream in time order. A first pass finds each capture's time span and clock offset. The
  * second keeps open only the captures that overlap.
  */
+import { PacketFileParser } from '../packet-file/packet-file.ts'
 import { type Capture, CaptureReader, type CaptureSummary, type Frame } from './capture-reader.ts'
 import { ClockSample, clockOffsets } from './clock-offsets.ts'
 
@@ -10,7 +11,9 @@ export type Section = {
   readonly capture: number
   readonly firstFrame: number
   lastFrame: number
-  readonly fromS: number
+  fromS: number
+  /** False for a file whose frames are in no order. */
+  isSorted: boolean
   /** The seconds by which its clock is ahead. */
   offsetS: number
 }
@@ -24,12 +27,21 @@ export interface FrameSink {
 /** Frames from different interfaces or queues are out of order by less than this. */
 export const BACKWARD_JUMP_S = 1
 const SECTIONS_PER_CAPTURE_MAX = 32
+/** Frames in no order are sorted in memory, this many at a time. */
+const SORTED_FRAMES_MAX = 500_000
 const GAP_S = 10
 
 export async function mergeCaptures(
   captures: readonly Capture[],
   sink: FrameSink,
 ): Promise<{ readonly summaries: CaptureSummary[]; readonly sections: Section[] }> {
+  const [only] = captures
+  if (only && captures.length === 1 && (await isInOrder(only))) {
+    const reader = new CaptureReader()
+    for await (const chunk of only.open())
+      for (const frame of reader.push(chunk)) sink.add(frame, frame.atS, 0)
+    return { summaries: [reader.summary()], sections: [] }
+  }
   const { summaries, sections } = await survey(captures)
   const waiting = sections
     .map((section) => new Cursor(captures[section.capture] as Capture, section))
@@ -52,33 +64,67 @@ export async function mergeCaptures(
   return { summaries, sections }
 }
 
+/** Much cheaper than a survey, because it reads only timestamps. */
+async function isInOrder(capture: Capture): Promise<boolean> {
+  const order = { latestS: 0, isKept: true }
+  const parser = new PacketFileParser(({ atS }) => {
+    order.isKept &&= atS >= order.latestS - BACKWARD_JUMP_S
+    order.latestS = Math.max(order.latestS, atS)
+  })
+  for await (const { buffer, byteOffset, length } of capture.open()) {
+    parser.push(new Uint8Array(buffer, byteOffset, length))
+    if (!order.isKept) break
+  }
+  return order.isKept
+}
+
+type Sampled = Section & { readonly sample: ClockSample }
+
+async function sectionsOf(
+  source: Capture,
+  capture: number,
+  reader: CaptureReader,
+): Promise<Sampled[]> {
+  const sections: Sampled[] = []
+  const open = (firstFrame: number, fromS: number): Sampled => ({
+    capture,
+    firstFrame,
+    lastFrame: firstFrame,
+    fromS,
+    isSorted: true,
+    offsetS: 0,
+    sample: new ClockSample(),
+  })
+  const whole = { ...open(1, Infinity), isSorted: false }
+  let [latestS, frames, reordered] = [Infinity, 0, 0]
+  for await (const chunk of source.open()) {
+    for (const frame of reader.push(chunk)) {
+      const { atS, number } = frame
+      if (atS < latestS - BACKWARD_JUMP_S && sections.length <= SECTIONS_PER_CAPTURE_MAX) {
+        sections.push(open(number, atS))
+        latestS = atS
+      }
+      frames += 1
+      if (atS < latestS) reordered += 1
+      latestS = Math.max(latestS, atS)
+      whole.fromS = Math.min(whole.fromS, atS)
+      whole.lastFrame = number
+      const section = sections.at(-1) as Sampled
+      section.lastFrame = number
+      section.sample.add(frame)
+    }
+  }
+  const isUnordered =
+    sections.length > SECTIONS_PER_CAPTURE_MAX || (sections.length > 1 && reordered > frames / 2)
+  return isUnordered ? [whole] : sections
+}
+
 async function survey(captures: readonly Capture[]): ReturnType<typeof mergeCaptures> {
   const summaries: CaptureSummary[] = []
-  const sections: (Section & { readonly sample: ClockSample })[] = []
-  for (const [capture, source] of captures.entries()) {
+  const sections: Sampled[] = []
+  for (const [index, capture] of captures.entries()) {
     const reader = new CaptureReader()
-    const limit = sections.length + SECTIONS_PER_CAPTURE_MAX
-    let section: (typeof sections)[number] | undefined
-    let lastS = 0
-    for await (const chunk of source.open()) {
-      for (const frame of reader.push(chunk)) {
-        const { atS, number } = frame
-        if (!section || (atS < lastS - BACKWARD_JUMP_S && sections.length < limit)) {
-          section = {
-            capture,
-            firstFrame: number,
-            lastFrame: number,
-            fromS: atS,
-            offsetS: 0,
-            sample: new ClockSample(),
-          }
-          sections.push(section)
-        }
-        section.lastFrame = number
-        section.sample.add(frame)
-        lastS = atS
-      }
-    }
+    sections.push(...(await sectionsOf(capture, index, reader)))
     summaries.push(reader.summary())
   }
   const offsets = clockOffsets(sections.map(({ sample }) => sample))
@@ -100,7 +146,8 @@ class Cursor {
 
   constructor(capture: Capture, section: Section) {
     this.#section = section
-    this.#batches = batchesOf(capture, section)
+    const batches = batchesOf(capture, section)
+    this.#batches = section.isSorted ? batches : sorted(batches)
   }
 
   /** The corrected time of the next frame. */
@@ -127,6 +174,16 @@ class Cursor {
   async close(): Promise<void> {
     await this.#batches.return()
   }
+}
+
+async function* sorted(batches: AsyncIterable<Frame[]>): AsyncGenerator<Frame[], void> {
+  const frames: Frame[] = []
+  const take = () => frames.splice(0).sort((one, other) => one.atS - other.atS)
+  for await (const batch of batches) {
+    for (const frame of batch) frames.push(frame)
+    if (frames.length >= SORTED_FRAMES_MAX) yield take()
+  }
+  if (frames.length > 0) yield take()
 }
 
 async function* batchesOf(

@@ -1,5 +1,7 @@
 /** A first-in, first-out queue. `Array.shift` takes linear time on long arrays. */
 
+const OVERTAKEN_MAX = 256
+
 export class Queue<Item> {
   #items: Item[] = []
   #head = 0
@@ -14,6 +16,16 @@ export class Queue<Item> {
 
   push(item: Item): void {
     this.#items.push(item)
+  }
+
+  /** Like `push`, but moves the item ahead of those that it precedes, by a bounded distance. */
+  insert(item: Item, precedes: (item: Item, other: Item) => boolean): void {
+    const items = this.#items
+    const limit = Math.max(this.#head, items.length - OVERTAKEN_MAX)
+    let at = items.length
+    for (; at > limit && precedes(item, items[at - 1] as Item); at--)
+      items[at] = items[at - 1] as Item
+    items[at] = item
   }
 
   dropFirst(): void {

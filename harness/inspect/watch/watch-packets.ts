@@ -37,7 +37,7 @@ const TICK_MS = 1000
 /** tcpdump delivers packets up to a second late. */
 const DELIVERY_TICKS = 2
 const FIRST_PACKET_TICKS = 10
-const OBSERVATIONS_MAX = 200_000
+export const OBSERVATIONS_MAX = 200_000
 
 /** Runs until `signal` aborts. */
 export async function watchPackets(options: WatchOptions): Promise<Watched> {
@@ -46,7 +46,7 @@ export async function watchPackets(options: WatchOptions): Promise<Watched> {
   const watchers: Watcher[] = [display, { onObservation: (observation) => store.add(observation) }]
   const capture = openCapture(port, keys, watchers)
   if (spectator !== undefined) {
-    const source = new WatchedSource(capture, port)
+    const source = new WatchedSource(capture, port, store)
     watchers.push(source)
     spectator.enter(source, signal)
   }

@@ -1,4 +1,6 @@
 /** Presents a live capture to the live page. */
+import { diagnose } from '../../../analysis/diagnosis/diagnose.ts'
+import type { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'
 import type { LiveCapture } from '../../../analysis/diagnosis/packets/live-capture.ts'
 import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observer.ts'
 import {
@@ -23,6 +25,7 @@ const CHANGES_MAX = 2 ** 16
 export class WatchedSource implements LiveSource, Watcher {
   readonly #capture: LiveCapture
   readonly #port: number
+  readonly #store: ObservationStore
   readonly #probes = new ProbeSample(LIVE_PROBES_MAX)
   readonly #unanswered = new UnansweredLog()
   readonly #changes: ViewChange[] = []
@@ -30,7 +33,8 @@ export class WatchedSource implements LiveSource, Watcher {
   /** Pairs of prober and target. A quiet cluster sends no updates, but a member probes only peers that it counts in. */
   readonly #probed = new RecentMap<string, 'alive'>(CHANGES_MAX)
 
-  constructor(capture: LiveCapture, port: number) {
+  constructor(capture: LiveCapture, port: number, store: ObservationStore) {
+    this.#store = store
     this.#capture = capture
     this.#port = port
   }
@@ -66,6 +70,7 @@ export class WatchedSource implements LiveSource, Watcher {
     return {
       title: `Port ${this.#port}, from its packets`,
       isPartial: true,
+      diagnosis: diagnose(this.#store, [this.#capture.coverage()]),
       durationS: this.nowS(),
       members: members.map(([address, status]) => ({
         address,

@@ -37,7 +37,8 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
     )
   }
   record.warnings = [
-    ...recordWarnings(record),
+    // For a cluster that never formed, these would only bury the reason.
+    ...(measurement.beganAtNs === undefined ? [] : recordWarnings(record)),
     ...facts.warnings,
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...packetsLeftOut(facts.networkUsage),

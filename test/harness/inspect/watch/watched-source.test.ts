@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { ObservationStore } from '../../../../analysis/diagnosis/observation-store.ts'
 import { openCapture } from '../../../../harness/inspect/watch/watch-packets.ts'
 import { WatchedSource } from '../../../../harness/inspect/watch/watched-source.ts'
 import type { Watcher } from '../../../../harness/inspect/watch/watcher.ts'
@@ -9,7 +10,7 @@ import { addressOf, failure, probe, udp } from '../../../support/gossip-traffic.
 test("a member's view covers only the peers that it probes or gossips about", () => {
   const watchers: Watcher[] = []
   const capture = openCapture(7946, [], watchers)
-  const source = new WatchedSource(capture, 7946)
+  const source = new WatchedSource(capture, 7946, new ObservationStore())
   watchers.push(source)
   capture.push(
     pcap([...probe(0, 1, 2, 1), ...probe(1, 1, 3, 2), udp(2, 2, 3, failure('suspect', 3, 2, 1))]),

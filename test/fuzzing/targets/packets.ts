@@ -1,0 +1,91 @@
+/** The packet pipeline from a capture's bytes to observations, and memberlist's TCP messages. */
+import assert from 'node:assert/strict'
+import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
+import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
+import { openCapture } from '../../../harness/inspect/watch/watch-packets.ts'
+import {
+  captureFixture,
+  fragments,
+  packetsOf,
+  pcap,
+  pcapng,
+  TUNNELS,
+} from '../../support/captures.ts'
+import {
+  alive,
+  failure,
+  join,
+  labelled,
+  message,
+  ping,
+  pingRequest,
+  probe,
+  tcp,
+  udp,
+} from '../../support/gossip-traffic.ts'
+import { datagram } from '../../support/memberlist-datagrams.ts'
+import { target } from '../target.ts'
+
+const KEY = Buffer.alloc(16)
+const REAL = packetsOf(captureFixture('crash-and-pause'))
+const GOSSIP = [
+  ...tcp(0, 1, 2, join(1), join(2)),
+  ...probe(1, 1, 2, 1),
+  ...[pingRequest(3, 1), failure('suspect', 3, 1, 1), alive(3, 2)].map((bytes) =>
+    udp(2, 1, 2, bytes),
+  ),
+]
+
+export const packetPipeline = target({
+  samples: [
+    pcap(REAL.slice(0, 14)),
+    pcap(REAL.filter(({ bytes }) => bytes[9] === 1).slice(0, 3)),
+    pcap(packetsOf(captureFixture('label-encrypted')).slice(0, 20)),
+    pcapng(GOSSIP),
+    pcap(
+      GOSSIP.flatMap(({ atS, bytes }) =>
+        fragments(bytes, 64).map((part) => ({ atS, bytes: part })),
+      ),
+    ),
+    ...Object.values(TUNNELS).map((wrap) =>
+      pcap(GOSSIP.map(({ atS, bytes }) => ({ atS, bytes: wrap(bytes) }))),
+    ),
+  ],
+  read(input) {
+    const observations: Observation[] = []
+    const capture = openCapture(7946, [KEY], [{ onObservation: (one) => observations.push(one) }])
+    capture.push(input)
+    capture.pipeline.flush()
+    return { observations, coverage: capture.coverage() }
+  },
+  holds({ observations, coverage: { read, understood, skipped } }) {
+    assert.equal(
+      Object.values(skipped).reduce((sum, count) => sum + count, understood),
+      read,
+    )
+    for (const { atS, ref } of observations)
+      assert.ok(Number.isFinite(atS) && (ref.packet ?? Infinity) <= read)
+  },
+})
+
+export const memberlistStream = target({
+  samples: [
+    labelled(
+      'blue',
+      join(1, { Meta: message(0xff, { dc: 'a' }), Vsn: Buffer.of(1, 5, 2, 2, 5, 5) }),
+    ),
+    message(13, { Error: 'no installed keys could decrypt the message' }),
+    datagram('compressed'),
+    Buffer.from([1, 10, ...Buffer.from('10.0.0.1:1'), ...ping(1, 2, 3), ...KEY]),
+    // A compressed state sync.
+    ...REAL.slice(3, 4).map(({ bytes }) => bytes.subarray(52)),
+  ],
+  read: (input) => new MemberlistDecoder().stream(input, { request: undefined, isComplete: true }),
+  holds(decoded) {
+    for (const one of typeof decoded === 'object' ? decoded.messages : []) {
+      if ('sequence' in one) assert.ok(Number.isSafeInteger(one.sequence))
+      if (one.kind === 'state-sync')
+        assert.ok(one.members.every(({ incarnation }) => Number.isSafeInteger(incarnation)))
+    }
+  },
+})
