@@ -5,13 +5,13 @@ let timer: ReturnType<typeof setInterval> | undefined
 export function countDownFrom(remainingS: number | undefined): void {
   clearInterval(timer)
   if (label === null || remainingS === undefined) return
-  const endsAtMs = performance.now() + remainingS * 1000
+  let seconds = Math.ceil(remainingS)
   const tick = () => {
-    const seconds = Math.max(0, Math.ceil((endsAtMs - performance.now()) / 1000))
     label.textContent = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} left`
+    seconds = Math.max(0, seconds - 1)
   }
   tick()
-  timer = setInterval(tick, 250)
+  timer = setInterval(tick, 1000)
 }
 
 export function showFinishing(): void {

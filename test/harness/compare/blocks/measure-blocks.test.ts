@@ -92,7 +92,7 @@ describe('a measurement in blocks', () => {
       observer.notes.join('\n'),
       /against .*: 2 blocks of two runs of 300 ms, about .*seed 5/,
     )
-    assert.match(observer.notes.join('\n'), /warm up/)
+    assert.match(observer.notes.join('\n'), /Warming up/)
     assert.deepEqual(await readMeasuredBlocks(measured.folder), measured)
     assert.ok(existsSync(join(base.path, 'traces', measured.id, 'block-01-base', 'events.jsonl')))
     const { runs, broken } = await listRuns(join(base.path, 'results'))
@@ -188,6 +188,6 @@ describe('a measurement in blocks', () => {
       measure({ candidate: repository.shas[2] }, observer),
       /uses version 7 of the agent contract, but this swimbench uses version 1/,
     )
-    assert.doesNotMatch(observer.notes.join('\n'), /warm up/)
+    assert.doesNotMatch(observer.notes.join('\n'), /Warming up/)
   })
 })
