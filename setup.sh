@@ -25,7 +25,7 @@ TEST_TOOLS=(
   "ssh openssh-client multi-host tests"
   "/usr/sbin/sshd openssh-server multi-host tests"
   "tcsh tcsh multi-host tests"
-  "promtool promtool tests of the alerting rules"
+  "promtool prometheus tests of the alerting rules"
   "/usr/sbin/slurmctld slurm-wlm multi-host tests"
   "munge munge multi-host tests"
 )

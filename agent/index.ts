@@ -1,7 +1,8 @@
-/** What the agent offers to those who embed it or drive it. */
+/** The public API of `swimbench/agent`. Every export is a compatibility promise: see docs/compatibility.md. */
 
 export { type BareEcho, openBareEcho } from './bare-rtt/echo.ts'
 export { type BareProbes, probeBareRtt } from './bare-rtt/prober.ts'
+export * from './compat/d7fabc1.ts'
 export type { AgentCommand, AgentEvent, AgentTotals } from './contract.ts'
 export { CONTRACT_VERSION } from './contract.ts'
 export { agentEntry } from './entry.ts'

@@ -56,10 +56,14 @@ export function writeUpdate(writer: Writer, update: MemberUpdate, self: Address)
 }
 
 /** Undefined when the bytes are not an update; the reader is then where it found that out. */
-export function readUpdate(reader: Reader, sender: Address): MemberUpdate | undefined {
+export function readUpdate(
+  reader: Reader,
+  sender: Address,
+  incarnationOf: typeof readIncarnation = readIncarnation,
+): MemberUpdate | undefined {
   const head = reader.byte()
   const member = readAddress(reader, (head >> 4) & 3, sender)
-  const incarnation = readIncarnation(reader)
+  const incarnation = incarnationOf(reader)
   const by = (head & HAS_ACCUSER) === 0 ? '' : readAddress(reader, (head >> 6) & 3, sender)
   const metadata = (head & HAS_METADATA) === 0 ? '' : readMetadata(reader)
   const status = STATUSES[head & 3]
