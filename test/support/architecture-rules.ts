@@ -3,7 +3,7 @@
  * names the offenders; beside it stands the smallest tree that breaks it, so that no rule can rot
  * into one that never fails.
  */
-import { join, normalize } from 'node:path/posix'
+import { circlesIn, relativeImports } from './import-graph.ts'
 import { importsOf, modulesIn, type SourceTree, withoutComments } from './source-tree.ts'
 
 export type Rule = {
@@ -59,13 +59,6 @@ const READS_PROCESS = `(?<![\\w.'"\`])process\\.${OF_PROCESS}\\w*`
 const FREE_TESTS =
   /^test\/(?:architecture\.test|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
 
-/** `folder/a.ts imports folder/b.ts`, resolved, for every relative import. */
-function relativeImports(path: string, text: string): string[] {
-  return importsOf(text)
-    .filter((specifier) => specifier.startsWith('.'))
-    .map((specifier) => normalize(join(path, '..', specifier)))
-}
-
 function importing(
   tree: SourceTree,
   folders: readonly string[],
@@ -89,24 +82,6 @@ function containing(modules: readonly (readonly [string, string])[], pattern: Re
 /** 0 is the top floor; −1 is no wing at all. */
 function floorOf(folder: string, wing: string): number {
   return WINGS[folder]?.indexOf(wing) ?? -1
-}
-
-/** One circle for each import that closes one, walking from file to file in the order of their names. */
-function circlesIn(tree: SourceTree): string[] {
-  const modules = new Map(modulesIn(tree, ...LAYERS).sort())
-  const done = new Set<string>()
-  const circles: string[] = []
-  const visit = (path: string, way: readonly string[]) => {
-    const met = way.indexOf(path)
-    if (met >= 0) circles.push([...way.slice(met), path].join(' → '))
-    if (met >= 0 || done.has(path)) return
-    for (const target of relativeImports(path, modules.get(path) ?? '')) {
-      visit(target, [...way, path])
-    }
-    done.add(path)
-  }
-  for (const path of modules.keys()) visit(path, [])
-  return circles
 }
 
 export const RULES: readonly Rule[] = [
@@ -166,7 +141,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     sentence: 'no files import each other in a circle, not even types',
-    offenders: circlesIn,
+    offenders: (tree) => circlesIn(tree, LAYERS),
     broken: {
       'agent/a.ts': "import type { B } from './b.ts'",
       'agent/b.ts': "import { c } from './c.ts'",
