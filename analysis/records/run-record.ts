@@ -146,12 +146,16 @@ const agentRecord = z.object({
       received: z.record(z.string(), traffic),
       /** Datagrams and streams that were no messages, by reason. */
       malformed: z.record(z.string(), count),
+      /** Failed sends, by error code. */
+      sendErrors: z.record(z.string(), count).exactOptional(),
     })
     .nullable(),
   /** Of the agent's process; agents that share a process show the same. Cores: 1 is one core kept busy. */
   cpuCores: z.number().nullable(),
   rssBytes: count.nullable(),
   selfRefutations: toldCount,
+  /** Acks that matched no probe. */
+  acksStray: count.exactOptional(),
   localHealthMax: toldCount,
 })
 
