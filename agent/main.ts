@@ -25,10 +25,7 @@ const DRAIN_MS_MAX = 1000
  * To check: `node --trace-memory-reducer agent/main.ts --bind 127.0.0.1:0 --ignore-stdin` must not print
  * "started GC" within four minutes.
  *
- * V8's compilers are left as they are. Without the middle one (`--no-maglev`), round trips were up to a tenth
- * shorter, but the protocol thread took a quarter more CPU time.
- * To check: set that flag here, too, then
- * `swimbench compare HEAD --probe-interval 1s --primary rtt.p50,cpu.perAgent`.
+ * Flags that work only on Node's command line are in `process/node-flags.ts`.
  */
 setFlagsFromString('--memory-reducer-gc-count=0')
 
