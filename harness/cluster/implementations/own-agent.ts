@@ -1,18 +1,11 @@
 /** Our own agent, of this build or another one. */
 import { agentEntry } from '../../../agent/entry.ts'
+import { agentNodeFlags } from '../../../agent/process/node-flags.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
 
-/**
- * For processes with several agents. Joining makes much garbage; V8 widens its heap for that and does not give
- * the room back, which was a third of all memory.
- * To check: `npm run bench:rtt -- --part many` ("memory of all processes"), with and without the flag.
- */
-const CROWD_NODE_FLAGS = ['--max-semi-space-size=8']
-
-const DAY_MS = 86_400_000
 const ALL_SETTINGS = Object.keys(PRESETS.default) as Setting[]
 
 export const swimbench: Implementation = {
@@ -32,7 +25,7 @@ export function ownAgent(build?: CommandLine & { readonly cwd?: string }): Membe
     settings: ALL_SETTINGS,
     decoder: () => swimbenchDecoder,
     start(member) {
-      const nodeFlags = member.addresses.length === 1 ? [] : CROWD_NODE_FLAGS
+      const nodeFlags = agentNodeFlags(member.addresses.length, member.protocol.probeIntervalMs)
       const { args, ...rest } = build ?? {
         file: process.execPath,
         args: [...nodeFlags, agentEntry()],
