@@ -178,6 +178,11 @@ export class Identities {
       for (const label of labels) this.#members.set(label, member)
       this.#aliases.set(member, aliases)
     }
+    // For a member without a name, the label of its log is what a reader recognizes.
+    for (const [label, id] of this.#writers) {
+      if (isGeneratedId(id) && !this.#parents.has(label) && parseAddress(this.memberOf(id)))
+        this.#aliases.get(this.memberOf(id))?.unshift(label)
+    }
     for (const [address, claims] of this.#claims) {
       for (const member of new Set([...claims.keys()].map((name) => this.memberOf(name)))) {
         if (this.#members.get(address) !== member) append(this.#aliases, member, address)

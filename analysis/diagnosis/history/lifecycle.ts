@@ -18,7 +18,8 @@ type Absence = { readonly reports: Event[]; end: Event | undefined }
 
 export class Lifecycle {
   /** Departures that could be failures or graceful leaves. */
-  readonly unclear: Event[] = []
+  readonly unclear: readonly Event[]
+  readonly #unclear: Absence[] = []
   readonly #history: History
   readonly #planned = new Map<string, Span[]>()
   readonly #failures = new Set<Event>()
@@ -34,6 +35,9 @@ export class Lifecycle {
       const inLoop = new Set(looping.flat())
       for (const one of absences) this.#judge(member, one, inLoop.has(one.reports[0] as Event))
     }
+    this.unclear = isRollingRestart(this.#unclear)
+      ? []
+      : this.#unclear.flatMap(({ reports }) => reports.slice(0, 1))
   }
 
   /** Whether the member had been stopped on purpose at that time. */
@@ -53,7 +57,7 @@ export class Lifecycle {
       for (const report of only(absence.reports, 'membership:gone')) this.#failures.add(report)
       return
     }
-    if (kind === 'unclear') this.unclear.push(first)
+    if (kind === 'unclear') this.#unclear.push(absence)
     const span = { fromS: first.atS, toS: absence.end?.atS ?? Number.POSITIVE_INFINITY }
     append(this.#planned, member, widened(span, SETTLE_S))
   }
@@ -94,6 +98,20 @@ export class Lifecycle {
     // A process that has left does not come back with the id that it generated at its start.
     return isGeneratedId(oldId ?? '') ? 'failure' : 'unclear'
   }
+}
+
+/** Several members were away once each, one after the other, without being suspected. */
+function isRollingRestart(absences: readonly Absence[]): boolean {
+  const turns = absences
+    .map(({ reports, end }) => ({ gone: reports[0] as Event, end }))
+    .sort((one, other) => one.gone.atS - other.gone.atS)
+  return (
+    turns.length >= 2 &&
+    new Set(turns.map(({ gone }) => gone.subject)).size === turns.length &&
+    turns.every(
+      ({ end }, index) => end !== undefined && end.atS <= (turns[index + 1]?.gone.atS ?? end.atS),
+    )
+  )
 }
 
 function absencesOf(member: string, events: readonly Event[]): Absence[] {

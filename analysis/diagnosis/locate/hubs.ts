@@ -2,7 +2,15 @@
  * Finds the few members that failures have in common. A faulty member fails with all the peers that the input
  * can show, while a healthy one fails only with the faulty ones.
  */
-import { append, byTime, compareText, spanOf } from '../history/events.ts'
+import {
+  append,
+  byTime,
+  compareText,
+  hasPurpose,
+  only,
+  peersIn,
+  spanOf,
+} from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
 
@@ -58,20 +66,27 @@ export class HubFinder {
     const draws = Math.max(links.size, total / 3)
     const expected = visible * (1 - (1 - 1 / visible) ** draws)
     const spread = Math.min(1, peers / expected)
-    const isCoincidence = blamed === 0 && links.size === 2 && visible > 2
-    const [only] = links.size === 1 ? links.values() : []
+    // Two members that fall silent are more common than one that misses exactly two of its peers.
+    const isCoincidence =
+      blamed === 0 &&
+      links.size === 2 &&
+      visible > 2 &&
+      [...links.values()].every((own) => own.some(({ signal }) => signal === 'suspicion'))
+    const [link] = links.size === 1 ? links.values() : []
     const isDoubtful =
-      isCoincidence || (only !== undefined && this.#connectsElsewhere(member, only))
+      isCoincidence || (link !== undefined && this.#connectsElsewhere(member, link))
     return total * spread ** 2 * (isDoubtful ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
   }
 
   /** Whether the member's other TCP connections worked while those on one link failed. */
   #connectsElsewhere(member: string, failures: readonly Event[]): boolean {
     if (!failures.every(({ traits }) => traits.kind === 'stream')) return false
+    // Every member starts syncs regularly, so its own log would have a failed one too.
+    const isOnlyTarget = failures.every((one) => one.subject === member && hasPurpose(one, 'sync'))
+    if (isOnlyTarget && this.#history.writers.has(member)) return true
     const { fromS, toS } = spanOf(failures)
-    return this.#history
-      .of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
-      .some(({ signal }) => signal === 'stream:ok')
+    const around = this.#history.of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
+    return peersIn(failures.concat(only(around, 'stream:ok')), member).size > 1
   }
 
   /** With how many peers the input would show a failure of this member. */

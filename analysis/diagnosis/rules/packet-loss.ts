@@ -1,5 +1,6 @@
 /** Some packets to or from a member are lost, so failed and successful probes alternate. */
-import { MISSED_PINGS, only } from '../history/events.ts'
+import { durationOf, isRestart } from '../history/episodes.ts'
+import { during, MISSED_PINGS, only, widened } from '../history/events.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Rule } from './rule.ts'
 
@@ -12,11 +13,20 @@ export const packetLoss: Rule = {
   cause: 'packet-loss',
   classify(trouble) {
     const { symptoms, missRate, isCorroborated } = trouble
+    if (isMostlyInOutages(trouble)) return undefined
     const isLossy = missRate === undefined ? recoversByOtherPaths(trouble) : alternates(trouble)
     const evidence = only(symptoms, 'suspicion', ...MISSED_PINGS)
     const isCertain = isCorroborated && evidence.length >= CERTAIN_FAILURES_MIN
     return isLossy ? { isCertain, evidence } : undefined
   },
+}
+
+/** Loss makes probes fail all the time, not only around deaths. */
+function isMostlyInOutages({ symptoms, outages }: Trouble): boolean {
+  const missed = only(symptoms, ...MISSED_PINGS)
+  const inside = new Set(outages.flatMap((one) => during(missed, widened(durationOf(one), 3))))
+  const hasRestarted = outages.some(({ end }) => end !== undefined && isRestart(end))
+  return inside.size > (hasRestarted ? 0.5 : 0.9) * missed.length
 }
 
 function alternates({ probes, outages, blackouts, missRate = 0 }: Trouble): boolean {

@@ -41,11 +41,13 @@ function answersSlowly({ probes }: Trouble): boolean {
 }
 
 /** The kernel completes TCP handshakes for a process that does not run. */
-function acceptsWithoutAnswering({ inbound }: Trouble): boolean {
+function acceptsWithoutAnswering({ inbound, outages }: Trouble): boolean {
   const accepted = only(inbound, 'stream:stalled').length
   const probes = only(inbound, 'probe:no-direct-ack').length
   const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
   const timeouts = only(inbound, 'stream:connect-timeout').length
+  // Packet loss stalls a connection now and then too.
+  if (outages.length === 0 && accepted < 2) return false
   return accepted > timeouts && accepted * 2 >= Math.max(probes, suspicions.length)
 }
 

@@ -2,7 +2,7 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { peersIn, spanOf } from '../../diagnosis/history/events.ts'
 import { parseAddress } from '../../diagnosis/history/labels.ts'
-import type { Cause, Finding } from '../../diagnosis/model/finding.ts'
+import type { Finding } from '../../diagnosis/model/finding.ts'
 import { CAUSE_TEXTS, type TextContext, VARIANT_TEXTS } from './cause-texts.ts'
 import { countsText, namesText } from './evidence-text.ts'
 import { settingsOf } from './product-settings.ts'
@@ -15,9 +15,6 @@ export type FindingText = {
   readonly confirm: string
   readonly fix: string
 }
-
-/** A single failing link does not show at which end these are. */
-const LINK_CAUSES: readonly Cause[] = ['tcp-blocked', 'mtu']
 
 export function describeFinding(finding: Finding, diagnosis: Diagnosis): FindingText {
   const { cause, variant, isCertain, evidence } = finding
@@ -40,9 +37,13 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
   }
 }
 
-function caveatOf({ cause, member, symptoms }: Finding): string {
+/** Failed connections on a single link do not show which end is at fault. */
+function caveatOf({ member, symptoms }: Finding): string {
   const [peer, ...others] = peersIn(symptoms, member)
-  const isOneLink = LINK_CAUSES.includes(cause) && peer !== undefined && others.length === 0
+  const isOneLink =
+    symptoms.every(({ traits }) => traits.kind === 'stream') &&
+    peer !== undefined &&
+    others.length === 0
   return isOneLink ? `unconfirmed: the fault could also be at ${peer}` : 'unconfirmed'
 }
 

@@ -1,5 +1,6 @@
 /** Resolves `--at` and `--member` against a diagnosis. */
 import type { Diagnosis } from '../../../analysis/diagnosis/diagnose.ts'
+import { hostOf } from '../../../analysis/diagnosis/history/labels.ts'
 import { namesText } from '../../../analysis/reports/diagnosis/evidence-text.ts'
 import { parseDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -36,6 +37,10 @@ export function parseAt(text: string, { clock, suspicions, history }: Diagnosis)
 export function resolveMember(name: string, { history, members }: Diagnosis): string {
   const member = history.identities.memberOf(name)
   if (history.of(member).length > 0) return member
+  const [onHost, ...others] = members.filter((one) =>
+    [one, ...history.identities.aliasesOf(one)].some((label) => hostOf(label) === name),
+  )
+  if (onHost !== undefined && others.length === 0) return onHost
   throw new UserError(`there is no member ${name} in the input`, {
     suggestion: `Members: ${namesText(members) || 'none'}.`,
     exitCode: 2,
