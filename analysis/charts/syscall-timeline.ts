@@ -4,6 +4,7 @@ import { printableStrings } from '../figures/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
 import type { BusiestMoment } from '../records/syscall-report.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
+import { titledOption } from './axis-titles.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
 
@@ -44,24 +45,27 @@ export function syscallTimeline(foreign: BusiestMoment | null): Chart | undefine
     id: 'syscall-timeline',
     title: 'System calls in the busiest interval',
     summary: summaryOf(moment),
-    heightPx: 84 + threads.length * ROW_PX,
-    option: baseOption({
-      legend: {
-        ...legend(looks.map(({ label }) => ({ name: label }))),
-        show: true,
-        selectedMode: false,
+    heightPx: 108 + threads.length * ROW_PX,
+    option: titledOption(
+      { x: 'Time since the start of the interval', y: 'Thread' },
+      {
+        legend: {
+          ...legend(looks.map(({ label }) => ({ name: label }))),
+          show: true,
+          selectedMode: false,
+        },
+        tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
+        xAxis: timeAxis(0, moment.lengthS),
+        yAxis: {
+          type: 'category',
+          data: threads,
+          inverse: true,
+          ...axisLook(),
+          splitLine: { show: false },
+        },
+        series: looks.map((look) => seriesOf(look, moment)),
       },
-      tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
-      xAxis: timeAxis(0, moment.lengthS),
-      yAxis: {
-        type: 'category',
-        data: threads,
-        inverse: true,
-        ...axisLook(),
-        splitLine: { show: false },
-      },
-      series: looks.map((look) => seriesOf(look, moment)),
-    }),
+    ),
     table: {
       columns: ['time', 'thread', 'call', 'message', 'duration'],
       rows: moment.bars.map((bar) => [

@@ -1,5 +1,6 @@
 /** Splits `perf stat` output into runs (`--append` writes several) and makes sure that nothing counts twice. */
 import { linesOf } from '../../records/text-lines.ts'
+import { Uncoloured } from '../uncoloured.ts'
 import {
   type CounterLine,
   parseCsvOrJsonLine,
@@ -44,8 +45,10 @@ export function splitRuns(text: string): {
   const runs = [run]
   const skipped: string[] = []
   let isInTable = false
-  for (const line of linesOf(text)) {
-    const trimmed = line.trim()
+  // On a terminal, perf colours its metrics.
+  const plain = new TextDecoder().decode(new Uncoloured().read(new TextEncoder().encode(text)))
+  for (const line of linesOf(plain)) {
+    const trimmed = line.trim().replace(/\s+/g, ' ')
     const [, seconds, clock] = TIME.exec(trimmed) ?? []
     isInTable ||= TABLE_START.test(trimmed)
     if (RUN_START.test(trimmed)) {

@@ -18,6 +18,7 @@ function table(clock: string, switches: string, elapsed = '2.000000000'): string
 
 const FORMATS: readonly (readonly [name: string, text: string, wallS: number | null])[] = [
   ['an English table', table('1,234.50 msec task-clock', '5,678'), 2],
+  ['terminal colours', table('1234.50 msec task-clock', '\x1b[31m5678\x1b[m'), 2],
   ['a German table', table('1.234,50 msec task-clock', '5.678', '2,000000000'), 2],
   ['a French table', table('1\u202f234,50 msec task-clock', '5\u202f678'), 2],
   ['a unit after the event', table('1234.500000  task-clock (msec)', '5678'), 2],
