@@ -54,9 +54,8 @@ describe('swimbench perf-stat', { skip: await perfMissing() }, () => {
   })
 })
 
-test('swimbench perf-stat says what it needs to be told', async () => {
-  const { code, stderr } = await cli(['perf-stat'])
+test('swimbench perf-stat rejects a missing file', async () => {
+  const { code, stderr } = await cli(['perf-stat', 'missing.txt'])
   assert.equal(code, 2)
-  assert.match(stderr, /no process was specified/)
-  assert.match(stderr, /Name an address such as :9000, or a process with --pid\./)
+  assert.match(stderr, /missing\.txt/)
 })

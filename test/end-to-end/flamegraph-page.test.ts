@@ -78,7 +78,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
       assert.match((await chosen.textContent()) ?? '', /^protocol/)
       for (const place of ['agent/protocol/', 'agent/transport/linux/']) {
         await page.getByLabel('Search').fill(place)
-        assert.match(await page.locator('#matched').innerText(), /^\d.* % in \d+ functions? /)
+        assert.match(await page.locator('#matched').innerText(), /^\d.* % in \d+ functions?,/)
         await page.keyboard.press('Enter')
         assert.ok((await page.locator('#told').innerText()).includes(place))
         assert.ok((await page.locator('#told strong').innerText()).length > 2)
@@ -179,7 +179,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
     const idle = profileFrom({ 'protocol;(idle)': 10 }, { kind: 'wall' })
     await open(pageOf(idle), DESKTOP, async (page) => {
-      assert.ok(await page.getByText('did nothing but wait').isVisible())
+      assert.ok(await page.getByText('idle in every sample').isVisible())
       assert.match(await told(page), /^protocol total 10\.0 ms/)
     })
   })
@@ -198,7 +198,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
       await tab('Off-CPU time').click()
       assert.match(await told(page), /^protocol total 5\.00 ms/)
       await tab(/^main/).click()
-      await page.getByLabel('Flames upward').check()
+      await page.getByLabel('Root at bottom').check()
       await graph(page).hover({ position: await at(page, 0, 0.5) })
       assert.match(await page.locator('#tooltip').innerText(), /^futex/)
     })
@@ -265,7 +265,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
       }
       t.diagnostic(`pointer to picture in ms: ${took.map(Math.round).join(', ')}`)
       await page.getByLabel('Search').fill('f77')
-      assert.match(await page.locator('#matched').innerText(), / in \d+ functions? /)
+      assert.match(await page.locator('#matched').innerText(), / in \d+ functions?,/)
     })
   })
 

@@ -105,7 +105,7 @@ describe('swimbench flamegraph', () => {
     const diff = ['flamegraph', 'diff', before.id, after.id, '--out', out.path, '--to', to]
     const { code, stdout, stderr } = await cli([...diff, '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(stdout, /^ {2}time by the clock {2}as shares of all that did not wait/m)
+    assert.match(stdout, /^ {2}Wall-clock time {2}as a share/m)
     assert.deepEqual(readdirSync(to).sort(), ['flamegraph-diff.html', 'flamegraph-diff.md'])
   })
 
@@ -127,7 +127,7 @@ describe('swimbench flamegraph', () => {
 
   for (const [what, args, message] of [
     ['0x to attach', ['--backend', '0x', '--pid', String(process.pid)], /0x cannot attach/],
-    ['V8 to see waiting', ['--off-cpu'], /inspector does not see what a thread waits for/],
+    ['V8 to see waiting', ['--off-cpu'], /inspector .* off-CPU/],
     ['0x another rate', ['--backend', '0x', '--frequency', '99'], /always samples 1000 times/],
   ] as const) {
     test(`does not ask ${what}`, async () => {

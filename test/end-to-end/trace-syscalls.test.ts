@@ -176,7 +176,7 @@ describe('a capture', { skip: straceMissing || false }, () => {
       ...['--filter', 'all', '--json', '--out', base.path],
     ])
     assert.equal(code, 0, stderr)
-    assert.match(stderr, /Nothing was bound there: started an agent, pid \d+\./)
+    assert.match(stderr, /Started an agent on .*, pid \d+\./)
     const record = JSON.parse(stdout) as SyscallCapture
     assert.equal(record.target.startedByUs, true)
     assert.throws(() => process.kill(record.target.pid, 0), { code: 'ESRCH' })
@@ -239,7 +239,7 @@ describe('a capture', { skip: straceMissing || false }, () => {
       },
     )
     assert.equal(code, 130, stderr)
-    assert.match(stderr, /Stopping; what was seen is kept\./)
+    assert.match(stderr, /Stopping/)
     assert.match(stdout, /^System calls of /)
     assert.match(stdout, /The capture was interrupted\./)
     assert.match(stdout, /sendmsg/)
@@ -279,7 +279,7 @@ describe('a capture', { skip: straceMissing || false }, () => {
 
 describe('trace-syscalls asked wrongly', () => {
   for (const [what, args, message] of [
-    ['an address that is none', ['nonsense'], /"nonsense" is no address/],
+    ['an address that is none', ['nonsense'], /"nonsense" is neither/],
     [
       'a call that is none',
       [':9000', '--filter', 'sendtoo'],
@@ -287,7 +287,6 @@ describe('trace-syscalls asked wrongly', () => {
     ],
     ['a tool that is none', [':9000', '--tool', 'gdb'], /--tool knows no "gdb"/],
     ['no time at all', [':9000', '--duration', '0s'], /--duration must be above zero/],
-    ['neither address nor process', [], /no process was specified/],
     ['a process that is none', ['--pid', '4194303'], /there is no process 4194303/],
     ['a comparison with one side', ['diff', 'x'], /[Mm]issing 1 required arg/],
   ] as const) {

@@ -30,6 +30,8 @@ export class BpftraceParser implements CaptureParser {
   #turn = new Map<string, NotedCall>()
   /** The two before it: a bpftrace that is told to end may print one once more, after the last one. */
   #before: readonly ReadonlyMap<string, NotedCall>[] = []
+  /** One turn is held back: on exit, bpftrace prints its maps by name, so the later turn may come first. */
+  #held: readonly NotedCall[] = []
   #parity = ''
   #calls = 0
   #seen = 0
@@ -45,6 +47,8 @@ export class BpftraceParser implements CaptureParser {
   end(): ParseOutcome {
     for (const line of this.#lines.end()) this.#line(line)
     this.#endTurn()
+    this.#emit(this.#held)
+    this.#held = []
     // What it had no room for; zero when the capture was cut off before the last line.
     const lost = Math.max(0, this.#seen - this.#calls)
     return { ...this.#counter.outcome(), unfinished: 0, originS: 0, lost }
@@ -89,9 +93,16 @@ export class BpftraceParser implements CaptureParser {
   }
 
   #endTurn(): void {
-    const calls = [...this.#turn.values()].sort((one, other) => one.endNs - other.endNs)
-    this.#before = [this.#turn, ...this.#before.slice(0, 1)]
+    const turn = this.#turn
+    this.#before = [turn, ...this.#before.slice(0, 1)]
     this.#turn = new Map()
+    if (turn.size === 0) return
+    const calls = [...this.#held, ...turn.values()].sort((one, other) => one.endNs - other.endNs)
+    this.#held = calls.splice(-turn.size)
+    this.#emit(calls)
+  }
+
+  #emit(calls: readonly NotedCall[]): void {
     this.#calls += calls.length
     for (const call of calls) {
       const fd = call.fd()

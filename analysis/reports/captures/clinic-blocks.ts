@@ -37,7 +37,8 @@ export function clinicBlocks(conclusion: ClinicConclusion | undefined): Block[] 
     textOf(
       `clinic doctor ${CONCLUSIONS.get(category) ?? 'detected an issue that it cannot classify'}`,
       metrics && `flagged: ${metrics}`,
-      isOnlyLowCpu ? LOW_CPU : NEXT_STEPS.get(category),
+      flagged.includes('cpu') ? LOW_CPU : undefined,
+      isOnlyLowCpu ? undefined : NEXT_STEPS.get(category),
     ),
   ])
 }

@@ -165,3 +165,12 @@ describe('a capture of bpftrace', () => {
     )
   })
 })
+
+test('restores time order when bpftrace prints the last two turns swapped', () => {
+  const starts: number[] = []
+  const parser = new BpftraceParser({ call: ({ startNs }) => void starts.push(startNs) })
+  const line = (map: string, ns: number) => `@${map}[1, 1, 3, ${ns}, ${ns + 1}, 0, 5]: 1\n`
+  parser.push(Buffer.from(line('even', 10) + line('even', 30) + line('odd', 20) + line('odd', 25)))
+  parser.end()
+  assert.deepEqual(starts, [10, 20, 25, 30])
+})
