@@ -68,7 +68,7 @@ export function diffBlocks(
 }
 
 /** First what is called how often, then how long that takes. */
-function diffTable({ per, rows }: SyscallDiff): Table | undefined {
+export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
   const data = {
     columns: [
       'call',
@@ -100,7 +100,7 @@ function wordOf({ presence, calls }: CallDiff): Cell {
   return text === 'vanished' || text === 'fewer' ? { text, tone: 'good' } : { text, look: 'quiet' }
 }
 
-function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
+export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   const { per, units, calls, workS, rtt } = diff
   const unit = (count: number) =>
     per === 'cycle' ? plural(count, 'ping') : `${formatDuration(count)} long`

@@ -52,7 +52,7 @@ export function callTable({ bySyscall }: SyscallReport): Table | undefined {
         text: formatDuration(row.timing[key]),
         sortBy: row.timing[key] ?? -1,
       })),
-      spread.of(row),
+      { text: spread.of(row), look: 'code' },
       { text: errorsText(row), sortBy: failures(row) },
     ]),
     rowsShort: 6,

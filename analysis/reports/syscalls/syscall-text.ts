@@ -98,7 +98,7 @@ export function inferredText({ inferred }: SyscallReport): string | undefined {
 }
 
 /** `p50 250 µs (95 % CI: 240 µs … 260 µs), max 1.2 ms, 45 samples`. */
-function medianText({ count, p50S, maxS, intervals }: CallTiming): string {
+export function medianText({ count, p50S, maxS, intervals }: CallTiming): string {
   const median =
     p50S === null
       ? `p50 needs ${samplesNeeded(0.5)} samples`

@@ -3,6 +3,7 @@
  * that slows a member down may have others suspect it.
  */
 import { describeDatagram } from '../../../agent/wire/describe-datagram.ts'
+import { version1Describer } from '../../../agent/wire/describe-version-1.ts'
 import { formatCount, plural } from '../../../analysis/figures/format.ts'
 import type { SummaryOptions } from '../../../analysis/figures/syscalls/summarize.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
@@ -11,6 +12,7 @@ import { memberlistDescriber } from './describe-memberlist.ts'
 type Decode = NonNullable<SummaryOptions['decode']>
 
 export class DatagramWatch {
+  readonly #describeVersion1 = version1Describer()
   readonly #describeMemberlist = memberlistDescriber()
   readonly #watched: string | undefined
   readonly #doubts = { suspect: 0, dead: 0 }
@@ -22,7 +24,10 @@ export class DatagramWatch {
   }
 
   readonly decode: Decode = (bytes, sizeBytes) => {
-    const described = describeDatagram(bytes, sizeBytes) ?? this.#describeMemberlist(bytes)
+    const described =
+      describeDatagram(bytes, sizeBytes) ??
+      this.#describeVersion1(bytes, sizeBytes) ??
+      this.#describeMemberlist(bytes)
     if (described === undefined) return undefined
     this.#isSeen = true
     for (const { member, status } of described.updates) {

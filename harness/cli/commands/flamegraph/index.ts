@@ -28,7 +28,7 @@ export default class Flamegraph extends CaptureCommand {
     },
     {
       description: 'Profile a new agent that joins a running swimbench cluster',
-      command: '<%= config.bin %> flamegraph :9010 --join 127.0.0.1:9000 --probe-interval 2ms',
+      command: '<%= config.bin %> flamegraph :9010 --join 127.0.0.1:9000 --probe-interval 20ms',
     },
   ]
   static override args = targetArgs
