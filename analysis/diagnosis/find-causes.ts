@@ -48,8 +48,17 @@ export function findCauses(investigation: Investigation): Causes {
     .sort(
       (a, b) => b.symptoms.length - a.symptoms.length || compareText(`${a.member}`, `${b.member}`),
     )
+  const frequent = new Set(
+    unclassified
+      .flatMap((events) => burstsOf(events, AFTERMATH_S))
+      .filter(({ length }) => length >= SCATTERED_MIN)
+      .flat(),
+  )
   const rest = unclassified.flat().concat(investigation.open())
-  return { findings, unexplained: rest.filter(isSerious).sort(byTime) }
+  return {
+    findings,
+    unexplained: rest.filter((event) => isSerious(event) || frequent.has(event)).sort(byTime),
+  }
 }
 
 function detect(investigation: Investigation): Draft[] {

@@ -84,6 +84,8 @@ th[aria-sort=descending] button::after{content:"↓"}
 th[aria-sort=ascending] button::after{content:"↑"}
 .facts{display:grid;grid-template-columns:repeat(auto-fill,minmax(min(100%,19rem),1fr));gap:.1rem 2rem;margin:0 0 1.2rem;font-size:.88rem}
 .facts div{display:grid;grid-template-columns:minmax(7rem,2fr) 3fr;gap:.75rem;padding:.28rem 0;border-bottom:1px solid var(--grid)}
+.facts.sentences{grid-template-columns:1fr}
+.facts.sentences div{grid-template-columns:6rem minmax(0,1fr);overflow-wrap:anywhere}
 .facts dt{color:var(--muted)}
 .facts dd{margin:0;font-variant-numeric:tabular-nums}
 .cycles{margin:0;padding:0;list-style:none}

@@ -3,7 +3,7 @@ import { cycleAt, type ProbeOutcome } from '../../records/probe-table.ts'
 import type { UnansweredPing } from '../../records/unanswered-ping.ts'
 import { type Diagnosis, diagnose } from '../diagnose.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
-import type { ObservationSink } from '../model/observation.ts'
+import type { Observation, ObservationSink } from '../model/observation.ts'
 import { ObservationStore } from '../observation-store.ts'
 import type { Story } from './story.ts'
 
@@ -15,12 +15,14 @@ const OUTCOMES = {
 /** A member's own timestamp of a ping and that of its packet differ by less. */
 const SAME_PING_S = 0.05
 
-export function diagnoseStory(story: Story): Diagnosis {
+/** `errors`: observations from the members' logs, on the same clock. */
+export function diagnoseStory(story: Story, errors: readonly Observation[] = []): Diagnosis {
   const store = new ObservationStore()
   const observe: ObservationSink = (observation) => store.add(observation)
   observeViews(story, observe)
   observeProbes(story, observe)
   observeLoggedProbes(story, observe)
+  for (const error of errors) observe(error)
   const rows = story.changes.length + (story.probes?.table.length ?? 0)
   const coverage: SourceCoverage = {
     source: story.label,
@@ -30,12 +32,28 @@ export function diagnoseStory(story: Story): Diagnosis {
     skipped: {},
     products: [],
     unrecognized: [],
-    warnings: story.doubts.map((message) => ({ message, advice: null, isBlindSpot: true })),
+    warnings: [...story.doubts, ...unseenReturns(story)].map((message) => ({
+      message,
+      advice: null,
+      isBlindSpot: true,
+    })),
   }
   return {
     ...diagnose(store, [coverage]),
     clock: story.beganAtS === undefined ? 'utc' : 'relative',
   }
+}
+
+/** Warns of members that ran again after leaving, and that no peer saw alive afterwards. */
+function unseenReturns({ changes }: Story): string[] {
+  const [left, running] = [new Set<string>(), new Set<string>()]
+  for (const { agent, member, status } of changes) {
+    if (status === 'left') left.add(member)
+    if (status !== 'alive') continue
+    if (left.has(agent)) running.add(agent)
+    if (agent !== member && left.delete(member)) running.delete(member)
+  }
+  return [...running].map((member) => `${member} restarted, but no peer saw it rejoin`)
 }
 
 function observeViews({ changes, label, witnesses }: Story, observe: ObservationSink): void {

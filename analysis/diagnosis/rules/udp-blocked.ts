@@ -1,5 +1,5 @@
 /** UDP does not pass while TCP does. A blocked port fails every UDP probe; packet loss fails only some. */
-import { gapsOf, only, spanOf, widened } from '../history/events.ts'
+import { gapsOf, only, peersIn, spanOf, widened } from '../history/events.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
@@ -14,7 +14,9 @@ export const udpBlocked: Rule = {
     if (history.products.has('dskit')) return undefined
     const evidence = only(symptoms, 'probe:tcp-only')
     if (evidence.length === 0) {
-      return syncsWhileSilent(trouble) ? { isCertain: false, evidence: symptoms } : undefined
+      return syncsWhileSilent(trouble) || isOnlyAnsweredOtherwise(trouble)
+        ? { isCertain: false, evidence: symptoms }
+        : undefined
     }
     // The TCP fallback prevents suspicions, unless TCP suffers too.
     const isTcpLossy = only(symptoms, 'suspicion').length * 3 > evidence.length
@@ -51,6 +53,17 @@ function failsEveryRound(overTcp: readonly Event[], { symptoms, history }: Troub
   const quantile = (share: number): number => rounds[Math.floor(share * rounds.length)] ?? 0
   // Evenly spaced failures mean a longer probe interval than the default; loss is random.
   return quantile(0.75) <= 2 || (rounds.length > 1 && quantile(0.9) <= 1.5 * quantile(0.1))
+}
+
+/** Run tables count an ack over TCP as indirect. If no peer gets a direct ack, no relay does either. */
+function isOnlyAnsweredOtherwise({ member, inbound, missRate = 0 }: Trouble): boolean {
+  const answered = only(inbound, 'probe:indirect').filter(({ value }) => value === undefined)
+  return (
+    missRate > 0.95 &&
+    answered.length * 2 > inbound.length &&
+    answered.length >= CERTAIN_PROBES_MIN &&
+    peersIn(answered, member).size > 1
+  )
 }
 
 /** Without a TCP fallback, the member misses all probes and still answers state syncs. */

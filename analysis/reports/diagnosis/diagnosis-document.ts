@@ -38,6 +38,10 @@ export type DocumentOptions = {
 }
 
 const WARNINGS_SHORT = 5
+const NO_TRACE: Verdict = {
+  tone: 'attention',
+  text: 'The injected faults caused no failure that the run recorded.',
+}
 
 export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { label, member, atS, again, details = {}, faults = [], extras = [] } = options
@@ -54,7 +58,10 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
   return {
     command: 'explain',
     title: `${plural(members.length, 'member')} and ${plural(suspicions.length, 'suspicion')} in ${label}`,
-    verdict: verdictOf(findings[0], diagnosis, member),
+    verdict:
+      status === 'healthy' && faults.length > 0
+        ? NO_TRACE
+        : verdictOf(findings[0], diagnosis, member),
     about: [],
     blocks: presentOf<Block>([
       reason?.advice ? { kind: 'text', text: reason.advice } : undefined,
@@ -123,7 +130,7 @@ function coverageText(diagnosis: Diagnosis): string {
   const used = `Used ${amounts.join(' and ')} ${spanText(history.span.fromS, history.span.toS, diagnosis)}`
   const { size } = history.writers
   const logs =
-    size > 0 && size < members.length
+    diagnosis.clock !== 'relative' && size > 0 && size < members.length
       ? ` The logs come from ${size} of ${plural(members.length, 'member')}.`
       : ''
   return `${used.trimEnd()}.${logs}`

@@ -1,5 +1,6 @@
 /** What only the HTML page shows: a lane per member, and which member reaches which. */
 import { memberLanesChart } from '../../charts/member-lanes.ts'
+import { shortNames } from '../../charts/short-names.ts'
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { hasPurpose, MISSED_PINGS } from '../../diagnosis/history/events.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
@@ -89,5 +90,8 @@ function matrix(
     ]
   })
   if (rows.every((row) => row.slice(1).every((cell) => cell === '·'))) return undefined
-  return tableOf(`Reachability: ${protocol}`, { columns: [protocol, ...members], rows })
+  return tableOf(`Reachability: ${protocol}`, {
+    columns: [protocol, ...members.map(shortNames(members))],
+    rows,
+  })
 }

@@ -94,5 +94,8 @@ function numberHtml({ label, value, note, alarming }: HeadlineNumber): Html {
 }
 
 function factsHtml(facts: readonly Fact[]): Html {
-  return html`<dl class="facts">${facts.map(([name, text]) => html`<div><dt>${name}</dt><dd>${unbroken(text)}</dd></div>`)}</dl>`
+  // Sentences need the full width; short values fit in columns.
+  const length = facts.reduce((sum, [, text]) => sum + text.length, 0)
+  const classes = length > 50 * facts.length ? 'facts sentences' : 'facts'
+  return html`<dl class="${classes}">${facts.map(([name, text]) => html`<div><dt>${name}</dt><dd>${unbroken(text)}</dd></div>`)}</dl>`
 }

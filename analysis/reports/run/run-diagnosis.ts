@@ -23,7 +23,16 @@ export function runDiagnosis(record: RunRecord, tables: RunTables): Block[] {
     const { text, evidence } = describeFinding(finding, diagnosis)
     return { text, notes: [evidence] }
   })
-  if (findings.length === 0) items.push({ text: 'Probes and membership changes show no fault.' })
+  if (findings.length === 0)
+    items.push({
+      text: 'Probes and membership changes do not identify a fault.',
+      notes: [
+        [
+          "To include the members' logs: ",
+          { text: `swimbench explain ${shellWord(id)}`, look: 'code' },
+        ],
+      ],
+    })
   if (findings.length > FINDINGS_MAX)
     items.push({ text: `and ${plural(findings.length - FINDINGS_MAX, 'more finding')}` })
   const member = findings.find((finding) => finding.member !== undefined)?.member

@@ -1,9 +1,12 @@
-/** Diagnoses a stored run from its tables. */
+/** Diagnoses a stored run from its tables and its members' logs. */
+import { join } from 'node:path'
 import type { Diagnosis } from '../../../analysis/diagnosis/diagnose.ts'
 import { diagnoseStory } from '../../../analysis/diagnosis/recorded/diagnose-story.ts'
+import { MemberOutput } from '../../../analysis/diagnosis/recorded/member-output.ts'
 import { type Story, storyOfRun } from '../../../analysis/diagnosis/recorded/story.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import { UserError } from '../../machine/errors.ts'
+import { isRegular, linesIn } from '../../machine/files/read.ts'
 import { readAccusers, readUnanswered } from '../../records/read-rows.ts'
 import { readRunData } from '../../records/read-run.ts'
 import { resolveRun } from '../../records/store/store.ts'
@@ -32,5 +35,13 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
   const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
   const doubts = [...failure, ...problems, ...unanswered.problems, ...accusers.problems]
   const story = { ...storyOfRun(record, tables), doubts }
-  return { diagnosis: diagnoseStory(story), label: id, details: story, faults: record.faults }
+  const output = new MemberOutput(record)
+  const events = join(folder, '..', '..', 'traces', id, 'events.jsonl')
+  if (isRegular(events)) for await (const line of linesIn(events)) output.push(line)
+  return {
+    diagnosis: diagnoseStory(story, output.end(views)),
+    label: id,
+    details: story,
+    faults: record.faults,
+  }
 }

@@ -1,0 +1,74 @@
+/** Reads the log lines in a run's `events.jsonl` for errors that its tables do not record. */
+import type { RunRecord } from '../../records/run-record.ts'
+import type { ViewChange } from '../../records/view-change.ts'
+import { type LogFile, LogReader } from '../logs/log-reader.ts'
+import type { Observation } from '../model/observation.ts'
+
+const ERROR_KINDS = new Set([
+  'rejection',
+  'name-conflict',
+  'send-failure',
+  'overload',
+  'misdirected',
+  'stream',
+])
+const ERRORS_MAX = 100_000
+
+export class MemberOutput {
+  readonly #record: RunRecord
+  readonly #reader: LogReader
+  readonly #files = new Map<string, LogFile>()
+  readonly #encoder = new TextEncoder()
+  readonly #errors: Observation[] = []
+  #firstContactS = Number.POSITIVE_INFINITY
+
+  constructor(record: RunRecord) {
+    this.#record = record
+    this.#reader = new LogReader(
+      (observation) => this.#take(observation),
+      Date.parse(record.startedAt) / 1000,
+    )
+  }
+
+  /** One line of `events.jsonl`. Contract events are in the tables already. */
+  push(json: string): void {
+    const { process, line } = json.includes('"line":"') ? parsed(json) : {}
+    const member = this.#record.perAgent[Number(process)]?.agent
+    if (typeof line !== 'string' || member === undefined) return
+    const file = this.#files.get(member) ?? this.#reader.open(member, member)
+    this.#files.set(member, file)
+    file.push(this.#encoder.encode(`${line}\n`))
+  }
+
+  /** The errors of the measured part, on the run's clock. The first contact between members aligns the clocks. */
+  end(changes: readonly ViewChange[]): Observation[] {
+    for (const file of this.#files.values()) file.end()
+    const contact = changes.find(({ agent, member }) => agent !== member)
+    const offsetS = this.#firstContactS - (contact?.atS ?? 0)
+    return this.#errors
+      .map((error) => ({ ...error, atS: error.atS - offsetS }))
+      .filter(({ atS }) => atS >= 0 && atS < this.#record.durationS - 1)
+  }
+
+  #take(observation: Observation): void {
+    const { kind, subject, atS, ref } = observation
+    const isContact = ['membership', 'identity', 'stream'].includes(kind) && subject !== ref.source
+    if (isContact && atS < this.#firstContactS) this.#firstContactS = atS
+    const isError = kind === 'probe' ? observation.outcome === 'tcp-only' : ERROR_KINDS.has(kind)
+    if (!isError || this.#errors.length >= ERRORS_MAX) return
+    this.#errors.push({
+      ...observation,
+      observer: ref.source,
+      ref: { source: 'events.jsonl', line: 0, text: ref.text },
+    })
+  }
+}
+
+/** The last line of an interrupted run may be incomplete. */
+function parsed(json: string): { readonly process?: unknown; readonly line?: unknown } {
+  try {
+    return JSON.parse(json)
+  } catch {
+    return {}
+  }
+}
