@@ -2,6 +2,7 @@
 import type { Target } from './target.ts'
 import { agentLine, datagram, memberlist, otlp, state } from './targets/agents.ts'
 import { bpftrace, perfTrace, strace } from './targets/captures.ts'
+import { memberlistStream, packetPipeline } from './targets/packets.ts'
 import { cpuProfile, folded, perfScript, perfStat, profLog } from './targets/profiles.ts'
 import {
   bisection,
@@ -20,6 +21,7 @@ export const TARGETS = {
   datagram,
   state,
   memberlist,
+  'memberlist-stream': memberlistStream,
   'agent-line': agentLine,
   otlp,
   strace,
@@ -40,6 +42,7 @@ export const TARGETS = {
   samples,
   'member-log': memberLog,
   'packet-file': packetFile,
+  'packet-pipeline': packetPipeline,
 } satisfies Readonly<Record<string, Target>>
 
 export type TargetName = keyof typeof TARGETS

@@ -29,6 +29,8 @@ export function probeEvidence(ping: Ping, isOneSided: boolean): Evidence | undef
 function fallbackOutcome(ping: Ping, hasLateAck: boolean): Outcome {
   const { relays, closedNs = Infinity, answer } = ping
   if (hasLateAck && answer?.by === 'target') return 'no-direct-ack'
+  // The direct ack was captured and still missed, so a relay's captured ack proves nothing either.
+  if (ping.ack !== undefined && !hasLateAck) return ping.hasTcpAck ? 'tcp-only' : 'no-direct-ack'
   const hasIndirectAck = relays.some(
     ({ answer }) => answer?.kind === 'ack' && (answer.transit.arrivesNs ?? Infinity) < closedNs,
   )

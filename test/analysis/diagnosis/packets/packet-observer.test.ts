@@ -52,6 +52,11 @@ describe('a probe', () => {
       [sent, udp(0.1, 2, 1, ack(7)), ...overTcp],
       'tcp-only',
     ],
+    [
+      "whose UDP acks the prober's firewall drops",
+      [sent, udp(0.1, 2, 1, ack(7)), asked, ...overTcp, udp(0.6, 3, 1, ack(7))],
+      'tcp-only',
+    ],
     ['acked after its timeout', [sent, asked, udp(0.7, 2, 1, ack(7))], 'no-direct-ack'],
     ['whose relays are out of sight', [sent], 'no-direct-ack'],
     ['without any ack', [sent, asked], 'failed'],
