@@ -11,6 +11,7 @@ type Totals = {
   readonly hasKeys: boolean
   readonly isOneSided: boolean
   readonly saturatedS: number
+  readonly unsynced: number
 }
 
 /** A burst of joins or events drains sooner. */
@@ -24,7 +25,7 @@ export function captureWarnings(
   captures: readonly NamedSummary[],
   totals: Totals,
 ): CoverageWarning[] {
-  const { understood, skipped, hasKeys, isOneSided, saturatedS } = totals
+  const { understood, skipped, hasKeys, isOneSided, saturatedS, unsynced } = totals
   const {
     truncated = 0,
     encrypted = 0,
@@ -78,6 +79,13 @@ export function captureWarnings(
   }
   if (understood + truncated + encrypted + tls === 0)
     warn('no gossip packets (memberlist or swimbench) were found', CAPTURE_ADVICE)
+  if (unsynced > 0 && !warnings.some(({ isBlindSpot }) => isBlindSpot)) {
+    warnings.push({
+      message: `no periodic state sync was captured for ${plural(unsynced, 'member')}, so blocked TCP or an MTU problem there would not show`,
+      advice: 'Capture for longer or on those members, or add their logs.',
+      isBlindSpot: false,
+    })
+  }
   return warnings
 }
 

@@ -41,7 +41,8 @@ export function connectionOutcome(
   }
   // Application messages get no reply.
   if (purpose === 'unknown') return undefined
-  return isOld || client.closedNs !== undefined ? 'stalled' : undefined
+  // A client gives up by closing. Without that, the capture has probably dropped the rest.
+  return client.closedNs === undefined ? undefined : 'stalled'
 }
 
 function handshakeFailure(

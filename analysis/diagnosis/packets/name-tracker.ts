@@ -1,5 +1,6 @@
 /** Tracks which name is at which address, and finds duplicate names and reused addresses. */
 import type { MemberState } from '../../readers/memberlist/stream.ts'
+import { hostOf } from '../../readers/packets/address.ts'
 import type { Sighting } from '../../readers/packets/packet.ts'
 import { RecentMap } from '../../readers/packets/recent-map.ts'
 import { type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
@@ -53,7 +54,13 @@ export class NameTracker {
     const occupant = this.#occupants.get(address)
     if (entry.user !== address) {
       const isRecent = sentNs - (occupant?.lastNs ?? -Infinity) < CONFLICT_NS
-      if (entry.user !== undefined && entry.previousUser === address && isRecent) {
+      // A host may be in several clusters under its host name, on different ports.
+      if (
+        entry.user &&
+        hostOf(entry.user) !== hostOf(address) &&
+        entry.previousUser === address &&
+        isRecent
+      ) {
         this.#conflict(address, name, [address, entry.user], seen)
       }
       entry.previousUser = entry.user

@@ -7,9 +7,10 @@ import type { Decoded, Decoder, Message, PingMessage } from '../../readers/decod
 import type { MemberState } from '../../readers/memberlist/stream.ts'
 import { portOf } from '../../readers/packets/address.ts'
 import type { Packet, Sighting } from '../../readers/packets/packet.ts'
+import { RecentMap } from '../../readers/packets/recent-map.ts'
 import { connectionOutcome, connectionPurpose } from './connection-outcome.ts'
 import { Endpoints, joinerOf } from './endpoints.ts'
-import type { EvidenceSink } from './evidence.ts'
+import { type EvidenceSink, MEMBERS_MAX } from './evidence.ts'
 import { type Delivery, MemberTable } from './member-table.ts'
 import { NameTracker } from './name-tracker.ts'
 import { PacketCounts } from './packet-counts.ts'
@@ -34,6 +35,7 @@ export class PacketObserver {
   readonly saturation = new Saturation()
   readonly probes: ProbeTracker
   readonly members: MemberTable
+  readonly #synced = new RecentMap<string, true>(MEMBERS_MAX)
   readonly #decoders: readonly Decoder[]
   readonly #listener: ObserverListener
   readonly #report: EvidenceSink
@@ -78,6 +80,13 @@ export class PacketObserver {
     this.probes.advance(nowNs, isEnd)
     this.#connections.advance(nowNs, isEnd)
     this.#rejections.advance(nowNs)
+  }
+
+  /** How many alive members took part in no periodic state sync, which is what tests TCP and large packets. */
+  unsyncedMembers(): number {
+    return [...this.members.statuses(-Infinity)].filter(
+      ([address, status]) => status === 'alive' && !this.#synced.get(address),
+    ).length
   }
 
   #icmp({ from, to, icmp }: Packet, seen: Sighting): void {
@@ -251,13 +260,12 @@ export class PacketObserver {
     const outcome = connectionOutcome(connection, ageNs)
     const isRejected = this.#rejections.connection(connection, observer, subject)
     const isReadable = this.counts.connection(connection, this.#endpoints.has(subject))
-    // An unreadable reply may be an error.
-    if (
-      isRejected ||
-      outcome === undefined ||
-      (outcome === 'ok' ? !isReadable : this.probes.isOneSided)
-    )
+    if (isRejected || outcome === undefined) return
+    // An unreadable reply may be an error. And where successes cannot be seen, failures alone would mislead.
+    const { understood, unread } = this.counts.datagrams
+    if (outcome === 'ok' ? !isReadable : this.probes.isOneSided || (understood === 0 && unread > 0))
       return
+    if (purpose === 'sync') for (const member of [observer, subject]) this.#synced.set(member, true)
     this.#report({ kind: 'stream', observer, subject, purpose, outcome }, connection.opened)
   }
 

@@ -91,6 +91,7 @@ export class PacketPipeline implements FrameSink {
       hasKeys: this.#options.hasKeys,
       isOneSided: probes.isOneSided,
       saturatedS: saturation.longestS,
+      unsynced: counts.products.has('memberlist') ? this.observer.unsyncedMembers() : 0,
     }
     return {
       source: captures.length === 1 ? (this.#names[0] ?? '') : plural(captures.length, 'capture'),

@@ -110,8 +110,10 @@ function streamRejection(
 /** The server sends its state before it checks the client's, so only the two lists show that the merge fails. */
 function incompatibility(members: readonly MemberState[]): Reason | undefined {
   const alive = members.filter(({ status }) => status === 'alive')
-  // Consul's WAN pool and Nomad's servers span datacenters, and their names end in `.dc` or `.region`.
-  const local = alive.filter(({ name, datacenter }) => datacenter && !name.includes('.'))
+  // Consul's WAN pool spans datacenters, and its names end in the datacenter.
+  const local = alive.filter(
+    ({ name, datacenter }) => datacenter && !name.endsWith(`.${datacenter}`),
+  )
   if (new Set(local.map(({ datacenter }) => datacenter)).size > 1) return 'datacenter'
   const versions = alive.map((member) => member.versions).filter(({ length }) => length === 6)
   const clashes = (at: number): boolean => {

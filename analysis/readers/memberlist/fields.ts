@@ -6,32 +6,29 @@ import { addressAt } from '../packets/address.ts'
 import { hashBytes, textAt, uint8 } from '../packets/bytes.ts'
 
 const NAMES = [
-  ...[
-    'Addr',
-    'Algo',
-    'Buf',
-    'Error',
-    'From',
-    'Incarnation',
-    'Join',
-    'Meta',
-    'Name',
-    'Node',
-    'Nodes',
-  ],
-  ...[
-    'Port',
-    'SeqNo',
-    'SourceAddr',
-    'SourceNode',
-    'SourcePort',
-    'State',
-    'Target',
-    'UserMsgLen',
-    'Vsn',
-  ],
-  // A tag of Consul.
+  'Addr',
+  'Algo',
+  'Buf',
+  'Error',
+  'From',
+  'Incarnation',
+  'Join',
+  'Meta',
+  'Name',
+  'Node',
+  'Nodes',
+  'Port',
+  'SeqNo',
+  'SourceAddr',
+  'SourceNode',
+  'SourcePort',
+  'State',
+  'Target',
+  'UserMsgLen',
+  'Vsn',
+  // Consul's tags.
   'dc',
+  'role',
 ] as const
 
 /** The slot of each field that is read. */

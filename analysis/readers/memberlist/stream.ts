@@ -52,6 +52,13 @@ export function readStreamMessage(
   }
 }
 
+/** Nomad and plain Serf members may have a `dc` tag too, but their clusters can span datacenters. */
+function consulDatacenter(meta: Uint8Array | undefined): string | undefined {
+  if (meta?.[0] !== SERF_TAGS || !tags.read(meta, 1)) return undefined
+  const role = tags.text(FIELD.role)
+  return role === 'consul' || role === 'node' ? tags.text(FIELD.dc) : undefined
+}
+
 /** `fields` holds the header. The application's state follows the members and is not read. */
 function readStateSync(bytes: Uint8Array): StreamMessage | undefined {
   const count = fields.count(FIELD.Nodes)
@@ -64,13 +71,12 @@ function readStateSync(bytes: Uint8Array): StreamMessage | undefined {
     const address = fields.address(FIELD.Addr, FIELD.Port)
     const status = STATUSES[fields.count(FIELD.State) ?? 0]
     if (name === undefined || address === undefined || status === undefined) continue
-    const meta = fields.bytes(FIELD.Meta)
     members.push({
       name,
       address,
       status,
       incarnation: fields.count(FIELD.Incarnation) ?? 0,
-      datacenter: meta?.[0] === SERF_TAGS && tags.read(meta, 1) ? tags.text(FIELD.dc) : undefined,
+      datacenter: consulDatacenter(fields.bytes(FIELD.Meta)),
       versions: [...(fields.bytes(FIELD.Vsn)?.subarray(0, 6) ?? [])],
     })
   }

@@ -199,7 +199,8 @@ test('timestamps honour if_tsoffset, and the median clock wins', async () => {
   const ahead = PACKETS.map(({ atS, bytes }) => ({ atS: atS + 90, bytes }))
   const { coverage } = await observed([pcap(ahead), pcapng(PACKETS), pcapng(PACKETS, 5)])
   assert.ok(Math.abs((coverage.fromS ?? 0) - (PACKETS[0]?.atS ?? 0)) < 1e-5)
-  assert.equal(coverage.warnings.length, 1)
+  const aligned = await observed([pcap(PACKETS)])
+  assert.equal(coverage.warnings.length, aligned.coverage.warnings.length + 1)
 })
 
 describe('missing information is reported', () => {
@@ -234,7 +235,8 @@ describe('missing information is reported', () => {
       assert.deepEqual(coverage.skipped, skipped)
       assert.deepEqual(
         coverage.warnings.map((warning) => warning.isBlindSpot),
-        [isBlindSpot],
+        // Without a blind spot, a second warning says that these captures have no state sync.
+        isBlindSpot ? [true] : [false, false],
       )
       assert.deepEqual(
         observations.filter((one) => one.kind === 'probe' && one.outcome !== 'acked'),

@@ -116,6 +116,14 @@ describe('names and addresses', () => {
     )
   })
 
+  test('one name on two ports of a host is not a conflict', async () => {
+    const otherCluster = tcp(1, 2, 1, join(2, { Port: 8301 }), join(1))
+    assert.deepEqual(
+      await seen('name-conflict', [...probe(0, 2, 1, 1), ...otherCluster, ...probe(2, 2, 1, 2)]),
+      [],
+    )
+  })
+
   test('a sender that states another address advertises it', async () => {
     const [one] = await seen('advertises', [udp(0, 4, 1, ping(99, 1, 1))])
     assert.deepEqual([one?.observer, one?.subject], [addressOf(4), addressOf(99)])
@@ -134,7 +142,7 @@ describe('names and addresses', () => {
 describe('rejections', () => {
   const thrice = (payload: Buffer) => [1, 2, 3].map((atS) => udp(atS, 4, 1, payload))
   const inDatacenter = (member: number, dc: string, Name = `node-${member}`) =>
-    join(member, { Name, Meta: message(0xff, { dc }) })
+    join(member, { Name, Meta: message(0xff, { dc, role: 'consul' }) })
   const cases: Record<string, readonly [Timed[], string | undefined]> = {
     'undecryptable datagrams': [thrice(CIPHERTEXT), 'key'],
     'undecryptable datagrams that are acked, as in a key rotation': [
@@ -148,9 +156,22 @@ describe('rejections', () => {
       'key',
     ],
     'a TLS handshake': [tcp(1, 4, 1, Buffer.from('160301020001', 'hex')), 'tls'],
-    'another datacenter': [tcp(1, 4, 1, inDatacenter(4, 'b'), inDatacenter(1, 'a')), 'datacenter'],
+    'another datacenter': [
+      tcp(1, 4, 1, inDatacenter(4, 'b', 'web.example.org'), inDatacenter(1, 'a')),
+      'datacenter',
+    ],
     'a WAN pool': [
       tcp(1, 4, 1, inDatacenter(4, 'b', 'x.b'), inDatacenter(1, 'a', 'y.a')),
+      undefined,
+    ],
+    'Serf members with dc tags': [
+      tcp(
+        1,
+        4,
+        1,
+        join(4, { Meta: message(0xff, { dc: 'b' }) }),
+        join(1, { Meta: message(0xff, { dc: 'a' }) }),
+      ),
       undefined,
     ],
     'another protocol version': [
@@ -182,6 +203,20 @@ describe('TCP connections', () => {
     assert.deepEqual(
       streams.map(({ outcome }) => outcome),
       ['connect-timeout'],
+    )
+  })
+
+  test('a request without a reply is stalled only if the client is seen to give up', async () => {
+    const request = tcp(0, 4, 1, join(4)).slice(0, 3)
+    assert.deepEqual(await seen('stream', request), [])
+    request[1]?.bytes.writeUInt8(0x19, 33)
+    assert.equal((await seen('stream', request))[0]?.outcome, 'stalled')
+  })
+
+  test('failures are not reported while all gossip is unreadable', async () => {
+    assert.deepEqual(
+      await seen('stream', [...tcp(0, 4, 1, join(4)).slice(0, 1), udp(1, 4, 1, CIPHERTEXT)]),
+      [],
     )
   })
 
