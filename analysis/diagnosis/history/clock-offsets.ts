@@ -15,7 +15,7 @@ type Occurrences = ReadonlyMap<string, readonly number[]>
 /** By member: how many seconds its clock is ahead of the log with the most updates. */
 export function clockOffsets(events: readonly Event[]): Map<string, number> {
   const shared = only(events, 'membership:dead', 'membership:left').filter(
-    ({ traits }) => traits.isLogged && !traits.isWan,
+    ({ traits }) => traits.isLogged && !traits.isWan && !('isRestated' in traits),
   )
   const [longest, ...others] = [...Map.groupBy(shared, ({ observer }) => observer)].sort(
     (one, other) => other[1].length - one[1].length || compareText(one[0], other[0]),

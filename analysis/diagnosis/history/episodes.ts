@@ -9,7 +9,7 @@ export type Episode = {
   /** The time of the last report. */
   toS: number
   /** One per reporter. The observer is empty if the reporter is unknown. */
-  suspicions: readonly Event[]
+  suspicions: Event[]
   /** The first declaration of death. */
   death: Event | undefined
   /** The most peer confirmations that any log reports. */
@@ -18,6 +18,8 @@ export type Episode = {
   hasTimeout: boolean
   /** The refutation, rejoin, restart or graceful leave that ended it. */
   end: Event | undefined
+  /** The member's next episode. */
+  next: Episode | undefined
 }
 
 /** Many logs have whole seconds only, so a refutation can precede its suspicion. */
@@ -48,8 +50,11 @@ export function episodesOf(history: History, isDeath: (event: Event) => boolean)
 }
 
 /** How long the member was affected. A death lasts until the member returns. */
-export function durationOf({ fromS, toS, death, end }: Episode): Span {
-  return { fromS, toS: end?.atS ?? (death === undefined ? toS : Number.POSITIVE_INFINITY) }
+export function durationOf({ fromS, toS, death, end, next }: Episode): Span {
+  return {
+    fromS,
+    toS: end?.atS ?? (death === undefined ? toS : (next?.fromS ?? Number.POSITIVE_INFINITY)),
+  }
 }
 
 export function isRestart({ signal, traits }: Event): boolean {
@@ -193,22 +198,27 @@ class Tracker {
       confirmations: 0,
       hasTimeout: false,
       end: undefined,
+      next: undefined,
     }
+    const last = this.episodes.at(-1)
+    if (last !== undefined) last.next = episode
     this.episodes.push(episode)
     return episode
   }
 
   #report(episode: Episode, event: Event): void {
     if (this.#reporters.has(event.observer)) {
+      if (event.traits.isLogged) return
       const index = episode.suspicions.findIndex(
         (one) => one.observer === event.observer && isConfirmation(one),
       )
-      if (index >= 0) episode.suspicions = episode.suspicions.with(index, event)
+      if (index >= 0) episode.suspicions[index] = event
       return
     }
     this.#reporters.add(event.observer)
-    // Unlike push, concat reserves no spare room, which matters with many short episodes.
-    episode.suspicions = episode.suspicions.concat(event)
+    // The first push would reserve room for 17, which adds up over many short episodes.
+    if (episode.suspicions.length === 0) episode.suspicions = [event]
+    else episode.suspicions.push(event)
   }
 }
 

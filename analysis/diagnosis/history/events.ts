@@ -16,13 +16,17 @@ export function only(events: readonly Event[], ...signals: readonly Signal[]): E
   return events.filter(({ signal }) => signals.includes(signal))
 }
 
-export function during(events: readonly Event[], { fromS, toS }: Span): Event[] {
-  const first = (holds: (atS: number) => boolean): number =>
-    firstWhere(0, events.length, (index) => holds((events[index] as Event).atS))
-  return events.slice(
-    first((atS) => atS >= fromS),
-    first((atS) => atS > toS),
-  )
+export function during(events: readonly Event[], span: Span): Event[] {
+  return events.slice(...rangeOf(events, span))
+}
+
+/** The indexes of the first event in the span and of the first after it. */
+export function rangeOf(
+  events: readonly Event[],
+  { fromS, toS }: Span,
+): [from: number, to: number] {
+  const from = firstWhere(0, events.length, (index) => (events[index] as Event).atS >= fromS)
+  return [from, firstWhere(from, events.length, (index) => (events[index] as Event).atS > toS)]
 }
 
 export function spanOf(events: readonly Event[]): Span {

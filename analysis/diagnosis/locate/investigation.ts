@@ -1,6 +1,6 @@
 /** The symptoms of a history, and which of them still lack an explanation. */
 import { type Episode, episodesOf } from '../history/episodes.ts'
-import { byMember, during } from '../history/events.ts'
+import { byMember, during, rangeOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { Lifecycle } from '../history/lifecycle.ts'
 import { isPlanned, symptomsOf } from '../history/symptoms.ts'
@@ -49,6 +49,19 @@ export class Investigation {
       (event) =>
         this.isOpen(event) && (isFailure(event) || (isDeath(event) && event.subject === member)),
     )
+  }
+
+  /** Whether a member has unexplained failures with at least two members besides `peer`. */
+  failsWithOthers(member: string, peer: string, span: Span): boolean {
+    const events = this.#byMember.get(member) ?? []
+    const [from, to] = rangeOf(events, span)
+    const seen = new Set(['', member, peer])
+    const limit = seen.size + 2
+    for (let index = from; index < to && seen.size < limit; index++) {
+      const event = events[index] as Event
+      if (this.isOpen(event) && isFailure(event)) seen.add(event.observer).add(event.subject)
+    }
+    return seen.size >= limit
   }
 
   explain(events: readonly Event[]): void {

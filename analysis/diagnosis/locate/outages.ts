@@ -1,10 +1,10 @@
 /** Separates real outages from deaths that a faulty reporter caused. */
 import { durationOf, type Episode } from '../history/episodes.ts'
-import { append, only, overlaps, peersIn, REFUSALS, widened } from '../history/events.ts'
+import { append, only, overlaps, peersIn, REFUSALS, rangeOf, widened } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import { takeBlackouts } from './blackouts.ts'
-import { type Investigation, isFailure } from './investigation.ts'
+import type { Investigation } from './investigation.ts'
 
 /** In probe intervals: how long before the first suspicion probes may have begun to fail. */
 const LEAD = 10
@@ -67,9 +67,11 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   if (!wasAlive && (confirmations > 0 || open.length > 1)) return true
   const context = widened(silence, CONTEXT * history.probeIntervalS(death))
   if (hasLostAllPeers(death, history)) return false
-  if (!wasAlive && death.traits.isLogged && !episode.hasTimeout && history.hasRoster) return true
+  // Its peers declared the death, so the observer still hears them.
+  const isGossiped = death.traits.isLogged && !episode.hasTimeout
+  if (isGossiped && !wasAlive && (history.hasRoster || end !== undefined)) return true
   const reporters = open.length > 0 ? open.slice(0, REPORTERS_MAX) : [death]
-  return reporters.some(({ observer }) => isReliable(observer, member, context, investigation))
+  return reporters.some(({ observer }) => !investigation.failsWithOthers(observer, member, context))
 }
 
 /** Whether the observer of a death saw all its other peers die too. It is then most likely the one that is cut off. */
@@ -77,25 +79,12 @@ export function hasLostAllPeers(death: Event, history: History): boolean {
   const { observer, atS } = death
   const peers = history.members.size - 1
   if (peers < (history.hasRoster ? 2 : 4)) return false
-  const around = history.of(
-    observer,
-    widened({ fromS: atS, toS: atS }, CONTEXT * history.probeIntervalS(death)),
-  )
-  if (around.length < peers) return false
+  const span = widened({ fromS: atS, toS: atS }, CONTEXT * history.probeIntervalS(death))
+  const [from, to] = rangeOf(history.of(observer), span)
+  if (to - from < peers) return false
+  const around = history.of(observer, span)
   const deaths = only(around, 'membership:dead', 'membership:gone').filter(
     (event) => event.observer === observer,
   )
   return peersIn(deaths, observer).size === peers
-}
-
-/** Whether the reporter was getting along with its other peers. */
-function isReliable(
-  reporter: string,
-  member: string,
-  span: Span,
-  investigation: Investigation,
-): boolean {
-  const others = peersIn(investigation.failuresOf(reporter, span).filter(isFailure), reporter)
-  others.delete(member)
-  return others.size < 2
 }

@@ -28,6 +28,8 @@ type Membership = {
   readonly isTimeout?: boolean | undefined
   /** With `isTimeout`: how many peers confirmed the suspicion. */
   readonly confirmations?: number | undefined
+  /** The change happened at an unknown, earlier time. */
+  readonly isRestated?: boolean | undefined
   /** With `alive`: the subject is a new process. */
   readonly isRestart?: boolean | undefined
 }

@@ -40,12 +40,15 @@ function isolated(trouble: Trouble): Conclusion | undefined {
     return failed.length >= 2 ? failed : []
   })
   // Its suspicions of others still arrive after its death, so only one direction is cut.
-  const heard = outages.flatMap((outage) =>
-    during(only(outbound, 'suspicion'), {
-      fromS: (outage.death?.atS ?? 0) + 5,
-      toS: durationOf(outage).toS - 5,
-    }),
-  )
+  const claims = only(outbound, 'suspicion')
+  const heard = outages
+    .filter(({ end, next }) => end !== undefined || next === undefined)
+    .flatMap((outage) =>
+      during(claims, {
+        fromS: (outage.death?.atS ?? 0) + 5,
+        toS: durationOf(outage).toS - 5,
+      }),
+    )
   if (own.length + heard.length === 0 || peersIn(inbound, member).size === 0) return undefined
   const evidence = [...new Set(own.concat(heard, inbound))].sort(byTime)
   return { variant: 'isolated', isCertain: isCorroborated, evidence }

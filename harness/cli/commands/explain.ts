@@ -65,6 +65,8 @@ export default class Explain extends ReportCommand {
   override async run(): Promise<ExplainResult> {
     const { args, flags } = await this.parse(Explain)
     const { 'key-file': keyFile, 'fail-on': failOn, out, member, at, html } = flags
+    const { staySmall } = await import('../../machine/collect-garbage.ts')
+    staySmall()
     const asked = args.what ?? []
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')
