@@ -15,12 +15,12 @@ export function readLogs(
   const observations: Observation[] = []
   const reader = new LogReader((observation) => observations.push(observation), START_S)
   const labels = labelFiles(Object.keys(files))
-  const coverage = Object.entries(files).map(([path, content]) => {
+  for (const [path, content] of Object.entries(files)) {
     const file = reader.open(path, labels.get(path) ?? path)
     for (const chunk of inPieces(Buffer.from(content), chunkBytes)) file.push(chunk)
-    return file.end()
-  })
-  return { observations, coverage }
+    file.end()
+  }
+  return { observations, coverage: reader.coverage() }
 }
 
 /** The kind and subject, then the other values by field name. A flag appears as its name. */

@@ -17,7 +17,7 @@ export class LogCoverage {
   readonly #source: string
   readonly #skipped: Partial<Record<SkipReason, number>> = {}
   readonly #products = new Set<Product>()
-  readonly #levels = new Set<LogRecord['level']>()
+  readonly #levels: Set<LogRecord['level']>
   readonly #groups = new Map<string, { count: number; example: Reference }>()
   #understood = 0
   #untimed = 0
@@ -25,7 +25,9 @@ export class LogCoverage {
   #fromS: number | undefined
   #toS: number | undefined
 
-  constructor(source: string) {
+  /** `levels` is shared by the rotated files of one log. */
+  constructor(source: string, levels: Set<LogRecord['level']>) {
+    this.#levels = levels
     this.#source = source
   }
 

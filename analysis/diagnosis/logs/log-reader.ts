@@ -33,6 +33,8 @@ type Context = {
 
 export class LogReader {
   readonly #context: Context
+  readonly #files: LogCoverage[] = []
+  readonly #levelsByLabel = new Map<string, Set<LogRecord['level']>>()
 
   /** A timestamp without a year is placed in the year closest to `nearS`. */
   constructor(observe: ObservationSink, nearS: number) {
@@ -41,7 +43,16 @@ export class LogReader {
 
   /** Files are read one at a time. `label` names the writer of lines that do not state their origin. */
   open(source: string, label: string): LogFile {
-    return new LogFile(source, label, this.#context)
+    const levels = this.#levelsByLabel.get(label) ?? new Set()
+    const coverage = new LogCoverage(source, levels)
+    this.#levelsByLabel.set(label, levels)
+    this.#files.push(coverage)
+    return new LogFile(source, label, coverage, this.#context)
+  }
+
+  /** One entry per file, in the order in which they were opened. */
+  coverage(): SourceCoverage[] {
+    return this.#files.map((file) => file.result())
   }
 }
 
@@ -62,23 +73,22 @@ export class LogFile {
   #lastUnparsed = ''
   #lastS = Number.NaN
 
-  constructor(source: string, label: string, context: Context) {
+  constructor(source: string, label: string, coverage: LogCoverage, context: Context) {
     this.#source = source
     this.#context = context
     this.#clock = new LogClock(context.nearS)
     this.#origins = new Origins(label)
-    this.#coverage = new LogCoverage(source)
+    this.#coverage = coverage
   }
 
   push(chunk: Uint8Array): void {
     this.#entries.push(chunk)
   }
 
-  end(): SourceCoverage {
+  end(): void {
     this.#entries.end()
     this.#unrelated.push(unwrap(this.#lastUnparsed))
     this.#flush()
-    return this.#coverage.result()
   }
 
   #take(entry: string, line: number): void {

@@ -103,16 +103,16 @@ class InputReading {
       this.#datedS ?? Date.now() / 1000 - HALF_YEAR_S,
     )
     const labels = labelFiles(logs.map(({ name }) => name))
-    const coverages: SourceCoverage[] = []
+
     for (const source of new Set(logs.map((log) => log.source))) {
       for await (const input of this.#unpack(source)) {
         if (input.kind !== 'text') continue
         const file = reader.open(input.name, labels.get(input.name) ?? input.name)
         for await (const chunk of this.#content(input.name, input.chunks)) file.push(chunk)
-        coverages.push(file.end())
+        file.end()
       }
     }
-    return coverages
+    return reader.coverage()
   }
 
   async readCaptures(captures: readonly Listed[]): Promise<SourceCoverage[]> {

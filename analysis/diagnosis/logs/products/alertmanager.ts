@@ -5,6 +5,7 @@ import { harmless, joined, type MessageTable, membership, own } from './message-
 export const alertmanager: MessageTable = {
   product: 'alertmanager',
   hint: /Starting Alertmanager|component\W{1,9}cluster|Notify[JL]|gossip|SIGTERM/,
+  logger: / cluster (?:cluster|delegate)\.go/,
   gossipLogger: / cluster (?:cluster|delegate|channel|tls_\w+)\.go| cluster$/,
   rows: [
     [/Starting Alertmanager(?:$|")/, own('started')],
@@ -26,9 +27,9 @@ export const alertmanager: MessageTable = {
       (groups, message) => {
         const subject = message.field('addr')
         if (subject === '') return undefined
-        return message.field('err')
-          ? joinFailures(groups, message)
-          : { kind: 'stream', purpose: 'join', outcome: 'ok', subject }
+        if (message.field('err')) return joinFailures(groups, message)
+        const outcome = message.field('result') === 'failure' ? 'failed' : 'ok'
+        return { kind: 'stream', purpose: 'join', outcome, subject }
       },
     ],
     [/^unable to join gossip mesh/, joinFailures],

@@ -35,9 +35,10 @@ export const serf: MessageTable = {
     ],
     [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
     [/(?:Intent|Event|Query) queue depth/, own('overload')],
+    // Serf reconnects only to members that it holds failed.
     [
-      /attempting reconnect to (\S+) (\S+)/,
-      ([subject, address]) => ({ kind: 'identity', subject, address }),
+      /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
+      ([name, address]) => membership('dead', name, address),
     ],
     [/Re-joined to previously known node/, joined],
     [/Starting Serf agent\.|Serf agent starting/, own('started')],

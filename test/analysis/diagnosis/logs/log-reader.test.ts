@@ -108,6 +108,17 @@ describe('the log reader', () => {
     assert.deepEqual(coverage?.warnings, [])
   })
 
+  test('judges the log level across rotated files', () => {
+    const { coverage } = readLogs({
+      'a.log': at(9, '[WARN] serf: Shutdown without a Leave'),
+      'a.log.1': at(0, SUSPECT),
+    })
+    assert.deepEqual(
+      coverage.flatMap(({ warnings }) => warnings),
+      [],
+    )
+  })
+
   const blindSpots = {
     'no timestamps': SUSPECT,
     'warnings only': at(0, '[WARN] serf: Shutdown without a Leave'),
