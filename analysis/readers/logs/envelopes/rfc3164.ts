@@ -4,7 +4,7 @@ import { COMPLETENESS, leadingTimestamp } from '../timestamps.ts'
 
 /** BusyBox puts `facility.level` after the host; `journalctl --no-hostname` leaves the host out. */
 const HEADER = /^ (?:(\w[\w.:-]*(?<!:)) )?(?:[a-z\d]+\.[a-z]+ )?([\w./@-]+)(\[\d+\])?:(?: |$)/
-const MAY_HAVE_HEADER = /^.{8,45}? \w[\w.:-]*(?: [\w./@ -]{1,120})?(?:\[\d+\])?:(?: |$)/
+const MAY_HAVE_HEADER = /^\[?[^[]{8,400}?(?:\[\d+\])?:(?: |$)/
 const MONOTONIC = /^\[ *(\d+\.\d{6})(?: <[ \d.*]+>| +)?\]/
 /** journalctl prints the month in the user's language. */
 const LOCAL_DATE = /^[\p{L}\d]{2,5}\.? [ \d]\d (?=\d\d:)/u

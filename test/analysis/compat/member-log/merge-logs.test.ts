@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { mergeLogs } from '../../../../analysis/readers/member-log/merge-logs.ts'
-import { MemberLogParser } from '../../../../analysis/readers/member-log/parse-member-log.ts'
+import { mergeLogs } from '../../../../analysis/compat/member-log/merge-logs.ts'
+import { MemberLogParser } from '../../../../analysis/compat/member-log/parse-member-log.ts'
 
 /** `aheadS`: by how much its clock is ahead. */
 function logOf(name: string, aheadS: number, events: readonly (readonly [number, string])[]) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { MemberLogParser, OWN } from '../../../../analysis/readers/member-log/parse-member-log.ts'
+import { MemberLogParser, OWN } from '../../../../analysis/compat/member-log/parse-member-log.ts'
 
 function logOf(...lines: readonly string[]) {
   const parser = new MemberLogParser()

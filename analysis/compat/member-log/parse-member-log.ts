@@ -1,10 +1,9 @@
-/**
- * Reads logs of members for what they thought of others: those of memberlist, in whichever program, and those of swim-rs.
- * Programs put times, levels and names around a line in ways of their own, so what was said is looked for anywhere in it.
- * Never throws; lines about other things are only counted. A log does not tell who suspected by gossip.
- */
+/** Builds the released `MemberLog` from log records. */
+import { mayBeGossip } from '../../diagnosis/logs/match-message.ts'
+import type { LogRecord } from '../../readers/logs/log-record.ts'
+import { unwrap } from '../../readers/logs/unwrap.ts'
 import type { ViewChange } from '../../records/view-change.ts'
-import { type Saying, sayingIn, type Timed, timeIn } from './saying.ts'
+import { type MemberEvent, memberEventOf, type Timed } from './member-event.ts'
 import { longestSuspicionS, Suspicions } from './suspicions.ts'
 
 export type MemberLog = {
@@ -49,7 +48,6 @@ const CHANGES_MAX = 2 ** 18
 /** More than any cluster has. */
 const NAMES_MAX = 100_000
 const INFO = /\binfo\b/i
-const CLOCK = /\d:\d\d:\d\d/
 
 export class MemberLogParser {
   #changes: ViewChange[] = []
@@ -75,52 +73,51 @@ export class MemberLogParser {
   #told = 0
   #untimed = 0
   #unclear = 0
-  /** The last line that has a time. */
-  #last = ''
+  #lastS = 0
 
   /** The next line; false when it is the first of another member's log. */
-  take(text: string): boolean {
-    const said = sayingIn(text)
-    if (said?.kind === 'name') {
-      if (said.member !== (this.#ownWord ?? said.member)) return false
-      this.#ownWord = said.member
+  take(text: string, record: LogRecord = unwrap(text)): boolean {
+    const event = mayBeGossip(text) ? memberEventOf(record) : undefined
+    if (event?.kind === 'name') {
+      if (event.member !== (this.#ownWord ?? event.member)) return false
+      this.#ownWord = event.member
     }
-    if (CLOCK.test(text)) this.#last = text
+    this.#lastS = record.time?.atS ?? this.#lastS
     this.#hasInfo ||= INFO.test(text)
-    if (said?.kind === 'started') this.#hasStarted = true
-    else if (said !== undefined) this.#learn(said, text)
+    if (event?.kind === 'started') this.#hasStarted = true
+    else if (event !== undefined) this.#learn(event, record.time?.atS)
     return true
   }
 
-  #learn(said: Exclude<Saying, { kind: 'started' }>, text: string): void {
+  #learn(event: Exclude<MemberEvent, { kind: 'started' }>, atS: number | undefined): void {
     this.#told += 1
-    switch (said.kind) {
+    switch (event.kind) {
       case 'name':
-        this.#name ??= said.member
-        if (said.id !== undefined && this.#ids.size < NAMES_MAX) this.#ids.add(said.id)
+        this.#name ??= event.member
+        if (event.id !== undefined && this.#ids.size < NAMES_MAX) this.#ids.add(event.id)
         return
       case 'datacenter':
-        this.#datacenter = said.member
+        this.#datacenter = event.member
         return
       case 'address':
-        this.#place(said)
+        this.#place(event)
         return
       case 'alive':
-        this.#joined(said)
+        this.#joined(event)
     }
-    const atS = timeIn(text)
+
     if (atS === undefined) {
       this.#untimed += 1
       return
     }
-    if (said.host !== undefined && this.#names.size < NAMES_MAX) {
-      this.#names.set(said.host, said.member)
+    if (event.host !== undefined && this.#names.size < NAMES_MAX) {
+      this.#names.set(event.host, event.member)
     }
-    this.#hear(said, atS)
+    this.#hear(event, atS)
   }
 
   end(): MemberLog {
-    this.#suspicions.close(timeIn(this.#last) ?? 0)
+    this.#suspicions.close(this.#lastS)
     return {
       name: this.#name,
       datacenter: this.#datacenter,
@@ -138,11 +135,11 @@ export class MemberLogParser {
     }
   }
 
-  #joined(said: Timed): void {
-    if (this.#hasStarted) this.#name ??= said.address ?? said.member
+  #joined(event: Timed): void {
+    if (this.#hasStarted) this.#name ??= event.address ?? event.member
     this.#hasStarted = false
-    if (this.#joinedMembers.size < NAMES_MAX) this.#joinedMembers.add(said.member)
-    this.#place(said)
+    if (this.#joinedMembers.size < NAMES_MAX) this.#joinedMembers.add(event.member)
+    this.#place(event)
   }
 
   #place({ member, address }: Pick<Timed, 'member' | 'address'>): void {
@@ -150,14 +147,14 @@ export class MemberLogParser {
     this.#addresses.set(member, address)
   }
 
-  #hear(said: Timed, atS: number): void {
-    switch (said.kind) {
+  #hear(event: Timed, atS: number): void {
+    switch (event.kind) {
       case 'withoutUdp':
-        this.#withoutUdp.add(said.member)
+        this.#withoutUdp.add(event.member)
         return
       case 'unreached': {
-        const host = said.member.slice(0, said.member.lastIndexOf(':'))
-        const member = this.#names.get(host) ?? said.member
+        const host = event.member.slice(0, event.member.lastIndexOf(':'))
+        const member = this.#names.get(host) ?? event.member
         this.#unreached = withRoom(this.#unreached)
         this.#unreached.push({ atS, member })
         return
@@ -166,18 +163,18 @@ export class MemberLogParser {
         this.#objectedS = withRoom(this.#objectedS)
         this.#objectedS.push(atS)
         // Both of it: who accused may have left no log.
-        if (said.member === '') return
-        this.#add(atS, 'suspect', OWN, said.member, said.member)
-        this.#add(atS, 'alive', OWN, '', said.member)
+        if (event.member === '') return
+        this.#add(atS, 'suspect', OWN, event.member, event.member)
+        this.#add(atS, 'alive', OWN, '', event.member)
         return
       case 'suspect': {
-        const longestS = longestSuspicionS(this.#joinedMembers.size, said.isWide === true)
-        const isNew = this.#suspicions.suspect(said.member, atS, longestS)
-        if (isNew) this.#add(atS, 'suspect', said.member, OWN)
+        const longestS = longestSuspicionS(this.#joinedMembers.size, event.isWide === true)
+        const isNew = this.#suspicions.suspect(event.member, atS, longestS)
+        if (isNew) this.#add(atS, 'suspect', event.member, OWN)
         return
       }
       default: {
-        const { member, kind } = said
+        const { member, kind } = event
         const left = this.#suspicions.isSuspect(member, atS) ? 'dead' : 'left'
         if (kind === 'gone' && left === 'left' && !this.#suspicions.isGone(member, atS)) {
           this.#unclear += 1

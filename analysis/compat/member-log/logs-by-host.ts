@@ -1,0 +1,45 @@
+/** The released `LogsByHost`: splits one file into a `MemberLog` per host. */
+import { mayBeGossip } from '../../diagnosis/logs/match-message.ts'
+import { EntryReader } from '../../readers/logs/entry-reader.ts'
+import { ENTRY_CHARS_MAX } from '../../readers/logs/framing/framer.ts'
+import { unwrap } from '../../readers/logs/unwrap.ts'
+import { type MemberLog, MemberLogParser } from './parse-member-log.ts'
+
+const HOSTS_MAX = 100_000
+
+export class LogsByHost {
+  readonly #entries = new EntryReader({ entry: (text) => this.#take(text), skip: () => {} })
+  readonly #logs: { readonly host: string; readonly log: MemberLogParser }[] = []
+  readonly #current = new Map<string, MemberLogParser>()
+
+  push(piece: Uint8Array): void {
+    this.#entries.push(piece)
+  }
+
+  /** The logs that mention members. `host` is empty if the lines do not state one. */
+  end(): { readonly host: string; readonly log: MemberLog }[] {
+    this.#entries.end()
+    const logs = this.#logs.map(({ host, log }) => ({ host, log: log.end() }))
+    const relevant = logs.filter(({ log }) => log.told > 0)
+    return relevant.length === 0 ? logs.slice(0, 1) : relevant
+  }
+
+  #take(entry: string): void {
+    // Any other line can supply neither an event nor a time.
+    if (this.#logs.length > 0 && !/\d:\d\d:\d\d|info/i.test(entry) && !mayBeGossip(entry)) return
+    const record = unwrap(entry.slice(0, ENTRY_CHARS_MAX))
+    const origin = record.pod ?? record.host ?? ''
+    const host = origin.startsWith('localhost') ? '' : origin
+    const log = this.#current.get(host) ?? this.#begin(host)
+    if (!log.take(entry, record)) this.#begin(host).take(entry, record)
+  }
+
+  #begin(host: string): MemberLogParser {
+    const log = new MemberLogParser()
+    if (this.#logs.length < HOSTS_MAX) {
+      this.#logs.push({ host, log })
+      this.#current.set(host, log)
+    }
+    return log
+  }
+}
