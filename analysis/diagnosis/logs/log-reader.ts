@@ -14,6 +14,7 @@ import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
 import { LogCoverage } from './log-coverage.ts'
 import { isBanner, type LogEvent } from './log-event.ts'
 import { matchMessage, mayBeGossip } from './match-message.ts'
+import { memoized } from './memoized.ts'
 import { Origins } from './origins.ts'
 import { Writers } from './writers.ts'
 
@@ -23,6 +24,8 @@ const SAMPLE_EVERY = 500
 
 /** Several entries whose line breaks were lost. Only one of them is matched. */
 const RUN_TOGETHER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /
+
+const quote = memoized(quotable)
 
 /** What the files of one input share. */
 type Context = {
@@ -157,7 +160,7 @@ export class LogFile {
     const { facts, atS, isWan, line, text } = event
     if (facts.length === 0) return
     if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
-    const ref = { source: this.#source, line, text: quotable(text) }
+    const ref = { source: this.#source, line, text: quote(text) }
     for (const fact of facts) this.#context.observe({ atS, observer, isWan, ref, ...fact })
   }
 }

@@ -2,6 +2,7 @@
 import { parseLogfmt } from '../../readers/logs/fields.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import type { Product } from '../model/coverage.ts'
+import { memoized } from './memoized.ts'
 import type { Fact, Message, Row } from './products/message-table.ts'
 import { MESSAGE_TABLES } from './products/registry.ts'
 
@@ -32,6 +33,8 @@ const ROWS: readonly { row: Row; product?: Product }[] = MESSAGE_TABLES.flatMap(
   ],
 )
 
+const firstMatchingRow = memoized((text) => ROWS.findIndex(({ row }) => row[0].test(text)))
+
 /** False for most lines of most logs, which then need no parsing. */
 export function mayBeGossip(entry: string): boolean {
   return HINT.test(entry)
@@ -61,7 +64,8 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
     isWan: /\.wan\b|\bnomad\b/.test(logger) || text.startsWith('(WAN)'),
     text: quoted,
   })
-  for (const { row, product } of ROWS) {
+  const first = firstMatchingRow(text)
+  for (const { row, product } of first < 0 ? [] : ROWS.slice(first)) {
     const match = row[0].exec(text)
     const facts = match && row[1]([match[1] ?? '', match[2] ?? '', match[3] ?? ''], message)
     if (facts) return result('kind' in facts ? [facts] : facts, product)

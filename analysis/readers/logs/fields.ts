@@ -85,6 +85,7 @@ export function parseLogfmt(text: string): Fields {
 }
 
 export function unescaped(text: string): string {
+  if (!text.includes('\\')) return text
   return text.replace(/\\(u[\da-f]{4}|.)/g, (_, code: string) =>
     code.length > 1
       ? String.fromCharCode(Number.parseInt(code.slice(1), 16))
@@ -108,19 +109,22 @@ export function isObject(value: unknown): value is Record<string, unknown> {
 /** Each value is available under the last one and two parts of its path. Top-level keys take precedence. */
 export function flatten(object: Record<string, unknown>): Fields {
   const fields = new Map<string, string>()
-  const visit = (value: unknown, path: readonly string[]): void => {
-    if (isObject(value)) {
-      if (path.length >= DEPTH_MAX) return
-      for (const key of Object.keys(value))
-        visit(value[key], [...path, ...key.toLowerCase().split('.')])
-      return
+  const visit = (parent: Record<string, unknown>, parentName: string, depth: number): void => {
+    for (const [key, value] of Object.entries(parent)) {
+      const path = key.toLowerCase()
+      const dot = path.lastIndexOf('.')
+      const name = path.slice(dot + 1)
+      if (isObject(value)) {
+        if (depth < DEPTH_MAX) visit(value, name, depth + 1)
+        continue
+      }
+      const owner = dot < 0 ? parentName : path.slice(path.lastIndexOf('.', dot - 1) + 1, dot)
+      const text = textOf(value)
+      if (owner !== '') fields.set(`${owner}.${name}`, text)
+      if (owner === '' || !fields.has(name)) fields.set(name, text)
     }
-    const name = path.at(-1) ?? ''
-    const text = textOf(value)
-    if (path.length > 1) fields.set(path.slice(-2).join('.'), text)
-    if (path.length === 1 || !fields.has(name)) fields.set(name, text)
   }
-  visit(object, [])
+  visit(object, '', 1)
   return fields
 }
 
@@ -147,7 +151,9 @@ export function layerOf(
     fields,
     time: timeOf(fields),
     level: parseLevel(first(fields, LEVEL)),
-    logger: LOGGER.flatMap((name) => fields.get(name) ?? []).join(' '),
+    logger: LOGGER.filter((name) => fields.has(name))
+      .map((name) => fields.get(name))
+      .join(' '),
     pod: first(fields, POD),
     // In a program's own entry, `node` is a peer.
     host: first(fields, HOST) ?? (first(fields, PROGRAM_MESSAGE) ? undefined : fields.get('node')),

@@ -38,7 +38,13 @@ export const serf: MessageTable = {
     // Serf reconnects only to members that it holds failed.
     [
       /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
-      ([name, address]) => membership('dead', name, address),
+      ([subject, address]) => ({
+        kind: 'membership',
+        state: 'dead',
+        subject,
+        address,
+        isRestated: true,
+      }),
     ],
     [/Re-joined to previously known node/, joined],
     [/Starting Serf agent\.|Serf agent starting/, own('started')],

@@ -8,7 +8,7 @@ export function json(text: string): Layer | undefined {
   // json-seq starts an entry with a record separator, and json-sse with "data:".
   const start = /^(?:\p{Cc}|data: )?(?=\{\s*")/u.exec(text)
   if (start === null) return undefined
-  const value = parseJson(text.slice(start[0].length))
+  const value = text.endsWith('}') ? parseJson(text.slice(start[0].length)) : undefined
   return layerOf(isObject(value) ? flatten(value) : salvage(text))
 }
 
