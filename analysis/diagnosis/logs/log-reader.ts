@@ -22,8 +22,8 @@ const BATCH_CHARS = 2 ** 20
 /** Unrelated lines only supply the time span and log level: the first ones, a sample and the last one are parsed. */
 const SAMPLE_EVERY = 500
 
-/** Several entries whose line breaks were lost. Only one of them is matched. */
-const RUN_TOGETHER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /
+/** A second header on a line means that line breaks were lost, and that entries go unmatched. */
+const ENTRY_HEADER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /g
 
 const quote = memoized(quotable)
 
@@ -121,7 +121,8 @@ export class LogFile {
       this.#unrelated.push(record)
     } else {
       const { facts = [], text, isWan, product } = match
-      if (record.level !== undefined && RUN_TOGETHER.test(text)) this.#coverage.skip('malformed')
+      const headers = (record.level ? 1 : 0) + (text.match(ENTRY_HEADER)?.length ?? 0)
+      if (headers > 1) this.#coverage.skip('malformed')
       else this.#coverage.addMessage(match, line)
       this.#events.push({ record, line, text, isWan, product, facts, atS: Number.NaN })
     }

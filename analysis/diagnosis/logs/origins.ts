@@ -11,9 +11,14 @@ export class Origins {
   /** A decision stands for the rest of the file. */
   readonly #decided = new Map<string, string>()
 
+  /** Host names ignore case; the first spelling is used. */
+  readonly #spellings = new Map<string, string>()
+  #previous: string
+
   /** `fileLabel` names the writer of lines that do not state their origin. */
   constructor(fileLabel: string) {
     this.#fileLabel = fileLabel
+    this.#previous = fileLabel
   }
 
   /** Must see records before `labelOf` does: whether a name identifies a writer depends on the other names. */
@@ -34,7 +39,18 @@ export class Origins {
     }
   }
 
+  /** Takes records in order: a line with neither a time nor an origin continues the one before it. */
   labelOf(record: LogRecord): string {
+    const { time, pod, host, tag, file } = record
+    if ((time ?? pod ?? host ?? tag ?? file) === undefined) return this.#previous
+    const label = this.#originOf(record).normalize('NFKC').trim() || this.#fileLabel
+    const key = label.toLowerCase()
+    this.#previous = this.#spellings.get(key) ?? label
+    this.#spellings.set(key, this.#previous)
+    return this.#previous
+  }
+
+  #originOf(record: LogRecord): string {
     if (record.pod !== undefined) return record.pod
     const host = hostOf(record)
     const part = this.#partOf(record)

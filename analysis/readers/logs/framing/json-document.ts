@@ -7,9 +7,9 @@ import type { EntrySink, Framer } from './framer.ts'
 
 const OBJECT_CHARS_MAX = 2 ** 25
 const DEPTH_MAX = 8
-/** A shell prompt or a code fence can come first. */
+/** A shell prompt, a comment or a code fence can come first. */
 const START =
-  /^(?:[$#`-].*\n){0,3}\s*(?:\[\s*\{|\{ *\n|\{.*"(?:result|results|streams|hits|events|logEvents|entries|data|logs)": ?\[ ?\{)/
+  /^(?:[$#`/-].*\n){0,3}\s*(?:\[\s*\{|\{ *\n|\{.*"(?:result|results|streams|hits|events|logEvents|entries|data|logs)": ?\[ ?\{)/
 
 export function jsonDocument(head: string, sink: EntrySink): Framer | undefined {
   return START.test(head) ? new ObjectScanner(sink) : undefined

@@ -119,6 +119,15 @@ describe('the log reader', () => {
     )
   })
 
+  test('attributes continuation lines and other spellings to the same host', () => {
+    const result = read(
+      at(0, 'ash serf[1]: [WARN] agent: Join failed: 1 error occurred:'),
+      '    * Failed to join 10.0.0.4: EOF',
+      at(1, `ASH serf[1]: ${SUSPECT}`),
+    )
+    assert.deepEqual(summary(result), ['0 ash stream 10.0.0.4 closed join', '1 ash suspicion fir'])
+  })
+
   const blindSpots = {
     'no timestamps': SUSPECT,
     'warnings only': at(0, '[WARN] serf: Shutdown without a Leave'),
