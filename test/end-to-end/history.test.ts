@@ -89,11 +89,11 @@ describe('swimbench history', () => {
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^nightly: 40 numbers, each taken for the result of a run$/m)
     assert.match(stdout, /· value at #26 \+2\d\.\d % .*, worse: 1\.22 ms → 1\.52 ms/)
-    assert.match(stderr, /other\.txt: line 42 is no number: broken/)
+    assert.match(stderr, /other\.txt: line 42 is not a number: broken/)
   })
 
   for (const [args, code, message] of [
-    [['--metric', 'rtt.p5'], 2, /there is no metric rtt\.p5\n.*Did you mean rtt\.p50\?/],
+    [['--metric', 'rtt.p5'], 2, /unknown metric rtt\.p5\n.*Did you mean rtt\.p50\?/],
     [['--since', 'nothing'], 2, /neither a number, nor a date, nor a commit/],
     [['--since', '2100-01-01'], 1, /no runs match --since/],
     [['--scenario', 'crash'], 1, /there are no complete runs of scenario crash/],

@@ -50,11 +50,19 @@ test('a member is killed on the page, which shows the verdict, and then becomes 
     assert.equal(await statusFor(address, { host: 'rebound.example' }), 404)
     assert.equal(await statusFor(address, { origin: 'http://rebound.example' }), 404)
     assert.equal(await statusFor(new URL('/0000/', address).href, {}), 404)
+    assert.match((await page.locator('#remaining').textContent()) ?? '', /^[01]:\d\d/)
+    await page.locator('#injected', { hasText: victim }).waitFor()
+    await page
+      .locator('#members tr', { hasText: victim })
+      .locator('td:last-child', { hasText: /^3$/ })
+      .waitFor()
+    await page.click('#about > button')
+    await page.click('[data-deed=finish]')
     await page.waitForURL(/report$/)
     assert.match((await page.locator('h1').textContent()) ?? '', /serf/)
     assert.deepEqual(errors, [])
   }
-  const run = ['run', 'serf', '--ui', '--nodes', '4', '--preset', 'local', '--duration', '15s']
+  const run = ['run', 'serf', '--ui', '--nodes', '4', '--preset', 'local', '--duration', '2m']
   const { code, stdout, stderr } = await cli(
     [...run, '--no-bare-rtt', '--json', '--out', base.path],
     {

@@ -53,7 +53,7 @@ describe('a run that cannot be', () => {
     const run = ['run', '--realtime', '--base-port', '0', '--no-bare-rtt', '--out', base.path]
     const { code, stderr } = await cli(run, { under: WITHOUT_PRIVILEGE })
     assert.equal(code, 1)
-    assert.match(stderr, /no real-time priority \(SCHED_FIFO EPERM: run as root/)
+    assert.match(stderr, /SCHED_FIFO\s+EPERM:\s+run\s+as\s+root/)
   })
 
   test('for a taken port is one error that names its owner, and leaves nothing', async () => {

@@ -14,6 +14,7 @@ export async function attempt(
       progress: (progress) => observer.progress(progress),
       // Who was killed when is in its record; told of every run, it would bury what they come to.
       note() {},
+      spectator: observer.spectator,
     })
     if (record.outcome === 'complete') return record
     return record.warnings[0]?.message ?? `run outcome: ${record.outcome}`
