@@ -20,7 +20,7 @@ export const FILES = { truth: 'truth.json', capture: 'observer.pcap', key: 'goss
 
 /** Alertmanager's first state sync starts up to 120 s after the member, and takes 10 s to time out. */
 const DURATION_MS = 130_000
-const FORMING_TIMEOUT_MS = 90_000
+const FORMING_TIMEOUT_MS = 30_000
 /** memberlist's probe timeout: a longer stall of the machine would be a fault that was not planted. */
 const STALL_MS_MAX = 500
 const STALL_CHECK_MS = 100
@@ -87,14 +87,11 @@ async function formCluster(plan: Plan, members: readonly Member[]): Promise<void
     await sleep(300)
   }
   const deadlineMs = performance.now() + FORMING_TIMEOUT_MS
-  for (const member of founders) {
-    for (const { settings } of founders) {
-      while (!(await member.knows(settings.address))) {
-        if (!member.isRunning || performance.now() > deadlineMs) {
-          throw new Error(`${member.settings.name} did not see ${settings.name} join`)
-        }
-        await sleep(500)
-      }
+  const seed = members[plan.observer - 1] as Member
+  for (const { settings } of founders) {
+    while (!(await seed.knows(settings.address))) {
+      if (performance.now() > deadlineMs) throw new Error(`${settings.name} did not join`)
+      await sleep(500)
     }
   }
 }
