@@ -144,7 +144,7 @@ function surveyRow(survey: Recorded['surveys'][number]): Cell[] {
 
 const COMPARISON_COLUMNS: readonly Column[] = [
   { name: 'comparison', ...text, rank: 0 },
-  { name: 'sides', ...text, rank: 1 },
+  { name: 'sides', ...text, rank: 1, mayBeCut: true },
   { name: 'when', ...text, rank: 3 },
   { name: 'verdict', ...text, rank: 0 },
   { name: 'result', ...text, rank: 2, mayBeCut: true },

@@ -23,7 +23,9 @@ export function diagnosisParts(state: LiveState): (Block | undefined)[] {
     const { text, evidence } = describeFinding(finding, diagnosis)
     const ended =
       finding.endedAtS === undefined ? '' : `; ended at ${timeText(finding.endedAtS, diagnosis)}`
-    return { text: [`${text} `, { text: `Evidence: ${evidence}${ended}`, look: 'quiet' as const }] }
+    return {
+      text: [`${text}. `, { text: `Evidence: ${evidence}${ended}`, look: 'quiet' as const }],
+    }
   })
   const hidden = findings.length - items.length
   return [

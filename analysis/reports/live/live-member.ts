@@ -18,11 +18,10 @@ export function memberDocument(
   member: string,
   { unanswered, agent }: LiveDetails,
 ): Document {
-  const { story, durationS, faults } = state
+  const { story, durationS } = state
   const told = diagnosisDocument(diagnosisOf(state), {
     label: story.label,
     member,
-    faults,
     details: { ...story, unanswered },
   })
   return {
