@@ -3,6 +3,7 @@ import type { Target } from './target.ts'
 import { agentLine, datagram, memberlist, otlp, state } from './targets/agents.ts'
 import { bpftrace, perfTrace, strace } from './targets/captures.ts'
 import { memberlistStream, packetPipeline } from './targets/packets.ts'
+import { log } from './targets/logs.ts'
 import { cpuProfile, folded, perfScript, perfStat, profLog } from './targets/profiles.ts'
 import {
   bisection,
@@ -40,6 +41,7 @@ export const TARGETS = {
   'view-table': viewTable,
   'swim-rs': swimRs,
   samples,
+  log,
   'member-log': memberLog,
   'packet-file': packetFile,
   'packet-pipeline': packetPipeline,
