@@ -40,12 +40,13 @@ export class Endpoints {
     return this.#members.get(address) ?? this.#members.get(inside) ?? address
   }
 
-  /** A ping from `source` states the address `advertised`. */
-  advertise(source: string, advertised: string): void {
+  /** A ping from `source` states the address `advertised`. Returns the sender's member. */
+  advertise(source: string, advertised: string): string {
     const owner = this.#sources.get(advertised) ?? this.#sources.set(advertised, source)
     // Hosts that advertise one address, such as that of a Docker bridge, remain different members.
     const member = owner === source || hostOf(owner) === hostOf(source) ? advertised : source
     if (this.add(source) !== member) this.#members.set(source, member)
+    return member
   }
 
   /** The member that opened a connection from an ephemeral port, or else its host. */

@@ -139,16 +139,16 @@ export class PacketObserver {
   /** Returns the sender's member address. */
   #advertise(source: string, advertised: string, seen: Sighting): string {
     if (advertised === seen.inside?.from) return advertised
-    this.#endpoints.advertise(source, advertised)
+    const member = this.#endpoints.advertise(source, advertised)
     if (source !== advertised)
       this.#report({ kind: 'advertises', observer: source, subject: advertised }, seen)
-    return this.#endpoints.memberAt(source)
+    return member
   }
 
   #datagram(datagram: Datagram, isTruncated: boolean): void {
     const { from, to, decoded, seen } = datagram
     const { messages, problem, encryption } = decoded
-    if (messages.length > 0) {
+    if (messages.length > 0 && messages[0]?.kind !== 'ack') {
       this.#endpoints.add(from)
       this.#endpoints.add(to)
     }

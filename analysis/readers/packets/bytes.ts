@@ -55,7 +55,8 @@ export function cachedText(format: (bytes: Uint8Array) => string): Format {
     const cached = slots[slot]
     if (cached?.key.length === end - start && hasAt(bytes, start, cached.key)) return cached.text
     const key = new Uint8Array(bytes.subarray(start, end))
-    const text = format(key)
+    // A property key is interned, and interned strings are compared by pointer.
+    const [text = ''] = Object.keys({ [format(key)]: true })
     if (key.length <= CACHED_BYTES_MAX) slots[slot] = { key, text }
     return text
   }

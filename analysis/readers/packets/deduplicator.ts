@@ -22,15 +22,19 @@ type Held = {
 const HOLD_NS = 500e6
 /** Shorter than a gossip interval or a TCP retransmission timeout, after which the same bytes are really sent again. */
 const SAME_CAPTURE_NS = 20e6
-const HELD_MAX = 50_000
+const HELD_MAX = 20_000
 /** A chained hash table: a Map is slow when every entry is deleted soon. */
-const SLOTS = 65_536
-const CANDIDATES_MAX = 16
+const SLOTS = 4096
+/** Candidates are compared in full, so hashing both ends of the payload is enough. */
+const EDGE_BYTES = 24
+const CANDIDATES_MAX = 32
 
 /** Hashes the fields that routers and NAT leave unchanged into a non-negative 30-bit integer. */
-export function fingerprint(packet: Packet): number {
+export function fingerprint(packet: Packet, edgeBytes = Infinity): number {
   const { payload, ipId, sequence, acknowledged, flags } = packet
-  const hash = mix(mix(hashBytes(payload, 0, payload.length), ipId), flags)
+  const headEnd = Math.min(edgeBytes, payload.length)
+  const tail = hashBytes(payload, Math.max(headEnd, payload.length - edgeBytes), payload.length)
+  const hash = mix(mix(mix(hashBytes(payload, 0, headEnd), tail), ipId), flags)
   return mix(mix(hash, sequence), acknowledged) >>> 2
 }
 
@@ -51,7 +55,7 @@ export class Deduplicator {
   /** Takes packets roughly in time order. Returns false for a copy. */
   add(packet: Packet, atNs: number, capture: number, frame: number): boolean {
     this.advance(atNs)
-    const key = fingerprint(packet)
+    const key = fingerprint(packet, EDGE_BYTES)
     const older = this.#newest[key % SLOTS]
     let candidate = older
     for (let tried = 0; candidate !== undefined && tried < CANDIDATES_MAX; tried++) {
