@@ -57,7 +57,7 @@ describe('the document of a comparison', () => {
       captures: [{ path: '../x/flamegraph.html', label: 'base: flamegraph' }],
     })
     assert.deepEqual(partIds(whole).slice(-2), ['system-calls', 'captures'])
-    assert.equal(rowsIn(whole, 'System calls on both sides').length, 3)
+    assert.equal(rowsIn(whole, 'System calls in A and B').length, 3)
     assert.equal(blocksIn(whole, 'links')[0]?.links[0]?.label, 'base: flamegraph')
   })
 
