@@ -6,6 +6,7 @@ import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
 
+const DAY_MS = 86_400_000
 const ALL_SETTINGS = Object.keys(PRESETS.default) as Setting[]
 
 export const swimbench: Implementation = {
