@@ -46,8 +46,8 @@ function nothingMeasured({ metrics, options }: Compared): Warning[] {
       when(
         true,
         'primary-not-measured',
-        `no run of either side has ${id}: it has no part in the verdict`,
-        'Make runs longer or probes denser so that there are enough samples, or choose --primary.',
+        `no run of either side has ${id}: it is excluded from the verdict`,
+        'Use a longer --duration or a shorter --probe-interval, or choose other metrics with --primary.',
       ),
     )
 }
@@ -60,7 +60,7 @@ function tooFewRuns({ base, candidate, options }: Compared): Warning[] {
   return when(
     count < BLOCKS_MIN,
     'too-few-runs',
-    `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} of the side that has fewer`}: nothing is concluded from fewer than ${BLOCKS_MIN}`,
+    `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${BLOCKS_MIN}`,
     'Measure more: --measure --blocks 10.',
   )
 }
@@ -72,8 +72,8 @@ function notAllBlocks({ base, candidate, options }: Compared): Warning[] {
   return when(
     length < plannedBlocks,
     'before-the-end',
-    `${length} of ${plural(plannedBlocks, 'planned block')} were measured: a verdict before the end is wrong more often than it says`,
-    'Finish what was planned with --resume, whatever it says so far.',
+    `${length} of ${plural(plannedBlocks, 'planned block')} were measured: stopping early makes a false verdict more likely`,
+    'Finish the planned blocks with --resume.',
   )
 }
 
@@ -83,8 +83,8 @@ function unpairedRuns({ base, candidate, options }: Compared): Warning[] {
   return when(
     unpaired.length > 0,
     'unpaired-runs',
-    `${plural(unpaired.length, 'run')} had no partner in a block and had no part in the change (${named(unpaired)})`,
-    'A block counts when both of its runs are there: see why the others failed.',
+    `${plural(unpaired.length, 'run')} excluded because the other run of the block is missing (${named(unpaired)})`,
+    'Check why the missing runs failed.',
   )
 }
 
@@ -108,8 +108,8 @@ function missingValues(compared: Compared): Warning[] {
     when(
       base.runs + candidate.runs < runs,
       'missing-values',
-      `${plural(runs - base.runs - candidate.runs, 'run')} of ${runs} had no ${title} and had no part in its change`,
-      'Make runs longer or probes denser, so that each has the samples that it takes.',
+      `${plural(runs - base.runs - candidate.runs, 'run')} of ${runs} had no ${title} and did not count for that metric`,
+      'Use a longer --duration or a shorter --probe-interval for more samples.',
     ),
   )
 }
@@ -122,8 +122,8 @@ function zeros({ metrics }: Compared): Warning[] {
   return when(
     forced.length > 0,
     'zeros',
-    `${forced.map(({ title }) => title).join(', ')}: some runs have zero, of which there is no percentage; compared by difference`,
-    'The margin is that share of the median of the base.',
+    `${forced.map(({ title }) => title).join(', ')}: some runs measured zero, so the change is absolute, not a percentage`,
+    'The margin is relative to the median of the base.',
   )
 }
 
@@ -139,8 +139,8 @@ function outliers(compared: Compared): Warning[] {
     return when(
       odd.length > 0,
       'outliers',
-      `${metric.title} of ${plural(odd.length, 'run')} lies far from the others of its side (${named(odd)}); none was left out`,
-      'Look at what happened in them; if it was the machine, measure all blocks again when it is quiet.',
+      `${metric.title} of ${plural(odd.length, 'run')} is an outlier (${named(odd)}); no run was excluded`,
+      'If machine load was the cause, measure again on a quiet machine.',
     )
   })
 }
@@ -153,6 +153,6 @@ function normalized({ options, metrics }: Compared): Warning[] {
       .filter(({ unit }) => unit === 'bare-rtts')
       .map(({ title }) => title)
       .join(', ')})`,
-    `Changes of ${formatPercent(options.margin)} are of multiples of the bare round trip, not of seconds; noise of the bare round trip is part of them.`,
+    `Changes of ${formatPercent(options.margin)} refer to multiples of the baseline RTT, not to seconds, and include its noise.`,
   )
 }

@@ -43,7 +43,7 @@ function fewPoints({ order, series }: Shown): Warning[] {
     {
       code: 'too-few-for-change-points',
       message: `change points need ${POINTS_MIN} ${order === 'given' ? 'runs' : 'clean commits'}; ${have}`,
-      advice: order === 'given' ? null : 'Two commits are told apart by `swimbench compare`.',
+      advice: order === 'given' ? null : 'To compare two commits, use `swimbench compare`.',
     },
   ]
 }
@@ -55,7 +55,7 @@ function offLine({ offLine: runs }: Shown): Warning[] {
   return [
     {
       code: 'off-line',
-      message: `${plural(runs.length, 'run')} left out: not of the commits that lead to HEAD by first parents (${named})`,
+      message: `${plural(runs.length, 'run')} left out: not in the first-parent history of HEAD (${named})`,
       advice: null,
     },
   ]
@@ -67,8 +67,8 @@ function byTime({ order, points }: Shown): Warning[] {
     {
       code: 'ordered-by-time',
       message:
-        'no repository here knows these commits; they stand in the order in which they were first measured',
-      advice: 'Run it in the repository, and commits stand in their own order.',
+        'these commits are not in a repository here, so they are ordered by their first measurement',
+      advice: 'Run history in their repository to get commit order.',
     },
   ]
 }
@@ -80,7 +80,7 @@ function dirty({ points }: Shown): Warning[] {
   return [
     {
       code: 'dirty-runs',
-      message: `${plural(count, 'point')} with a + ${are} of a working tree with changes, and ${have} no part in change points`,
+      message: `${plural(count, 'point')} marked + ${have} uncommitted changes and ${are} ignored for change points`,
       advice: null,
     },
   ]
@@ -101,19 +101,14 @@ function strays({ order, points, series }: Shown): Warning[] {
   const before = points.findLastIndex(
     ({ point }, place) => place < newest && !point.dirty && !places.includes(place),
   )
-  const how =
-    places.length === 1
-      ? 'stands apart from its neighbours and has no part'
-      : 'stand apart from their neighbours and have no part'
+  const how = places.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
   const asked = `swimbench compare ${labelAt(before)} ${labelAt(newest)} --measure`
   return [
     {
       code: 'strays',
-      message: `${plural(places.length, order === 'given' ? 'run' : 'commit')} ${how} in change points: ${places.length > NAMED_MAX ? '…, ' : ''}${told.join(', ')}`,
+      message: `${plural(places.length, order === 'given' ? 'run' : 'commit')} ${how} for change points: ${places.length > NAMED_MAX ? '…, ' : ''}${told.join(', ')}`,
       advice:
-        order === 'commits' && before >= 0
-          ? `The commit or the machine? \`${asked}\` tells.`
-          : null,
+        order === 'commits' && before >= 0 ? `To rule out machine noise, run \`${asked}\`.` : null,
     },
   ]
 }

@@ -74,7 +74,7 @@ describe('a comparison is doubted', () => {
     )
     const result = compareSides(side('base'), candidate, OPTIONS)
     const outliers = result.warnings.find(({ code }) => code === 'outliers')
-    assert.match(outliers?.message ?? '', /1 run .*\(candidate-4\); none was left out/)
+    assert.match(outliers?.message ?? '', /1 run .*\(candidate-4\); no run was excluded/)
     assert.equal(result.metrics[0]?.candidate.runs, 10)
   })
 

@@ -75,10 +75,7 @@ describe('a step', () => {
     assert.ok(Math.abs((series.steps[0]?.before ?? 0) - 0.0001) < 1e-6)
     assert.deepEqual(series.strays, [21])
     const told = history.warnings.find(({ code }) => code === 'strays')
-    assert.match(
-      told?.message ?? '',
-      /^1 commit stands apart from .*: c0210000 \(rtt\.p50 500 µs\)$/,
-    )
+    assert.match(told?.message ?? '', /^1 commit .*: c0210000 \(rtt\.p50 500 µs\)$/)
     assert.match(told?.advice ?? '', /`swimbench compare c0200000 c0210000 --measure`/)
   })
 

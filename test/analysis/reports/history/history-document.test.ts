@@ -57,7 +57,7 @@ describe('the document of a history', () => {
     assert.deepEqual(rows[0], ['c0390000+', '108 µs', '', '1', '2026-02-09', 'change 39'])
     const marked = tableIn(document, 'Points').rows.filter(([, value]) => typeof value !== 'string')
     assert.equal(marked.length, 1)
-    assert.match(warningsIn(document).join(), /1 point with a \+ is of a working tree with changes/)
+    assert.match(warningsIn(document).join(), /1 point marked \+/)
   })
 
   test('names the runs that cannot be compared, and how to see them', () => {

@@ -200,10 +200,8 @@ base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
              base  candidate   change  95 % interval    verdict     p or q
   RTT p50  124 µs     148 µs  +18.7 %  +14.0 … +23.7 %  regression  p 0.002
 
-  ! RTT p50 of 1 run lies far from the others of its side (base-7); none was
-    left out
-    → Look at what happened in them; if it was the machine, measure all blocks
-      again when it is quiet.
+  ! RTT p50 of 1 run is an outlier (base-7); no run was excluded
+    → If machine load was the cause, measure again on a quiet machine.
 
 Exploratory metrics
              base  candidate   change  95 % interval    verdict     p or q
