@@ -16,6 +16,7 @@ export function fakeMachine({
   ...facts
 }: FakeMachine = {}): Machine {
   return {
+    platform: 'linux',
     nodeVersion: 'v24.21.0',
     cores: 8,
     memoryBytes: 16e9,

@@ -14,13 +14,13 @@ type Diagnosis = {
 }
 
 export default class Doctor extends BaseCommand {
-  static override summary = 'Say what this machine can measure, and what is missing.'
+  static override summary = 'Check this machine for the tools and permissions needed.'
   static override description =
-    'And how to get it. Exits with 1 only when something is missing that every run needs; tools that only some captures need are told of, and that is all.'
+    'Prints how to install or enable whatever is missing. Exits with 1 only if no run is possible; missing optional tools are just reported.'
   static override usage = 'doctor [COMMAND]'
   static override args = {
     command: Args.string({
-      description: 'What a program of yours still lacks to be measured, line by line.',
+      description: 'Check that this member program can be measured.',
     }),
   }
   static override examples = [

@@ -4,18 +4,33 @@ import { availableParallelism, freemem, loadavg, totalmem } from 'node:os'
 import { runCommand } from '../command.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import { findPackage } from '../npm-package.ts'
-import type { Check, Finding, Machine } from './finding.ts'
-import { HOST_CHECKS } from './host.ts'
+import { type Check, type Finding, finding, type Machine } from './finding.ts'
+import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
-import { TOOL_CHECKS } from './tools.ts'
+import { PORTABLE_TOOL_CHECKS, TOOL_CHECKS } from './tools.ts'
 
 const RUN_TIMEOUT_MS = 10_000
 const READ_BYTES_MAX = 64 * 1024
 
-const CHECKS: readonly Check[] = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
+const PORTABLE_CHECKS: readonly Check[] = [
+  ...PORTABLE_HOST_CHECKS,
+  ...PORTABLE_TOOL_CHECKS,
+  notLinux,
+]
+const LINUX_CHECKS: readonly Check[] = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
 
 export async function examine(machine: Machine = thisMachine()): Promise<Finding[]> {
-  return Promise.all(CHECKS.map((check) => check(machine)))
+  const checks = machine.platform === 'linux' ? LINUX_CHECKS : PORTABLE_CHECKS
+  return Promise.all(checks.map((check) => check(machine)))
+}
+
+function notLinux({ platform }: Machine): Finding {
+  return finding(
+    'platform',
+    'warn',
+    `${platform}: explain, report, simulate and a plain run are available`,
+    `Network faults, CPU and memory figures, strace, perf and bpftrace need Linux: use ${platform === 'win32' ? 'WSL 2' : 'a Linux virtual machine'}.`,
+  )
 }
 
 /** Whether a run can be made at all. */
@@ -27,6 +42,7 @@ export function canRun(findings: readonly Finding[]): boolean {
 export function thisMachine(): Machine {
   const available = /^MemAvailable:\s+(\d+) kB/m.exec(read('/proc/meminfo') ?? '')?.[1]
   return {
+    platform: process.platform,
     nodeVersion: process.version,
     cores: availableParallelism(),
     memoryBytes: totalmem(),

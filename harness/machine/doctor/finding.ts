@@ -15,6 +15,7 @@ export type Output = { readonly code: number; readonly text: string }
 
 /** The machine as checks see it. Tests give them another one. */
 export interface Machine {
+  readonly platform: NodeJS.Platform
   readonly nodeVersion: string
   readonly cores: number
   readonly memoryBytes: number

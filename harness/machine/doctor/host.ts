@@ -2,15 +2,14 @@
 import { formatBytes } from '../../../analysis/figures/format.ts'
 import { type Check, finding, type Machine } from './finding.ts'
 
-const NODE_MAJOR_MIN = 24
+const NODE_MAJOR_MIN = 20
 const MEMORY_AVAILABLE_BYTES_MIN = 512 * 1024 * 1024
 const SLOW_CLOCKS = ['hpet', 'acpi_pm', 'refined-jiffies', 'jiffies']
 
+export const PORTABLE_HOST_CHECKS: readonly Check[] = [node, cores, memory, load]
+
 export const HOST_CHECKS: readonly Check[] = [
-  node,
-  cores,
-  memory,
-  load,
+  ...PORTABLE_HOST_CHECKS,
   governor,
   clockSource,
   virtualization,
@@ -25,7 +24,7 @@ function node(machine: Machine) {
           'Node',
           'missing',
           `${machine.nodeVersion}: needs ${NODE_MAJOR_MIN}`,
-          './setup.sh',
+          'Install a current version from https://nodejs.org/en/download',
         ),
         required: true,
       }
@@ -43,7 +42,7 @@ function memory(machine: Machine) {
   const detail = `${available} of ${formatBytes(machine.memoryBytes)} available`
   return machine.memoryAvailableBytes >= MEMORY_AVAILABLE_BYTES_MIN
     ? finding('memory', 'ok', detail)
-    : finding('memory', 'warn', detail, 'A process of agents takes about 100 MiB: free some.')
+    : finding('memory', 'warn', detail, 'Free some memory: an agent process needs up to 100 MiB.')
 }
 
 function load(machine: Machine) {
@@ -55,7 +54,7 @@ function load(machine: Machine) {
 
 function governor(machine: Machine) {
   const name = machine.read('/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor')
-  if (name === undefined) return finding('CPU governor', 'ok', 'not ours to choose')
+  if (name === undefined) return finding('CPU governor', 'ok', 'not configurable here')
   return name === 'performance'
     ? finding('CPU governor', 'ok', name)
     : finding('CPU governor', 'warn', name, 'sudo cpupower frequency-set --governor performance')
@@ -68,7 +67,7 @@ function clockSource(machine: Machine) {
     ? finding(
         'clock source',
         'warn',
-        `${name}: microseconds a reading`,
+        `${name}: each reading takes microseconds`,
         'Boot with clocksource=tsc if the CPU allows.',
       )
     : finding('clock source', 'ok', name)
@@ -84,6 +83,6 @@ async function virtualization(machine: Machine) {
         'virtualization',
         'warn',
         name,
-        'Neighbours cost time: compare runs of this machine only.',
+        'Other tenants add latency: only compare runs from this machine.',
       )
 }

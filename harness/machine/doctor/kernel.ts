@@ -33,10 +33,10 @@ function tracepoints(machine: Machine) {
     ? finding(
         'tracepoints',
         'missing',
-        'none of system calls; bpftrace needs them',
+        'no system call tracepoints; bpftrace needs them',
         'mount -t tracefs nodev /sys/kernel/tracing',
       )
-    : finding('tracepoints', 'ok', 'of system calls')
+    : finding('tracepoints', 'ok', 'available for system calls')
 }
 
 function perfParanoia(machine: Machine) {

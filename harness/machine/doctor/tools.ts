@@ -1,26 +1,35 @@
 /** Checks of the programs that captures and reports are made with. */
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
+import { packageManager, packageNames } from './package-manager.ts'
 
 const FIRST_VERSION = /\d+(?:\.\d+)+/
+
+export const PORTABLE_TOOL_CHECKS: readonly Check[] = [
+  (machine) => tool(machine, 'tcpdump', ['tcpdump'], ['--version'], 'tcpdump'),
+  clinic,
+]
 
 export const TOOL_CHECKS: readonly Check[] = [
   (machine) => tool(machine, 'strace', ['strace'], ['--version'], 'strace'),
   perf,
   bpftrace,
-  (machine) => tool(machine, 'tcpdump', ['tcpdump'], ['--version'], 'tcpdump'),
-  (machine) =>
-    tool(
-      machine,
-      'Chromium',
-      ['chromium', 'chromium-browser', 'google-chrome'],
-      ['--version'],
-      'chromium',
-    ),
-  clinic,
+  chromium,
+  ...PORTABLE_TOOL_CHECKS,
 ]
 
-export function installCommand(machine: Pick<Machine, 'isRoot'>, debianPackage: string): string {
-  return `${machine.isRoot ? '' : 'sudo '}apt-get install ${debianPackage}`
+export function installCommand(machine: Machine, debianPackages: string): string {
+  const manager = packageManager(machine)
+  const names = packageNames(debianPackages, manager)
+  if (manager === undefined) return `Install ${names} with your package manager.`
+  return `${machine.isRoot ? '' : 'sudo '}${manager.install} ${names}`
+}
+
+async function chromium(machine: Machine): Promise<Finding> {
+  const programs = ['chromium', 'chromium-browser', 'google-chrome']
+  const found = await tool(machine, 'Chromium', programs, ['--version'], 'chromium')
+  return found.status === 'ok'
+    ? found
+    : { ...found, detail: "not installed; only swimbench's tests need it" }
 }
 
 /** Finds the first of `programs` that is installed. */
@@ -58,7 +67,7 @@ async function perf(machine: Machine): Promise<Finding> {
     : finding(
         'perf',
         'warn',
-        `${found.detail}, may not count`,
+        `${found.detail}, not permitted to count events`,
         'sudo sysctl kernel.perf_event_paranoid=1',
       )
 }

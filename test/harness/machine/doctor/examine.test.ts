@@ -26,3 +26,23 @@ test('only what is required keeps a run from being made', () => {
   assert.equal(canRun([missing]), true)
   assert.equal(canRun([missing, { ...missing, required: true }]), false)
 })
+
+test('outside Linux, no Linux tool or setting is recommended', async () => {
+  for (const platform of ['darwin', 'win32'] as const) {
+    const findings = await examine(fakeMachine({ platform }))
+    assert.equal(canRun(findings), true)
+    assert.equal(findings.find(({ name }) => name === 'platform')?.status, 'warn')
+    for (const { advice } of findings) assert.doesNotMatch(advice ?? '', /apt-get|sysctl|sudo/)
+  }
+})
+
+test("install commands use the distribution's package manager and names", async () => {
+  for (const [release, command] of [
+    ['ID="rocky"\nID_LIKE="rhel centos fedora"', 'sudo dnf install perf'],
+    ['ID=alpine', 'sudo apk add perf'],
+    ['ID=ubuntu\nID_LIKE=debian', 'sudo apt-get install linux-tools-generic'],
+  ] as const) {
+    const findings = await examine(fakeMachine({ files: { '/etc/os-release': release } }))
+    assert.equal(findings.find(({ name }) => name === 'perf')?.advice, command)
+  }
+})

@@ -17,7 +17,7 @@ describe('the doctor, about the machine,', () => {
       cores: 'ok: 8',
       memory: 'ok: 11.2 GiB of 14.9 GiB available',
       load: 'ok: 0.10 in the last minute',
-      'CPU governor': 'ok: not ours to choose',
+      'CPU governor': 'ok: not configurable here',
       'clock source': 'ok: unknown',
       virtualization: 'ok: none',
     })
@@ -25,7 +25,7 @@ describe('the doctor, about the machine,', () => {
 
   test('cannot do without a recent Node', async () => {
     const [node] = await Promise.all(
-      HOST_CHECKS.map((check) => check(fakeMachine({ nodeVersion: 'v20.20.2' }))),
+      HOST_CHECKS.map((check) => check(fakeMachine({ nodeVersion: 'v18.20.8' }))),
     )
     assert.equal(node?.status, 'missing')
     assert.equal(node?.required, true)
@@ -48,7 +48,7 @@ describe('the doctor, about the machine,', () => {
       memory: 'warn: 95.4 MiB of 14.9 GiB available',
       load: 'warn: 3.00 in the last minute',
       'CPU governor': 'warn: powersave',
-      'clock source': 'warn: hpet: microseconds a reading',
+      'clock source': 'warn: hpet: each reading takes microseconds',
       virtualization: 'warn: kvm',
     })
   })

@@ -20,8 +20,8 @@ describe('the doctor, about tools,', () => {
         ['strace', 'missing', 'sudo apt-get install strace'],
         ['perf', 'missing', 'sudo apt-get install linux-perf'],
         ['bpftrace', 'missing', 'sudo apt-get install bpftrace'],
-        ['tcpdump', 'missing', 'sudo apt-get install tcpdump'],
         ['Chromium', 'missing', 'sudo apt-get install chromium'],
+        ['tcpdump', 'missing', 'sudo apt-get install tcpdump'],
         ['clinic', 'missing', 'npm install --save-dev clinic@13'],
       ],
     )
@@ -29,7 +29,7 @@ describe('the doctor, about tools,', () => {
   })
 
   test('leaves sudo out for root', () => {
-    assert.equal(installCommand({ isRoot: true }, 'strace'), 'apt-get install strace')
+    assert.equal(installCommand(fakeMachine({ isRoot: true }), 'strace'), 'apt-get install strace')
   })
 
   test('tells versions', async () => {
