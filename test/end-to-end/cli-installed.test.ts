@@ -1,66 +1,117 @@
-/** The command line as it is published: compiled, from a package, and under a Node that is too old. */
+/** The package as users install it: with npm, outside the checkout, on each supported Node. Needs the registry. */
 import assert from 'node:assert/strict'
-import { execFile, spawnSync } from 'node:child_process'
-import { mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
-import { describe, test } from 'node:test'
-import { fileURLToPath } from 'node:url'
+import { execFile } from 'node:child_process'
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const execute = promisify(execFile)
-const root = fileURLToPath(new URL('../..', import.meta.url))
-const compiled = join(root, 'dist/harness/cli/main.js')
+const ROOT = join(import.meta.dirname, '../..')
+const OLDER_NODES = { 20: '20.19.0', 22: '22.15.0' }
+const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
+const SWIMBENCH = 'node_modules/.bin/swimbench'
+const SHORT_RUN = `${SWIMBENCH} run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json`
+const SIZE_MB_MAX = 103
 
-/** Nodes that this machine may have besides the one that runs the tests. */
-const OTHER_NODES = ['/usr/bin/node', '/usr/local/bin/node']
-const oldNode = OTHER_NODES.find((path) => {
-  const major = Number(
-    /^v(\d+)/.exec(spawnSync(path, ['--version'], { encoding: 'utf8' }).stdout ?? '')?.[1],
-  )
-  return major < 24
-})
+describe('the installed package', () => {
+  let folder: Awaited<ReturnType<typeof temporaryFolder>>
+  const at = (...names: string[]) => join(folder.path, ...names)
 
-describe('the compiled command line', () => {
-  test('finds its commands beside itself', async () => {
-    const { stdout } = await execute(process.execPath, [compiled, '--help'])
-    for (const command of ['run', 'cluster', 'doctor'])
-      assert.match(stdout, new RegExp(`^ +${command} `, 'm'))
+  /** Runs a shell command with that major version of Node, and without this checkout's programs. */
+  function shell(command: string, cwd = at('project'), major = 24) {
+    const node =
+      major === 24 ? dirname(process.execPath) : at(`nodes/node_modules/node-${major}/bin`)
+    const path = (process.env['PATH'] ?? '').split(delimiter).filter((one) => !one.endsWith('.bin'))
+    const inherited = Object.entries(process.env).filter(
+      ([name]) => !/^(?:NODE_TEST|OTEL)_/.test(name),
+    )
+    const env = { ...Object.fromEntries(inherited), PATH: [node, ...path].join(delimiter), ROOT }
+    return promisify(execFile)('sh', ['-c', command], { cwd, env })
+  }
+
+  before(async () => {
+    folder = await temporaryFolder()
+    for (const name of ['nodes', 'repository', 'from-git']) mkdirSync(at(name))
+    cpSync(join(ROOT, 'test/fixtures/installed'), at('project'), { recursive: true })
+    const nodes = Object.entries(OLDER_NODES).map(
+      ([major, version]) => `node-${major}@npm:node-linux-${process.arch}@${version}`,
+    )
+    await Promise.all([
+      shell(`npm init -y && ${INSTALL} --no-bin-links ${nodes.join(' ')}`, at('nodes')),
+      shell(
+        `npm init -y && npm pack --silent --ignore-scripts "$ROOT" && ${INSTALL} ./swimbench-*.tgz`,
+      ),
+    ])
+  })
+  after(() => folder[Symbol.asyncDispose]())
+
+  test('is small, and its source maps contain their sources', async (context) => {
+    const sizeMb = Number.parseInt((await shell('du -sm node_modules')).stdout, 10)
+    context.diagnostic(`${sizeMb} MB`)
+    assert.ok(sizeMb <= SIZE_MB_MAX)
+    const maps = globSync(at('project/node_modules/swimbench/dist/**/*.map'))
+    assert.notEqual(maps.length, 0)
+    for (const map of maps) assert.ok(JSON.parse(readFileSync(map, 'utf8')).sourcesContent[0], map)
   })
 
-  test('works from an installed package', async () => {
-    await using folder = await temporaryFolder()
-    const modules = join(folder.path, 'node_modules')
-    await mkdir(modules)
-    await execute('npm', ['pack', '--ignore-scripts', '--pack-destination', folder.path], {
-      cwd: root,
+  for (const major of [20, 22, 24]) {
+    test(`runs a TypeScript scenario in a CommonJS project on Node ${major}`, async () => {
+      const name = `node-${major}`
+      const { stdout, stderr } = await shell(
+        `node node-imports.mjs && ${SHORT_RUN} --scenario scenario.ts --name ${name}`,
+        undefined,
+        major,
+      )
+      const { outcome, environment, faults } = JSON.parse(stdout)
+      assert.deepEqual(
+        [outcome, Number.parseInt(environment.node, 10), faults[0].kind, stderr],
+        ['complete', major, 'pause', ''],
+      )
+      assert.match(readFileSync(at('project/traces', name, 'spans.jsonl'), 'utf8'), /"traceId"/)
+      assert.match(
+        readFileSync(at('project/results', name, 'report.html'), 'utf8'),
+        /function reviveOption\(/,
+      )
     })
-    const tarball = (await readdir(folder.path)).find((name) => name.endsWith('.tgz')) ?? ''
-    await execute('tar', ['-xzf', join(folder.path, tarball), '-C', folder.path])
-    await rename(join(folder.path, 'package'), join(modules, 'swimbench'))
-    for (const name of await readdir(join(root, 'node_modules'))) {
-      if (!name.startsWith('.'))
-        await symlink(join(root, 'node_modules', name), join(modules, name))
+  }
+
+  for (const major of [20, 24]) {
+    test(`as a library, prints nothing and leaves its host unchanged on Node ${major}`, async () => {
+      const { stdout, stderr } = await shell('node host.mjs', undefined, major)
+      assert.equal(stdout + stderr, '')
+    })
+  }
+
+  test('passes the node:test example of its documentation', async () => {
+    const guide = readFileSync(at('project/node_modules/swimbench/docs/library.md'), 'utf8')
+    writeFileSync(at('project/gossip.test.mjs'), /```js\n(.*?)```/s.exec(guide)?.[1] ?? '')
+    const { stdout } = await shell('node --test --test-reporter=tap gossip.test.mjs', undefined, 22)
+    assert.match(stdout, /^# pass 2$/m)
+  })
+
+  test('has types for its options and results', async () => {
+    await assert.doesNotReject(
+      shell(
+        '"$ROOT/node_modules/.bin/tsc" --noEmit --strict --skipLibCheck --module nodenext typed.mts scenario.ts',
+      ),
+    )
+  })
+
+  test('builds itself when it is installed from a git URL', async () => {
+    const { stdout: files } = await shell(
+      'git ls-files -co --exclude-standard -- . :!test :!results',
+      ROOT,
+    )
+    for (const file of files.trim().split('\n')) {
+      if (existsSync(join(ROOT, file))) cpSync(join(ROOT, file), at('repository', file))
     }
-    const entry = join(modules, 'swimbench/dist/harness/cli/main.js')
-    const { stdout } = await execute(process.execPath, [entry, 'runs'], { cwd: folder.path })
-    assert.match(stdout, /^No runs in results$/m)
-    await writeFile(join(folder.path, 'nightly.txt'), '1\n2\n')
-    const page = ['history', 'nightly:ms=nightly.txt', '--html', 'page.html']
-    await execute(process.execPath, [entry, ...page], { cwd: folder.path })
-    const text = await readFile(join(folder.path, 'page.html'), 'utf8')
-    assert.ok(text.includes('function reviveOption('), 'the page has its script')
-    assert.ok(!(await readdir(join(modules, 'swimbench/dist'))).includes('test'))
-  })
-
-  test('says in one line that a Node is too old', {
-    skip: oldNode === undefined ? 'this machine has no Node older than 24' : false,
-  }, () => {
-    const { status, stdout, stderr } = spawnSync(oldNode ?? '', [compiled, 'run'], {
-      encoding: 'utf8',
-    })
-    assert.equal(status, 1)
-    assert.equal(stdout, '')
-    assert.match(stderr, /^swimbench needs Node 24 or newer; this is v\d+\.\d+\.\d+ .*\n$/)
+    await shell(
+      'git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm test',
+      at('repository'),
+    )
+    await shell(`npm init -y && ${INSTALL} "git+file://${at('repository')}"`, at('from-git'), 20)
+    const { stdout } = await shell(SHORT_RUN, at('from-git'), 20)
+    assert.equal(JSON.parse(stdout).outcome, 'complete')
   })
 })
