@@ -1,12 +1,16 @@
-/** What analysis offers. Pure throughout; echarts is loaded only when a picture is drawn. */
+/** The public API of `swimbench/analysis`. Every export is a compatibility promise: see docs/compatibility.md. */
 
 export type { Chart, DataTable } from './charts/chart.ts'
 export type { RttHistograms } from './charts/comparison-distribution.ts'
 export { DARK, LIGHT, type Palette } from './charts/palette.ts'
 export { renderSvg } from './charts/render-svg.ts'
-export { probeCharts, runCharts } from './charts/run-charts.ts'
 export { segmentTable } from './charts/segment-table.ts'
 export { chartsTogether } from './charts/together.ts'
+export * from './compat/d7fabc1/comparisons.ts'
+export * from './compat/d7fabc1/pages.ts'
+export * from './compat/d7fabc1/records.ts'
+export * from './compat/d7fabc1/report-parts.ts'
+export * from './compat/d7fabc1/statistics.ts'
 export * from './compat/explanation.ts'
 export * from './compat/logs.ts'
 export * from './compat/packets.ts'
@@ -28,23 +32,11 @@ export {
   planLooks,
 } from './figures/bisection/decide.ts'
 export { circumstanceName, circumstanceText } from './figures/comparison/circumstance-text.ts'
-export { circumstancesOf } from './figures/comparison/circumstances.ts'
-export {
-  contradictions,
-  type Difference,
-  differences,
-  groupComparable,
-} from './figures/comparison/comparable.ts'
-export { compareSides } from './figures/comparison/compare-sides.ts'
+export { contradictions, type Difference } from './figures/comparison/comparable.ts'
 export { BLOCKS_MIN } from './figures/comparison/judge.ts'
-export {
-  bareRttP50S,
-  METRICS,
-  type Metric,
-  usualMetrics,
-} from './figures/comparison/metrics.ts'
-export { noiseFloors, optionsProblem } from './figures/comparison/noise-floor.ts'
-export { type Place, runValues } from './figures/comparison/run-values.ts'
+export { bareRttP50S, type Metric, usualMetrics } from './figures/comparison/metrics.ts'
+export { noiseFloors } from './figures/comparison/noise-floor.ts'
+export type { Place } from './figures/comparison/run-values.ts'
 export {
   type RunHistogram,
   type ShiftFunction,
@@ -53,10 +45,9 @@ export {
   shiftFunction,
 } from './figures/comparison/shift-function.ts'
 export { Accusations } from './figures/detection/accusations.ts'
-export { checkDetection } from './figures/detection/agreement.ts'
 export { Detections } from './figures/detection/detections.ts'
 export { isolationsOf } from './figures/detection/isolations.ts'
-export { isUp, type Outage, outagesOf } from './figures/detection/outages.ts'
+export { isUp, type Outage } from './figures/detection/outages.ts'
 export { faultText } from './figures/fault-text.ts'
 export {
   ABSENT,
@@ -69,7 +60,6 @@ export {
   formatPercent,
   plural,
 } from './figures/format.ts'
-export { buildHistory, historyRun, sampleHistory } from './figures/history/build-history.ts'
 export type {
   History,
   HistorySeries,
@@ -77,7 +67,7 @@ export type {
   LineCommit,
 } from './figures/history/history.ts'
 export type { Since } from './figures/history/points.ts'
-export { SAMPLE_UNITS, sampleRuns } from './figures/history/sample-runs.ts'
+export { SAMPLE_UNITS } from './figures/history/sample-runs.ts'
 export { POINTS_MIN as HISTORY_POINTS_MIN } from './figures/history/steps.ts'
 export { AGENTS_MAX, CycleFigures, figuresOf } from './figures/latency/cycle-figures.ts'
 export { ProbeSample } from './figures/latency/probe-sample.ts'
@@ -93,7 +83,7 @@ export {
   summarizeLatency,
   summarizeSamples,
 } from './figures/latency/summarize-latency.ts'
-export { extentText, metricText, rangeText } from './figures/metric-text.ts'
+export { extentText, rangeText } from './figures/metric-text.ts'
 export {
   type ArmComparison,
   type ArmCost,
@@ -113,7 +103,6 @@ export {
 export { mainThread, type ProfileSummary, summarizeProfile } from './figures/profiles/hottest.ts'
 export { mergeProfiles } from './figures/profiles/merge-profiles.ts'
 export { reportProfiles } from './figures/profiles/report-profiles.ts'
-export { recordWarnings } from './figures/record-warnings.ts'
 export { healthyDeaths } from './figures/repeated-runs.ts'
 export { shellWord } from './figures/shell-word.ts'
 export {
@@ -134,12 +123,7 @@ export {
   SyscallSummary,
 } from './figures/syscalls/summarize.ts'
 export { syscallWarnings } from './figures/syscalls/syscall-warnings.ts'
-export {
-  checkThresholds,
-  type ParsedThreshold,
-  parseThreshold,
-  type Threshold,
-} from './figures/thresholds.ts'
+export { type ParsedThreshold, parseThreshold, type Threshold } from './figures/thresholds.ts'
 export { findUndecidable } from './figures/undecidable.ts'
 export { type ClusterSizes, clusterSizesOf } from './figures/views/cluster-sizes.ts'
 export { BpftraceParser } from './readers/bpftrace/bpftrace-parser.ts'
@@ -160,7 +144,7 @@ export { callName } from './readers/strace/call-name.ts'
 export type { CountedCall } from './readers/strace/count-table.ts'
 export { type StraceOptions, StraceParser } from './readers/strace/strace-parser.ts'
 export { parseSwimRsLog, type SwimRsLog } from './readers/swim-rs/parse-log.ts'
-export { type SwimRsTables, swimRsTables } from './readers/swim-rs/tables.ts'
+export type { SwimRsTables } from './readers/swim-rs/tables.ts'
 export type { CaptureParser, LineCounts, ParseOutcome, SyscallSink } from './readers/syscall.ts'
 export { Uncoloured } from './readers/uncoloured.ts'
 export { type AccuserState, parseAccuserStates } from './records/accuser-state.ts'
@@ -194,20 +178,13 @@ export { currentName } from './records/former-names.ts'
 export { formatJsonLines, type ParsedRows } from './records/json-lines.ts'
 export type { Layer } from './records/layer-names.ts'
 export type { PerfStatReport } from './records/perf-stat-report.ts'
-export {
-  formatProbeTable,
-  type ParsedProbes,
-  PROBE_CSV_HEADER,
-  ProbeTableParser,
-  parseProbeTable,
-} from './records/probe-csv.ts'
+export { formatProbeTable, type ParsedProbes, PROBE_CSV_HEADER } from './records/probe-csv.ts'
 export {
   PROBE_OUTCOMES,
   type ProbeCycle,
   type ProbeTable,
   rowsWith,
 } from './records/probe-table.ts'
-export { ProbeTableBuilder } from './records/probe-table-builder.ts'
 export type { ProfileReport, ProfileView } from './records/profile-report.ts'
 export type { Quantity } from './records/quantity.ts'
 export {
@@ -217,7 +194,6 @@ export {
   type Distribution,
   type MemberStatus,
   type ProbeCounts,
-  parseRunRecord,
   type RunRecord,
   type RuntimeUse,
   SCHEMA_VERSION,
@@ -292,5 +268,4 @@ export {
   type Measurements,
   type Visualization,
   visualizationDocument,
-  visualize,
 } from './reports/visualization.ts'

@@ -1,6 +1,8 @@
 /** `npm run build`: compiles the source into dist/. With `--benchmarks`, also test/benchmarks. */
 import { execFileSync } from 'node:child_process'
 import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
+import { pageScript } from '../harness/records/page-script.ts'
 import { bundlePackages } from './bundle-packages.ts'
 import { withFallbacks } from './with-fallbacks.ts'
 
@@ -20,4 +22,15 @@ const modules = globSync('dist/{agent,analysis,harness,test}/**/*.js').map((path
 }))
 for (const { path, code } of modules) writeFileSync(path, withFallbacks(code, path))
 await bundlePackages(modules.map(({ code }) => code))
+embedPageScripts('dist/analysis/compat/d7fabc1/page-scripts.js')
 chmodSync('dist/harness/cli/main.js', 0o755)
+
+function embedPageScripts(path: string): void {
+  const script = (name: string) => pageScript(pathToFileURL(`dist/analysis/browser/${name}.js`))
+  const scripts = {
+    reportScript: script('report-page'),
+    flameGraphScript: script('flame-graph-page'),
+  }
+  writeFileSync(path, `export const PAGE_SCRIPTS = ${JSON.stringify(scripts)}\n`)
+  rmSync(`${path}.map`)
+}

@@ -17,7 +17,7 @@ const UNIT = globSync([
   // Processes that other files have started would end its waits with a signal when they end.
   'test/agent/transport/linux/epoll.test.ts',
 ])
-const END_TO_END = globSync('test/end-to-end/**/*.test.ts')
+const END_TO_END = globSync(['test/end-to-end/**/*.test.ts', 'test/compatibility/built.test.ts'])
 
 /** What computes gets as many processes as a small machine has cores; what waits for others, one more. */
 const PARTS: Record<string, { files: string[]; processes: number }> = {

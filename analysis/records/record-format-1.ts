@@ -38,7 +38,7 @@ const format1 = z.looseObject({
   floor: z.unknown().default(null),
 })
 
-type Format1 = z.infer<typeof format1>
+type FaultEvent = { kind: Fault['kind'] | 'restart'; member: string; atS: number }
 
 export const fromFormat1 = format1.transform((record) => {
   const { floor, config, probes, ...same } = record
@@ -70,7 +70,7 @@ export const fromFormat1 = format1.transform((record) => {
 })
 
 /** A member that came back ends what was last done to it. */
-function faultsOf(events: Format1['faults']): Fault[] {
+export function faultsOf(events: readonly FaultEvent[]): Fault[] {
   const faults: Fault[] = []
   for (const { kind, member, atS } of events.toSorted((a, b) => a.atS - b.atS)) {
     const last = faults.findLast(({ to, endedAtS }) => endedAtS === null && to?.[0] === member)

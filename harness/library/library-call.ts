@@ -1,5 +1,6 @@
 /** What all library functions share: cancellation, progress, errors and the form of the result. */
 import { describeFailure } from '../cli/command-line/failure.ts'
+import { withFormerJson } from '../cli/compat/former-json.ts'
 import { UserError } from '../machine/errors.ts'
 import { enterHostProcess } from '../machine/host-process.ts'
 import { invalidOption } from './to-arguments.ts'
@@ -30,7 +31,7 @@ export async function libraryCall<Event, Result>(
     const result = await work(AbortSignal.any([signal, callbackFailed.signal]), report)
     callbackFailed.signal.throwIfAborted()
     // Exactly what --json prints: no undefined fields, and null for numbers that are not finite.
-    return JSON.parse(JSON.stringify(result))
+    return JSON.parse(JSON.stringify(withFormerJson(result)))
   } catch (error) {
     callbackFailed.signal.throwIfAborted()
     signal.throwIfAborted()

@@ -2,6 +2,7 @@
 
 import { encodeHistogram, type histogramOf } from '../../analysis/figures/latency/rtt-histogram.ts'
 import type { AccuserState } from '../../analysis/records/accuser-state.ts'
+import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { formatJsonLines } from '../../analysis/records/json-lines.ts'
 import { formatProbeTable } from '../../analysis/records/probe-csv.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
@@ -41,5 +42,5 @@ export async function writeRun(
 }
 
 export async function writeRecord(folder: string, record: RunRecord): Promise<void> {
-  await writeWhole(folder, 'record.json', `${JSON.stringify(record, null, 2)}\n`)
+  await writeWhole(folder, 'record.json', `${JSON.stringify(withFormerFields(record), null, 2)}\n`)
 }

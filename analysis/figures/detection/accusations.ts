@@ -39,6 +39,8 @@ type Case = {
 export class Accusations {
   readonly #graceS: number
   readonly #listedMax: number
+  /** Earlier suspicions are not counted. */
+  readonly #fromS: number
   #suspicions = 0
   #deaths = 0
   readonly #listed: Case[] = []
@@ -50,7 +52,8 @@ export class Accusations {
   readonly #lives = new ToldLives()
 
   /** `graceS`: how long after an outage old news may still travel: a suspicion and a few probe intervals. */
-  constructor(graceS: number, listedMax = LISTED_MAX) {
+  constructor(graceS: number, listedMax = LISTED_MAX, fromS = 0) {
+    this.#fromS = fromS
     this.#graceS = graceS
     this.#listedMax = listedMax
     this.#incarnations = new IncarnationHistory(graceS)
@@ -91,7 +94,7 @@ export class Accusations {
     }
     if (status !== 'suspect' && status !== 'dead') return
     if (status === 'dead' && held?.incarnation === incarnation) return
-    if (atS < 0 || atS >= endS || !this.#isFalse(change, outages)) return
+    if (atS < this.#fromS || atS >= endS || !this.#isFalse(change, outages)) return
     const accusation = this.#findOrOpen(change)
     if (status === 'dead') {
       this.#confirm(accusation, atS)

@@ -77,7 +77,7 @@ function newestOfEach(changes: readonly ViewChange[]): ViewChange[] {
   return [...new Map(changes.map((change) => [change.agent, change])).values()]
 }
 
-function detectionOf(
+export function detectionOf(
   crash: Outage,
   outages: readonly Outage[],
   changes: readonly ViewChange[],

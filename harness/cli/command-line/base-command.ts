@@ -4,6 +4,7 @@
  */
 import { stripVTControlCharacters } from 'node:util'
 import { Command } from '@oclif/core'
+import { withFormerJson } from '../compat/former-json.ts'
 import { describeFailure, isOrderlyExit } from './failure.ts'
 
 export abstract class BaseCommand extends Command {
@@ -42,6 +43,6 @@ export abstract class BaseCommand extends Command {
 
   /** What is spelt out in it stays the same to whoever reads JSON. */
   protected override logJson(value: unknown): void {
-    process.stdout.write(`${this.#harmless(JSON.stringify(value, null, 2))}\n`)
+    process.stdout.write(`${this.#harmless(JSON.stringify(withFormerJson(value), null, 2))}\n`)
   }
 }

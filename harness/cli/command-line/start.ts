@@ -10,6 +10,7 @@ import { dirname, extname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
+import { copyToFormerFolder } from '../compat/former-folders.ts'
 import { ownWordsFor } from './other-names.ts'
 
 type Manifest = {
@@ -85,7 +86,8 @@ async function answer(argv: readonly string[], root: string, manifest: Manifest)
     const options = { flagSortOrder: 'none', hideCommandSummaryInDescription: true } as const
     await new Help(config, options).showHelp([call.id])
   } else {
-    await config.runCommand(call.id, [...call.argv])
+    const result = await config.runCommand(call.id, [...call.argv])
+    await copyToFormerFolder(call.id, argv, result)
   }
   await flush()
 }

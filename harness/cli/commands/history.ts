@@ -1,5 +1,6 @@
 /** `swimbench history`: a metric over commits, and where it changed. */
 import { Args } from '@oclif/core'
+import { withFormerHistory } from '../../../analysis/figures/history/former-history.ts'
 import type { History as Shown } from '../../../analysis/figures/history/history.ts'
 import { ReportCommand } from '../command-line/report-command.ts'
 import { historyFlags, historyOptionsFrom } from '../flags/history-flags.ts'
@@ -7,7 +8,7 @@ import { historyFlags, historyOptionsFrom } from '../flags/history-flags.ts'
 export default class History extends ReportCommand {
   static override summary = 'Show a metric over commits, and the commits that changed it.'
   static override description =
-    'Every run is kept with its commit, so history grows by itself. Runs stand together when they were made alike: scenario, settings, machine, transport and tools; the kind with the most commits is shown, the others are named. Commits stand along the first parents of HEAD, each with the median of its runs. With 20 commits or more change points are looked for (E-divisive). Runs of a working tree with changes are marked with a + and have no part in that.'
+    'Every run is stored with its commit. Runs are grouped by scenario, settings, machine, transport and tools; the group with the most commits is shown and the others are listed. Each first-parent commit of HEAD shows the median of its runs. With 20 or more commits, change points are detected (E-divisive). Runs with uncommitted changes are marked + and excluded from that.'
   static override examples = [
     '<%= config.bin %> history',
     {
@@ -52,6 +53,6 @@ export default class History extends ReportCommand {
       await writePage(flags.html, document)
       this.logToStderr(`Page: ${flags.html}`)
     }
-    return history
+    return withFormerHistory(history)
   }
 }

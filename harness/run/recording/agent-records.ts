@@ -40,12 +40,16 @@ export function agentRecords(
             sent: trafficOf(lives, 'sent'),
             received: trafficOf(lives, 'received'),
             malformed: mishapsOf(lives, 'malformed'),
+            sendErrors: mishapsOf(lives, 'sendErrors'),
           }
         : (seen?.messages ?? null),
       cpuCores:
         usage !== undefined && usage.wallS >= CPU_WALL_S_MIN ? usage.cpuS / usage.wallS : null,
       rssBytes: usage?.rssBytes ?? null,
-      selfRefutations: totals ? selfRefutationsOf(lives) : (seen?.selfRefutations ?? null),
+      ...(totals && { acksStray: counterOf(lives, 'acksStray') }),
+      selfRefutations: totals
+        ? counterOf(lives, 'selfRefutations')
+        : (seen?.selfRefutations ?? null),
       localHealthMax: totals
         ? lives.reduce((most, life) => Math.max(most, life.localHealthMax), 0)
         : null,
@@ -78,9 +82,9 @@ function exitOf(life: AgentLife | undefined, measurement: Measurement): AgentRec
   }
 }
 
-function selfRefutationsOf(lives: readonly AgentLife[]): number {
+function counterOf(lives: readonly AgentLife[], name: 'acksStray' | 'selfRefutations'): number {
   return lives.reduce((sum, { base, last }) => {
-    return sum + (last?.counters.selfRefutations ?? 0) - (base?.counters.selfRefutations ?? 0)
+    return sum + (last?.counters[name] ?? 0) - (base?.counters[name] ?? 0)
   }, 0)
 }
 

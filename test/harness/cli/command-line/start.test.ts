@@ -57,7 +57,7 @@ describe('the command line', () => {
     [['run', '30s'], /unexpected argument 30s\n {2}Did you mean --duration 30s\?/],
     [['run', '-d', '30'], /--duration: 30 has no unit: write 30s or 30ms/],
     [['report', 'nothing'], /there is no run nothing in results\n {2}See `swimbench report`/],
-    [['trace', 'nothing'], /"nothing" is no address and no file/],
+    [['trace', 'nothing'], /"nothing" is neither/],
     [['trace-syscalls', 'package.json', '--pid', '1'], /--pid is for watching a process/],
     [['trace-syscalls', ':9000', '--html', 'x'], /--html is for files that a tool wrote/],
     [['run', '--duraton', '3s'], /unknown flag --duraton\n {2}Did you mean --duration\?/],

@@ -1,0 +1,7 @@
+/**
+ * The page functions of d7fabc1 take no scripts, and analysis/ cannot read files, so packaging/build.ts
+ * embeds the compiled scripts of analysis/browser/ in this module. From unbuilt source those pages are static.
+ */
+import type { PageAssets } from '../../reports/page-assets.ts'
+
+export const PAGE_SCRIPTS: Omit<PageAssets, 'echarts'> = { reportScript: '', flameGraphScript: '' }

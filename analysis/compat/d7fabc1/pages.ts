@@ -1,0 +1,162 @@
+/** The HTML and Markdown functions of d7fabc1. Each builds the current document and renders it. */
+import type { Chart } from '../../charts/chart.ts'
+import type { History } from '../../figures/history/history.ts'
+import type { ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
+import { reportProfiles } from '../../figures/profiles/report-profiles.ts'
+import type { Profile } from '../../readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../records/capture-record.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import type { ViewChange } from '../../records/view-change.ts'
+import { captureDocument } from '../../reports/captures/capture-document.ts'
+import { profileBlocks } from '../../reports/captures/profile-blocks.ts'
+import { comparisonDocument } from '../../reports/comparison/comparison-document.ts'
+import type { ComparisonFindings } from '../../reports/comparison/comparison-findings.ts'
+import {
+  allCharts,
+  type Document,
+  type Link,
+  presentOf,
+  warningsOf,
+} from '../../reports/document.ts'
+import type { Html } from '../../reports/escape.ts'
+import { profileDiffDocument } from '../../reports/flamegraph/profile-diff-document.ts'
+import { historyDocument } from '../../reports/history/history-document.ts'
+import { documentHtml } from '../../reports/render/html.ts'
+import { renderMarkdown } from '../../reports/render/markdown.ts'
+import { renderPage } from '../../reports/render/page.ts'
+import { runDocument } from '../../reports/run/run-document.ts'
+import { syscallDocument } from '../../reports/syscalls/syscall-document.ts'
+import type { SyscallFindings } from '../../reports/syscalls/syscall-findings.ts'
+import { type Visualization, visualizationDocument } from '../../reports/visualization.ts'
+import { PAGE_SCRIPTS } from './page-scripts.ts'
+import { type AnyProbeTable, currentProbes, currentRecord } from './shapes.ts'
+
+/** @deprecated Use `ComparisonFindings`. */
+export type ComparisonView = ComparisonFindings
+
+/** @deprecated Use `SyscallFindings`. */
+export type SyscallView = SyscallFindings
+
+/** @deprecated Use `Document`. */
+export type SyscallSection = { readonly body: Html; readonly charts: readonly Chart[] }
+
+/** @deprecated Use `RunDetails`. */
+export type ReportInput = {
+  readonly record: RunRecord
+  readonly probes: AnyProbeTable | undefined
+  readonly changes: readonly ViewChange[]
+  readonly echartsScript: string
+  readonly files: readonly Link[]
+  readonly syscalls?: SyscallFindings | undefined
+}
+
+/** @deprecated Use the arguments of `captureDocument`. */
+export type FlamegraphInput = {
+  readonly title: string
+  readonly profiles: readonly Profile[]
+  readonly facts?: readonly { readonly label: string; readonly value: string }[]
+  readonly warnings?: readonly string[]
+}
+
+/** @deprecated Use `runDocument` and `renderPage`. */
+export function htmlReport({ record, probes, files, echartsScript, ...rest }: ReportInput): string {
+  const details = { ...rest, probes: probes && currentProbes(probes), links: files }
+  return page(runDocument(currentRecord(record), details), echartsScript)
+}
+
+/** @deprecated Use `runDocument` and `renderMarkdown`. */
+export function markdownReport(record: RunRecord): string {
+  return renderMarkdown(runDocument(currentRecord(record)))
+}
+
+/** @deprecated Use `comparisonDocument` and `renderPage`. */
+export function comparisonPage(view: ComparisonFindings, echartsScript: string): string {
+  return page(comparisonDocument(view), echartsScript)
+}
+
+/** @deprecated Use `comparisonDocument` and `renderMarkdown`. */
+export function comparisonMarkdown(view: ComparisonFindings): string {
+  return renderMarkdown(comparisonDocument(view))
+}
+
+/** @deprecated Use `historyDocument` and `renderPage`. */
+export function historyPage(input: {
+  readonly history: History
+  readonly echartsScript: string
+  readonly version: string
+}): string {
+  const document = historyDocument(input.history)
+  return page(
+    { ...document, about: [...document.about, `swimbench ${input.version}`] },
+    input.echartsScript,
+  )
+}
+
+/** @deprecated Use `visualizationDocument` and `renderPage`. */
+export function visualizationPage(
+  visualizations: readonly Visualization[],
+  echartsScript: string,
+): string {
+  return page(visualizationDocument(visualizations), echartsScript)
+}
+
+/** @deprecated Use `syscallDocument` and `renderPage`. */
+export function syscallPage(view: SyscallFindings, echartsScript: string): string {
+  return page(syscallDocument(view), echartsScript)
+}
+
+/** @deprecated Use `syscallDocument` and `renderMarkdown`. */
+export function syscallMarkdown(view: SyscallFindings): string {
+  return renderMarkdown(syscallDocument(view))
+}
+
+/** @deprecated Use `syscallDocument`. */
+export function syscallSection(view: SyscallFindings): SyscallSection {
+  const document = syscallDocument(view)
+  return { body: documentHtml(document), charts: allCharts(document.blocks) }
+}
+
+/** @deprecated Use `captureDocument` and `renderMarkdown`. */
+export function perfStatMarkdown(record: CaptureRecord & { readonly kind: 'perf-stat' }): string {
+  return renderMarkdown(captureDocument(record))
+}
+
+/** @deprecated Use `captureDocument` and `renderPage`. */
+export function flamegraphPage(input: FlamegraphInput): string {
+  return page(withWarnings(profileDocument(input), input.warnings))
+}
+
+/** @deprecated Use `captureDocument` and `renderMarkdown`. */
+export function hottestMarkdown(title: string, profiles: readonly Profile[]): string {
+  return renderMarkdown(profileDocument({ title, profiles }))
+}
+
+/** @deprecated Use `profileDiffDocument` and `renderPage`. */
+export function diffPage(diff: ProfileDiff, warnings?: readonly string[]): string {
+  return page(withWarnings(profileDiffDocument(diff), warnings))
+}
+
+/** @deprecated Use `profileDiffDocument` and `renderMarkdown`. */
+export function diffMarkdown(diff: ProfileDiff): string {
+  return renderMarkdown(profileDiffDocument(diff))
+}
+
+function page(document: Document, echarts = ''): string {
+  return renderPage(document, { ...PAGE_SCRIPTS, echarts })
+}
+
+function profileDocument({ title, profiles, facts = [] }: FlamegraphInput): Document {
+  // The sampling frequency is unknown here, and the blocks do not show it.
+  const blocks = profileBlocks(reportProfiles(profiles, Number.NaN), profiles)
+  return {
+    command: 'flamegraph',
+    title,
+    about: facts.map(({ label, value }) => `${label}: ${value}`),
+    blocks,
+  }
+}
+
+function withWarnings(document: Document, messages: readonly string[] = []): Document {
+  const warnings = warningsOf(messages.map((message) => ({ message, advice: null })))
+  return { ...document, blocks: presentOf([warnings, ...document.blocks]) }
+}

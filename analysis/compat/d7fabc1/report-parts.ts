@@ -1,0 +1,167 @@
+/** The single tables and sentences that d7fabc1 exported. They are now parts of documents. */
+import type { DataTable } from '../../charts/chart.ts'
+import { extentText, rangeText } from '../../figures/metric-text.ts'
+import * as perf from '../../figures/perf-stat.ts'
+import type { SyscallDiff } from '../../figures/syscalls/diff.ts'
+import type { Comparison, MetricComparison } from '../../records/comparison.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import type { SyscallReport } from '../../records/syscall-report.ts'
+import * as verdicts from '../../reports/comparison/comparison-verdict.ts'
+import { metricTable } from '../../reports/comparison/metric-table.ts'
+import { segmentChangeBlocks } from '../../reports/comparison/segment-changes.ts'
+import { plainText, type Table } from '../../reports/document.ts'
+import {
+  bisectText,
+  commonText,
+  culpritText,
+  differenceText,
+  stepText,
+  titleOf,
+} from '../../reports/history/history-text.ts'
+import { bareRttText } from '../../reports/run/bare-rtt-text.ts'
+import * as facts from '../../reports/run/run-facts.ts'
+import * as run from '../../reports/run/run-verdict.ts'
+import * as thresholds from '../../reports/run/threshold-table.ts'
+import * as slow from '../../reports/run/why-slow-text.ts'
+import { diffTable, diffTexts } from '../../reports/syscalls/syscall-diff.ts'
+import {
+  callTable,
+  cycleTable,
+  descriptorTable,
+  inferredTable,
+  messageTable,
+  peerTable,
+  threadTable,
+  waitTable,
+} from '../../reports/syscalls/syscall-tables.ts'
+import {
+  answersText,
+  boundaryText,
+  callsText,
+  costText,
+  cyclesText,
+  inferredText,
+  linesText,
+  medianText,
+  wakeUpText,
+} from '../../reports/syscalls/syscall-text.ts'
+import { currentRecord, forBothFormats } from './shapes.ts'
+
+type SegmentChanges = Parameters<typeof segmentChangeBlocks>[0]
+
+/** @deprecated Use the `facts` blocks of a `Document`. */
+export type Fact = readonly [name: string, text: string]
+
+/** @deprecated Use `runDocument`. */
+export const subjectOf = forBothFormats(run.subjectOf)
+/** @deprecated Use `runDocument`. */
+export const verdictOf = forBothFormats(run.verdictOf)
+/** @deprecated Use `runDocument`. */
+export const floorText = forBothFormats(bareRttText)
+/** @deprecated Use `runDocument`. */
+export const pausesText = facts.pausesText
+/** @deprecated Use `runDocument`. */
+export const slowestText = slow.slowestText
+/** @deprecated Use `comparisonDocument`. */
+export const VERDICT_WORDS = verdicts.VERDICT_WORDS
+/** @deprecated Use `captureDocument`. */
+export const perfCyclesText = perf.cyclesText
+/** @deprecated Use `captureDocument`. */
+export const perfMissingText = perf.missingText
+/** @deprecated Use `captureDocument`. */
+export const perfRatios = perf.perfRatios
+/** @deprecated Use `captureDocument`. */
+export const perfRows = perf.perfRows
+/** @deprecated Use `syscallDiffDocument`. */
+export const syscallDiffTexts = diffTexts
+
+/** @deprecated Use `historyDocument`. */
+export const historyTexts = {
+  bisectText,
+  commonText,
+  culpritText,
+  differenceText,
+  extentText,
+  rangeText,
+  stepText,
+  titleOf,
+}
+
+/** @deprecated Use `syscallDocument`. */
+export const syscallTexts = {
+  answersText,
+  boundaryText,
+  callsText,
+  costText,
+  cyclesText,
+  inferredText,
+  linesText,
+  medianText,
+  wakeUpText,
+}
+
+/** @deprecated Use `syscallDocument`. */
+export const syscallTables = {
+  callTable: (report: SyscallReport): DataTable => plainTable(callTable(report)),
+  callSortKeys: (report: SyscallReport): (number | undefined)[][] =>
+    (callTable(report)?.rows ?? []).map((row) =>
+      row.map((cell) => (typeof cell === 'string' ? undefined : cell.sortBy)),
+    ),
+  cycleTable,
+  descriptorTable,
+  inferredTable,
+  messageTable,
+  peerTable,
+  threadTable,
+  waitTable,
+}
+
+/** @deprecated Use `syscallDiffDocument`. */
+export function syscallDiffTable(diff: SyscallDiff): DataTable {
+  return plainTable(diffTable(diff))
+}
+
+/** @deprecated Use `runDocument`. */
+export function thresholdTable(given: RunRecord): DataTable | undefined {
+  const record = currentRecord(given)
+  if (record.thresholds.length === 0) return undefined
+  const { columns, rows } = plainTable(thresholds.thresholdTable(record))
+  return {
+    columns,
+    rows: rows.map((row, index) =>
+      row.with(-1, record.thresholds[index]?.isMet ? 'met' : 'missed'),
+    ),
+  }
+}
+
+/** @deprecated Use `comparisonDocument`. */
+export function comparisonRows(
+  comparison: Comparison,
+): { metric: MetricComparison; cells: readonly string[] }[] {
+  return (['primary', 'exploratory'] as const).flatMap((role) =>
+    comparison.metrics.flatMap((metric) => {
+      const { rows } = plainTable(metricTable({ ...comparison, metrics: [metric] }, role))
+      return rows.map((cells) => ({ metric, cells }))
+    }),
+  )
+}
+
+/** @deprecated Use `comparisonDocument`. */
+export function segmentChangeTable(changes: SegmentChanges): DataTable {
+  return plainTable(segmentChangeBlocks(changes).find((block) => block?.kind === 'table'))
+}
+
+/** @deprecated Use `comparisonDocument`. */
+export function segmentText(changes: SegmentChanges): string {
+  const pieces = segmentChangeBlocks(changes).flatMap((block) =>
+    block?.kind === 'text' ? block.text : [],
+  )
+  return pieces.map(plainText).join('')
+}
+
+function plainTable(table: Table | undefined): DataTable {
+  return {
+    columns: table?.columns.map(({ name }) => name) ?? [],
+    rows: table?.rows.map((row) => row.map(plainText)) ?? [],
+  }
+}

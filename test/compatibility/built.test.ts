@@ -1,0 +1,75 @@
+/** Programs, scripts and stored data of each release, against the built package. */
+import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
+import { existsSync, globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { promisify } from 'node:util'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+import { missingFrom, RELEASES, readSnapshot, releasedFile, unpackStored } from './releases.ts'
+import { keyPaths } from './surface.ts'
+
+const ROOT = join(import.meta.dirname, '../..')
+const execute = promisify(execFile)
+
+function metricNames(path: string): string[] {
+  return [...new Set(readFileSync(path, 'utf8').match(/(?<="name":")swim\.[\w.]+/g))]
+}
+
+for (const release of RELEASES) {
+  describe(`users of ${release}`, () => {
+    let folder: Awaited<ReturnType<typeof temporaryFolder>>
+    const at = (path: string) => join(folder.path, path)
+    const node = async (...args: string[]) =>
+      JSON.parse(
+        (await execute(process.execPath, args, { cwd: folder.path, maxBuffer: 2 ** 26 })).stdout,
+      )
+    const swimbench = (line: string) =>
+      node(join(ROOT, 'dist/harness/cli/main.js'), ...line.split(' '), '--json')
+
+    before(async () => {
+      folder = await temporaryFolder()
+      unpackStored(release, folder.path)
+    })
+    after(() => folder[Symbol.asyncDispose]())
+
+    test('get the same values from their program', async () => {
+      assert.deepEqual(
+        await node(releasedFile(release, 'program.mjs')),
+        readSnapshot(release, 'expected'),
+      )
+    })
+
+    test('get the datagrams of their raw capture decoded as they were', async () => {
+      const [trace = ''] = globSync('traces/*/strace.txt', { cwd: folder.path })
+      const { messages, undecoded } = (await swimbench(`analyze-trace ${trace}`)).syscalls.protocol
+      assert.partialDeepStrictEqual({ messages, undecoded }, readSnapshot(release, 'datagrams'))
+    })
+
+    for (const [line, keys] of Object.entries(
+      readSnapshot<Record<string, string[]>>(release, 'json-keys'),
+    )) {
+      test(`find every JSON key of ${line}`, async () => {
+        assert.deepEqual(missingFrom(keyPaths(await swimbench(line)), keys), [])
+      })
+    }
+
+    test('find the OpenTelemetry metrics of their stored run in the run above', () => {
+      const released = metricNames(at('traces/steady/metrics.jsonl'))
+      assert.notEqual(released.length, 0)
+      assert.deepEqual(missingFrom(metricNames(at('traces/fresh/metrics.jsonl')), released), [])
+    })
+
+    test('find the pages of the commands above in the default folders of both releases', () => {
+      assert.ok(existsSync(at('charts/index.html')))
+      assert.ok(existsSync(at('flamegraph-diff/flamegraph-diff.html')))
+      assert.equal(globSync(at('results/comparisons/*/{index,flamegraph-diff}.html')).length, 2)
+    })
+  })
+}
+
+test('every released type is still exported', async () => {
+  const files = RELEASES.flatMap((release) => globSync(releasedFile(release, '*-types.mts')))
+  const options = ['--ignoreConfig', '--noEmit', '--skipLibCheck', '--module', 'nodenext']
+  await assert.doesNotReject(execute(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...files]))
+})

@@ -1,0 +1,55 @@
+/** Every value that a release stored is still there after parsing. */
+import assert from 'node:assert/strict'
+import { globSync, readFileSync } from 'node:fs'
+import { test } from 'node:test'
+import {
+  parseCaptureRecord,
+  parseComparison,
+  parseRunRecord,
+  type Warning,
+} from '../../analysis/index.ts'
+import { withFormerFields } from '../../analysis/records/former-fields.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+import { RELEASES, unpackStored } from './releases.ts'
+
+function storedValues(text: string) {
+  return JSON.parse(text.replaceAll('"floor.p50"', '"bareRtt.p50"'))
+}
+
+for (const release of RELEASES) {
+  test(`runs, captures and comparisons stored by ${release} keep their values`, async () => {
+    await using folder = await temporaryFolder()
+    unpackStored(release, folder.path)
+    const stored = (name: string): string[] => {
+      const paths = globSync(`${folder.path}/results/**/${name}`)
+      assert.notEqual(paths.length, 0)
+      return paths.map((path) => readFileSync(path, 'utf8'))
+    }
+    for (const text of stored('record.json')) {
+      const parsed = parseRunRecord(text)
+      assert.ok(parsed.ok)
+      const { schemaVersion: _, ...values } = storedValues(text)
+      // Reports derive this warning from the sample count.
+      values.warnings = values.warnings.filter(({ code }: Warning) => code !== 'few-samples')
+      // Format 1 listed a restart as a fault of its own. It is now the end of the crash.
+      const faults: { kind: string; atS: number }[] = values.faults
+      const { true: restarts = [], false: others = [] } = Object.groupBy(
+        faults,
+        ({ kind }) => `${kind === 'restart'}` as const,
+      )
+      assert.partialDeepStrictEqual(withFormerFields(parsed.record), { ...values, faults: others })
+      assert.partialDeepStrictEqual(
+        parsed.record.faults,
+        restarts.map(({ atS }) => ({ endedAtS: atS })),
+      )
+    }
+    for (const text of stored('capture.json')) {
+      const { schemaVersion: _, ...record } = JSON.parse(text)
+      assert.partialDeepStrictEqual(parseCaptureRecord(text), { ok: true, record })
+    }
+    for (const text of stored('comparison.json')) {
+      const { schemaVersion: _, ...comparison } = storedValues(text)
+      assert.partialDeepStrictEqual(parseComparison(text), { ok: true, comparison })
+    }
+  })
+}
