@@ -2,8 +2,10 @@
  * Reads files that anybody may have put where they are. Only regular ones: a pipe would keep its reader waiting for
  * ever. And what is read as one text has to fit into memory.
  */
+
 import { constants, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
+import { gunzipSync } from 'node:zlib'
 import { formatBytes } from '../../../analysis/figures/format.ts'
 import {
   type DecodingOptions,
@@ -20,6 +22,12 @@ export async function readText(path: string, options: DecodingOptions = {}): Pro
   const { size } = await file.stat()
   if (size <= TEXT_BYTES_MAX) return decodeText(await file.readFile(), options)
   throw new Error(`the file is ${formatBytes(size)}; the limit is ${formatBytes(TEXT_BYTES_MAX)}`)
+}
+
+/** The size limit applies to the decompressed text. */
+export async function readGzippedText(path: string): Promise<string> {
+  await using file = await openRegular(path)
+  return decodeText(gunzipSync(await file.readFile(), { maxOutputLength: TEXT_BYTES_MAX }))
 }
 
 /** Streams the lines of a file of any size. */

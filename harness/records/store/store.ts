@@ -7,7 +7,7 @@ import { readdir, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
-import { readText } from '../../machine/files/read.ts'
+import { readGzippedText, readText } from '../../machine/files/read.ts'
 import { makeFolder } from '../../machine/files/write.ts'
 import { isRun, RUN_FILE, recordedFolders, resolveFolder } from './recorded-folders.ts'
 
@@ -92,8 +92,10 @@ type ReadRun =
   | { readonly ok: false; readonly problem: string }
 
 async function readRun(folder: string): Promise<ReadRun> {
+  const path = join(folder, RUN_FILE)
+  const isCompressed = !existsSync(path) && existsSync(`${path}.gz`)
   try {
-    return parseRunRecord(await readText(join(folder, RUN_FILE)))
+    return parseRunRecord(await (isCompressed ? readGzippedText(`${path}.gz`) : readText(path)))
   } catch (error) {
     return { ok: false, problem: unreadable(error) }
   }

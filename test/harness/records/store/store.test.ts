@@ -139,3 +139,12 @@ describe('a run is found', () => {
     await assert.rejects(resolveRun('latest', folder.path), /there are no runs in/)
   })
 })
+
+test('gzipped records are read like plain ones', async () => {
+  const { runs, broken } = await listRuns('results/reference-field')
+  assert.deepEqual(broken, [])
+  assert.deepEqual(
+    runs.map(({ record }) => record.config.nodes),
+    Array(28).fill(32),
+  )
+})
