@@ -1,5 +1,5 @@
 /**
- * Measures the figures of results/measured.md with the compiled command line, one after the other, and
+ * Measures the figures of docs/measured-results.md with the compiled command line, one after the other, and
  * prints them as rows of Markdown: `npm run bench:figures`. Takes about nine minutes.
  */
 import { spawn, spawnSync } from 'node:child_process'

@@ -18,7 +18,7 @@ const FRAME_MS = 400
 const RUN = ['run', 'serf', '--ui', '--nodes', '8', '--preset', 'local', '--no-bare-rtt']
 
 const { values } = parseArgs({
-  options: { to: { type: 'string', default: 'results/reference-live.webp' } },
+  options: { to: { type: 'string', default: 'docs/images/live.webp' } },
 })
 
 if (findProgram('img2webp') === undefined) {

@@ -1,4 +1,4 @@
-/** The tables of results/published.md: `npm run bench:published`, two minutes. */
+/** The tables of docs/simulation.md: `npm run bench:published`, two minutes. */
 import { EXPERIMENTS } from '../simulation/published/experiments.ts'
 import { printTable } from './rtt/targets.ts'
 

@@ -6,19 +6,10 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { findScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { cli } from '../support/cli.ts'
-import { commandSurface } from '../support/command-surface.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROOT = new URL('../../', import.meta.url)
 const README = await readFile(new URL('README.md', ROOT), 'utf8')
-
-/** The commands of README's shell blocks, without what follows a `#`, and with quoted text as one word. */
-const COMMANDS = [...README.matchAll(/^npx swimbench (.*)$/gm)].map(([, line = '']) =>
-  line
-    .replace(/\s+#.*$/, '')
-    .replaceAll(/'[^']*'/g, 'quoted')
-    .split(/\s+/),
-)
 
 describe('README', () => {
   test('shows the output that its first command has', async () => {
@@ -43,28 +34,12 @@ describe('README', () => {
     assert.ok(stdout.startsWith(block.trimEnd()), stdout)
   })
 
-  for (const [name = '', ...args] of COMMANDS) {
-    test(`names a command that exists: ${[name, ...args].join(' ')}`, async () => {
-      const { flags } = (await commandSurface())[name] ?? assert.fail(`no command ${name}`)
-      for (const arg of args.filter((one) => one.startsWith('--'))) {
-        const isKnown = flags.some((flag) => flag.replace('[no-]', '').split(/[ =]/).includes(arg))
-        assert.ok(isKnown, `${name} has no ${arg}`)
-      }
-    })
-  }
-
   test('shows a scenario that can be run', async () => {
     await using folder = await temporaryFolder()
     const [, scenario = ''] = /```ts\n([\s\S]*?)```/.exec(README) ?? []
     const file = join(folder.path, 'half-deaf.ts')
     await writeFile(file, scenario)
     assert.deepEqual((await findScenario(file)).needs, ['network'])
-  })
-
-  test('names files that exist', async () => {
-    for (const [, path = ''] of README.matchAll(/\]\(([\w/.-]+)\)/g)) {
-      await readFile(new URL(path, ROOT))
-    }
   })
 })
 

@@ -57,7 +57,7 @@ const OF_PROCESS =
 const READS_PROCESS = `(?<![\\w.'"\`])process\\.${OF_PROCESS}\\w*`
 /** Tests that are not about one file. */
 const FREE_TESTS =
-  /^test\/(?:architecture\.test|benchmarks\/|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
+  /^test\/(?:architecture\.test|benchmarks\/|docs\/|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
 
 function importing(
   tree: SourceTree,

@@ -8,7 +8,7 @@ import { parseRunRecord, type RunRecord, runTables } from '../../../analysis/ind
 import { writeTables } from '../../../harness/records/write-tables.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-const PAGE = new URL('../../../analysis/reports/tables/README.md', import.meta.url)
+const PAGE = new URL('../../../docs/exporting-tables.md', import.meta.url)
 const FOLDER = 'results/reference-crash'
 
 describe('a run as tables', () => {
