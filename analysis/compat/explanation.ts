@@ -57,9 +57,13 @@ export function explain(story: Story): Explanation {
   const diagnosis = diagnoseStory(story)
   const { suspicions, members, history } = diagnosis
   const accusations = suspicions.map((suspicion): Explained => {
-    const { episode: _, finding, ...accusation } = suspicion
+    const { member, by, startedAtS, endedAtS, outcome, finding } = suspicion
     return {
-      ...accusation,
+      member,
+      by,
+      startedAtS,
+      endedAtS,
+      outcome,
       ping: pingOf(suspicion, diagnosis, story),
       evidence: story.probes && { ...answersAround(suspicion, history), cause: sideOf(suspicion) },
       guilty: finding?.member,

@@ -120,6 +120,11 @@ function clusterWideCause(symptoms: readonly Event[], history: History): Draft |
   return count('suspicion') > 0 ? { ...base, cause: 'unknown' } : undefined
 }
 
+function absorbs(root: Cause, other: Cause): boolean {
+  if (root === 'send-failure' && (other === 'tcp-blocked' || other === 'udp-blocked')) return true
+  return SHALLOW.includes(other) && !SHALLOW.includes(root)
+}
+
 function withoutShallow(drafts: readonly Draft[]): Draft[] {
   return [...Map.groupBy(drafts, ({ member }) => member).values()].flatMap((own) => {
     const kept: Draft[] = []
@@ -127,9 +132,7 @@ function withoutShallow(drafts: readonly Draft[]): Draft[] {
       const index = kept.findIndex(
         ({ cause, symptoms }) =>
           cause === draft.cause ||
-          (SHALLOW.includes(draft.cause) &&
-            !SHALLOW.includes(cause) &&
-            coincide(symptoms, draft.symptoms)),
+          (absorbs(cause, draft.cause) && coincide(symptoms, draft.symptoms)),
       )
       const root = kept[index]
       if (root === undefined) kept.push(draft)

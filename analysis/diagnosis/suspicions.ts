@@ -5,16 +5,43 @@ import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
 import type { Finding } from './model/finding.ts'
 
-export type Suspicion = {
-  readonly member: string
-  /** The reporter; empty if only the death is known. */
-  readonly by: string
-  readonly startedAtS: number
-  readonly endedAtS: number | null
-  /** `confirmed`: declared dead. `superseded`: the member left or restarted. `open`: no outcome was seen. */
-  readonly outcome: 'refuted' | 'confirmed' | 'superseded' | 'open'
+/** A view of an episode, because a long log has hundreds of thousands. */
+export class Suspicion {
   readonly episode: Episode
   readonly finding: Finding | undefined
+  readonly #report: Event
+
+  constructor(report: Event, episode: Episode, finding: Finding | undefined) {
+    this.#report = report
+    this.episode = episode
+    this.finding = finding
+  }
+
+  get member(): string {
+    return this.episode.member
+  }
+
+  /** The reporter; empty if only the death is known. */
+  get by(): string {
+    return this.#report === this.episode.death ? '' : this.#report.observer
+  }
+
+  get startedAtS(): number {
+    return this.#report.atS
+  }
+
+  get endedAtS(): number | null {
+    const ending = this.episode.death ?? this.episode.end
+    return ending === undefined ? null : Math.max(this.startedAtS, ending.atS)
+  }
+
+  /** `confirmed`: declared dead. `superseded`: the member left or restarted. `open`: no outcome was seen. */
+  get outcome(): 'refuted' | 'confirmed' | 'superseded' | 'open' {
+    const { death, end } = this.episode
+    if (death !== undefined) return 'confirmed'
+    if (end === undefined) return 'open'
+    return isRestart(end) || end.signal === 'membership:left' ? 'superseded' : 'refuted'
+  }
 }
 
 export function suspicionsOf(
@@ -30,28 +57,13 @@ export function suspicionsOf(
       )
   return episodes
     .flatMap((episode) => {
-      const { member, suspicions, death, end } = episode
-      const ending = death ?? end
+      const { suspicions, death } = episode
       const raised = suspicions.filter((event, index) => index === 0 || !isConfirmation(event))
       return (raised.length === 0 && death ? [death] : raised).map(
-        (event): Suspicion => ({
-          member,
-          by: event === death ? '' : event.observer,
-          startedAtS: event.atS,
-          endedAtS: ending === undefined ? null : Math.max(event.atS, ending.atS),
-          outcome: outcomeOf(episode),
-          episode,
-          finding: findingOf(event),
-        }),
+        (event) => new Suspicion(event, episode, findingOf(event)),
       )
     })
     .sort((one, other) => one.startedAtS - other.startedAtS)
-}
-
-function outcomeOf({ death, end }: Episode): Suspicion['outcome'] {
-  if (death !== undefined) return 'confirmed'
-  if (end === undefined) return 'open'
-  return isRestart(end) || end.signal === 'membership:left' ? 'superseded' : 'refuted'
 }
 
 export type Answers = { readonly probes: number; readonly answered: number }

@@ -3,23 +3,39 @@ import type { Event, Span } from '../model/event.ts'
 import { compareText, overlaps, widened } from './events.ts'
 import type { History } from './history.ts'
 
-export type Episode = {
-  readonly member: string
-  readonly fromS: number
-  /** The time of the last report. */
-  toS: number
+export class Episode {
+  /** The first and the latest report. */
+  readonly first: Event
+  latest: Event
   /** One per reporter. The observer is empty if the reporter is unknown. */
-  suspicions: Event[]
+  suspicions: Event[] = []
   /** The first declaration of death. */
   death: Event | undefined
   /** The most peer confirmations that any log reports. */
-  confirmations: number
+  confirmations = 0
   /** Whether a log shows its own suspicion timer expiring. Otherwise the logs learned of the death by gossip. */
-  hasTimeout: boolean
+  hasTimeout = false
   /** The refutation, rejoin, restart or graceful leave that ended it. */
   end: Event | undefined
   /** The member's next episode. */
   next: Episode | undefined
+
+  constructor(report: Event) {
+    this.first = report
+    this.latest = report
+  }
+
+  get member(): string {
+    return this.first.subject
+  }
+
+  get fromS(): number {
+    return this.first.atS
+  }
+
+  get toS(): number {
+    return this.latest.atS
+  }
 }
 
 /** Many logs have whole seconds only, so a refutation can precede its suspicion. */
@@ -103,7 +119,7 @@ class Tracker {
     const hasReturned =
       event.value === undefined && sinceDeathS > IN_FLIGHT * this.#history.probeIntervalS(event)
     const episode = (hasReturned ? undefined : this.#current(event)) ?? this.#open(event)
-    episode.toS = event.atS
+    episode.latest = event
     this.#incarnation = event.value ?? this.#incarnation
     if (episode.death === undefined || this.#history.isFirstHand(event))
       this.#report(episode, event)
@@ -120,7 +136,7 @@ class Tracker {
       last?.end !== undefined && this.#isStaleDeath(event, last, isAgain)
         ? last
         : ((isAgain ? undefined : this.#current(event)) ?? this.#open(event))
-    if (episode.end === undefined) episode.toS = atS
+    if (episode.end === undefined) episode.latest = event
     this.#incarnation ??= event.value
     episode.death ??= event
     episode.hasTimeout ||= isTimeout(event)
@@ -140,8 +156,13 @@ class Tracker {
     const isRepeat = isKnown && sinceEndS <= CLOCK_ERROR_S
     const episode = this.#current(event)
     if (event.traits.isLogged && !isRepeat && (episode === undefined || !isKnown)) {
-      const implied = { ...event, observer: reporter, subject: this.#member }
-      this.#report(episode ?? this.#open(event), { ...implied, signal: 'suspicion' })
+      const implied: Event = {
+        ...event,
+        signal: 'suspicion',
+        observer: reporter,
+        subject: this.#member,
+      }
+      this.#report(episode ?? this.#open(implied), implied)
     }
     this.#close(event)
   }
@@ -186,20 +207,10 @@ class Tracker {
     return isOpen || event.atS - last.toS <= timeoutS ? last : undefined
   }
 
-  #open({ atS }: Event): Episode {
+  #open(report: Event): Episode {
     for (const state of [this.#reporters, this.#declarers, this.#sawReturn]) state.clear()
     this.#incarnation = undefined
-    const episode: Episode = {
-      member: this.#member,
-      fromS: atS,
-      toS: atS,
-      suspicions: [],
-      death: undefined,
-      confirmations: 0,
-      hasTimeout: false,
-      end: undefined,
-      next: undefined,
-    }
+    const episode = new Episode(report)
     const last = this.episodes.at(-1)
     if (last !== undefined) last.next = episode
     this.episodes.push(episode)

@@ -53,9 +53,7 @@ export class History {
     this.#resolve(events)
     const unmatched = this.#matchWriters(events)
     this.clockOffsets = this.isTimed ? alignClocks(events) : new Map()
-    this.events = events.filter(
-      (event, index) => index === 0 || compareEvents(events[index - 1] as Event, event) !== 0,
-    )
+    this.events = dropDuplicates(events)
     this.#byMember = byMember(this.events)
     this.span = spanOfInput(this.events, this.clockOffsets.size === 0 ? sources : [])
     this.hasAllProbes =
@@ -123,6 +121,16 @@ function alignClocks(events: Draft[]): Map<string, number> {
   }
   events.sort(compareEvents)
   return offsets
+}
+
+/** In place, to save a copy of a long list. */
+function dropDuplicates(sorted: Event[]): Event[] {
+  let kept = 0
+  for (const event of sorted) {
+    if (kept === 0 || compareEvents(sorted[kept - 1] as Event, event) !== 0) sorted[kept++] = event
+  }
+  sorted.length = kept
+  return sorted
 }
 
 function compareEvents(one: Event, other: Event): number {

@@ -52,7 +52,10 @@ export class MemberOutput {
 
   #take(observation: Observation): void {
     const { kind, subject, atS, ref } = observation
-    const isContact = ['membership', 'identity', 'stream'].includes(kind) && subject !== ref.source
+    const isContact =
+      ['membership', 'identity', 'stream'].includes(kind) &&
+      subject !== '' &&
+      subject !== ref.source
     if (isContact && atS < this.#firstContactS) this.#firstContactS = atS
     const isError = kind === 'probe' ? observation.outcome === 'tcp-only' : ERROR_KINDS.has(kind)
     if (!isError || this.#errors.length >= ERRORS_MAX) return

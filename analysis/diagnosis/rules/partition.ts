@@ -1,6 +1,6 @@
 /** Running members cannot reach each other: two groups, one isolated member, or one link. */
 import { durationOf } from '../history/episodes.ts'
-import { byTime, during, MISSED_PINGS, only, peersIn } from '../history/events.ts'
+import { byTime, during, MISSED_PINGS, only, peersIn, REFUSALS } from '../history/events.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Conclusion } from '../model/finding.ts'
@@ -27,6 +27,9 @@ export const partition: Rule = {
 function isolated(trouble: Trouble): Conclusion | undefined {
   const { member, outages, inbound, outbound, symptoms, blackouts, isCorroborated } = trouble
   if (only(symptoms, 'probe:tcp-only').length > 1) return undefined
+  // A host that refuses connections is reachable.
+  if (only(inbound, ...REFUSALS).length > 0 && only(outbound, ...REFUSALS).length === 0)
+    return undefined
   const attempts = only(outbound, 'suspicion', 'probe:failed').filter(
     ({ signal, traits }) => signal === 'probe:failed' || traits.isLogged,
   )

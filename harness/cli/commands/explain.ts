@@ -65,8 +65,7 @@ export default class Explain extends ReportCommand {
   override async run(): Promise<ExplainResult> {
     const { args, flags } = await this.parse(Explain)
     const { 'key-file': keyFile, 'fail-on': failOn, out, member, at, html } = flags
-    const { staySmall } = await import('../../machine/collect-garbage.ts')
-    staySmall()
+
     const asked = args.what ?? []
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')
@@ -100,6 +99,8 @@ export default class Explain extends ReportCommand {
   async #diagnose(inputs: readonly string[], options: ExplainOptions): Promise<Diagnosed> {
     const { diagnoseInputs } = await import('../../inspect/explain/explain-inputs.ts')
     const { readingProgress } = await import('../terminal/reading-progress.ts')
+    const { keepHeapTight } = await import('../../machine/tight-heap.ts')
+    keepHeapTight()
     using progress = readingProgress(process.stderr)
     const onProgress = this.jsonEnabled() ? undefined : progress.update
     return await diagnoseInputs(inputs, { ...options, onProgress })
