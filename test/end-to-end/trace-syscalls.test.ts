@@ -196,7 +196,7 @@ describe('a capture', { skip: straceMissing || false }, () => {
     const { record } = await recordTrace(options(base.path, wanted), {
       ...silent,
       progress({ phase, elapsedMs }) {
-        if (phase === 'watching' && elapsedMs > 500) chatting.signal('SIGKILL')
+        if (phase === 'tracing' && elapsedMs > 500) chatting.signal('SIGKILL')
       },
     })
     assert.equal(record.outcome, 'target-ended')
@@ -232,7 +232,7 @@ describe('a capture', { skip: straceMissing || false }, () => {
       [...args, '--no-control', '--duration', '1h', '--full', '--out', base.path],
       {
         onOutput: ({ stderr: soFar }, kill) => {
-          if (isTold || !/^watching/m.test(soFar)) return
+          if (isTold || !/^tracing/m.test(soFar)) return
           isTold = true
           setTimeout(() => kill('SIGINT'), 700)
         },
