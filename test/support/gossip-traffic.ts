@@ -4,7 +4,7 @@ import { ipPacket } from './ip-packet.ts'
 
 type Value = number | string | boolean | Uint8Array
 const PORT = 7946
-export const START_S = 1_800_000_000
+const START_S = 1_800_000_000
 
 const hostOf = (member: number): Uint8Array => Uint8Array.of(10, member >> 16, member >> 8, member)
 export const addressOf = (member: number, port = PORT): string =>
