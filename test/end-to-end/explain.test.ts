@@ -64,7 +64,8 @@ describe('swimbench explain', () => {
     const { findings } = await explainInputs([join(FOLDER, 'tcpdump-any.pcap.gz')])
     assert.deepEqual(
       findings.map(({ member, cause }) => [member, cause]),
-      [['127.0.0.1:17003', 'down']],
+      // The capture has only UDP, so no refused connection proves that the process was gone.
+      [['127.0.0.1:17003', 'unreachable']],
     )
   })
 

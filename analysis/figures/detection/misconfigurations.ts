@@ -1,0 +1,12 @@
+/** Injected faults that probe counts and detection times do not reveal. */
+import type { Fault, FaultKind } from '../../records/fault.ts'
+
+const KINDS: readonly FaultKind[] = ['wrong-key', 'wrong-name', 'wrong-address']
+
+/** A wrong setting, or a network that drops only one protocol or only large packets. */
+export function hasMisconfiguration(faults: readonly Fault[]): boolean {
+  return faults.some(
+    ({ kind, protocol, largerThanBytes }) =>
+      KINDS.includes(kind) || (protocol ?? largerThanBytes) !== undefined,
+  )
+}

@@ -1,0 +1,22 @@
+/** The terminal summary of a stored run. */
+import { hasMisconfiguration } from '../../../analysis/figures/detection/misconfigurations.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Document } from '../../../analysis/reports/document.ts'
+import { diagnosisPart } from '../../../analysis/reports/run/run-diagnosis.ts'
+import { runDocument } from '../../../analysis/reports/run/run-document.ts'
+import { UserError } from '../../machine/errors.ts'
+
+/** After an injected misconfiguration the metrics may look normal, so the diagnosis comes first. */
+export async function runSummary(record: RunRecord, resultsDir: string): Promise<Document> {
+  const document = runDocument(record)
+  if (!hasMisconfiguration(record.faults)) return document
+  const { diagnoseRun } = await import('./diagnose-run.ts')
+  try {
+    const { diagnosis } = await diagnoseRun(record.id, resultsDir)
+    return { ...document, blocks: [diagnosisPart(diagnosis, record.id), ...document.blocks] }
+  } catch (error) {
+    // A run that kept no tables still has a summary.
+    if (error instanceof UserError) return document
+    throw error
+  }
+}
