@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { pageScript } from '../harness/records/page-script.ts'
+import { bundleExplain } from './bundle-explain.ts'
 import { bundlePackages } from './bundle-packages.ts'
 import { withFallbacks } from './with-fallbacks.ts'
 
@@ -22,6 +23,7 @@ const modules = globSync('dist/{agent,analysis,harness,test}/**/*.js').map((path
 }))
 for (const { path, code } of modules) writeFileSync(path, withFallbacks(code, path))
 await bundlePackages(modules.map(({ code }) => code))
+await bundleExplain()
 embedPageScripts('dist/analysis/compat/d7fabc1/page-scripts.js')
 chmodSync('dist/harness/cli/main.js', 0o755)
 

@@ -1,10 +1,6 @@
 /** What was done to a cluster, in words. */
-import {
-  affectsAllPackets,
-  type Fault,
-  type FaultKind,
-  type UntimedFault,
-} from '../records/fault.ts'
+import type { Fault, FaultKind, UntimedFault } from '../records/fault.ts'
+import { affectsAllPackets } from '../records/fault-scope.ts'
 import { formatBytes, formatDuration, formatPercent, plural } from './format.ts'
 
 const NAMED_MEMBERS_MAX = 2

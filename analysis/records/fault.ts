@@ -65,8 +65,3 @@ export const fault = z.object({
 export type Fault = z.infer<typeof fault>
 export type FaultKind = Fault['kind']
 export type UntimedFault = Omit<Fault, 'startedAtS' | 'endedAtS' | 'agreedAtS'>
-
-/** False if the fault was limited to one protocol or to large packets. */
-export function affectsAllPackets({ protocol, largerThanBytes }: UntimedFault): boolean {
-  return protocol === undefined && largerThanBytes === undefined
-}

@@ -5,11 +5,13 @@ import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
+import { explain } from '../../harness/index.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { missingFrom, RELEASES, readSnapshot, releasedFile, unpackStored } from './releases.ts'
 import { keyPaths } from './surface.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
+const CLI = join(ROOT, 'dist/harness/cli/main.js')
 const execute = promisify(execFile)
 
 function metricNames(path: string): string[] {
@@ -24,8 +26,7 @@ for (const release of RELEASES) {
       JSON.parse(
         (await execute(process.execPath, args, { cwd: folder.path, maxBuffer: 2 ** 26 })).stdout,
       )
-    const swimbench = (line: string) =>
-      node(join(ROOT, 'dist/harness/cli/main.js'), ...line.split(' '), '--json')
+    const swimbench = (line: string) => node(CLI, ...line.split(' '), '--json')
 
     before(async () => {
       folder = await temporaryFolder()
@@ -72,4 +73,12 @@ test('every released type is still exported', async () => {
   const files = RELEASES.flatMap((release) => globSync(releasedFile(release, '*-types.mts')))
   const options = ['--ignoreConfig', '--noEmit', '--skipLibCheck', '--module', 'nodenext']
   await assert.doesNotReject(execute(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...files]))
+})
+
+test('the bundled explain command gives the results of the source', async () => {
+  for (const pattern of ['*.log', 'packets.pcapng.gz']) {
+    const inputs = globSync(join(ROOT, 'test/fixtures/flapping', pattern))
+    const { stdout } = await execute(process.execPath, [CLI, 'explain', ...inputs, '--json'])
+    assert.deepEqual(JSON.parse(stdout), await explain({ inputs }))
+  }
 })

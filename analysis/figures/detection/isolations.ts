@@ -2,7 +2,9 @@
  * Who could not reach whom because packets between them were cut: neither directly nor through any one relay. As in
  * SWIM, a member is reached when a ping gets there and its ack gets back.
  */
-import { affectsAllPackets, type Fault } from '../../records/fault.ts'
+
+import type { Fault } from '../../records/fault.ts'
+import { affectsAllPackets } from '../../records/fault-scope.ts'
 import type { Outage } from './outages.ts'
 
 /** Members to whom the same cuts apply. */

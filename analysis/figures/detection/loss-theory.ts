@@ -2,7 +2,7 @@
  * How many healthy members are suspected because packets get lost, by the SWIM paper (§3.1): a probe fails when the
  * ping or its ack is lost, and one of the four messages on the way through each relay.
  */
-import { affectsAllPackets } from '../../records/fault.ts'
+import { affectsAllPackets } from '../../records/fault-scope.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { poissonInterval } from '../statistics/poisson.ts'
 
