@@ -46,7 +46,7 @@ export function clusterSizeChart(
       },
     ),
     table: {
-      columns: ['at', 'fewest', 'median', 'most'],
+      columns: ['time', 'smallest view', 'median', 'largest view'],
       rows: sizes.map(({ atS, least, median, most }) => [
         atS.toFixed(2),
         ...[least, median, most].map(String),

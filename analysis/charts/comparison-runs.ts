@@ -52,8 +52,8 @@ export function runsChart(
     id: `comparison-runs-${idOf(metric.metric)}`,
     title: `${metric.title} by run`,
     summary:
-      `${plural(base.length, 'run')} of base around ${metricText(metric.unit, metric.baseLevel)}, ` +
-      `${plural(candidate.length, 'run')} of candidate around ${metricText(metric.unit, metric.candidateLevel)}. ` +
+      `${plural(base.length, 'run')} of the base average ${metricText(metric.unit, metric.baseLevel)}, ` +
+      `${plural(candidate.length, 'run')} of the candidate average ${metricText(metric.unit, metric.candidateLevel)}. ` +
       (isTimed(sides)
         ? 'Runs are in measurement order. When both sides move together, the cause is the machine.'
         : 'The measurement order is unknown, so runs are shown side by side.'),

@@ -113,7 +113,7 @@ function whereText(outside: readonly ShiftPoint[]): string {
   const largest = outside.reduce((most, one) =>
     Math.abs(one.change) > Math.abs(most.change) ? one : most,
   )
-  return ` (${range}; most at ${nameOf(largest.quantile)}: ${changeText(RELATIVE, largest.change)})`
+  return ` (${range}; largest at ${nameOf(largest.quantile)}: ${changeText(RELATIVE, largest.change)})`
 }
 
 function nameOf(quantile: number): string {

@@ -2,6 +2,7 @@
  * The cumulative distribution of RTTs, and its tail by nines. Probes without a direct ack are censored,
  * not missing: they count among all probes, so the curve ends below 100 % when there were any.
  */
+
 import {
   formatDuration,
   formatDurationShort,
@@ -11,7 +12,8 @@ import {
 import { quantileInterval } from '../figures/latency/quantile-interval.ts'
 import type { Ranked } from '../figures/latency/ranked.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { DistributionInput } from './distribution.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
@@ -41,26 +43,29 @@ export function cumulativeChart(input: DistributionInput): Chart {
       `nine in ten within ${formatDuration(rtts.quantile(0.9))}. ` +
       (count === decided
         ? 'Every probe was answered.'
-        : `The curve ends at ${formatPercent(count / decided)}: the others ${relayed === 0 ? 'timed out' : 'timed out or got through a relay only'}.`),
+        : `The curve ends at ${formatPercent(count / decided)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
     heightPx: 280,
-    option: baseOption({
-      legend: { show: false },
-      xAxis: logDurationAxis(timeout.range),
-      yAxis: { ...linearAxis('percent-short'), max: 1 },
-      series: [
-        {
-          name: 'answered within',
-          type: 'line',
-          step: points < CURVE_POINTS ? 'end' : false,
-          symbol: 'none',
-          data,
-          lineStyle: { width: 2 },
-          itemStyle: { color: color('first') },
-          tooltip: { valueFormatter: fn('percent') },
-          ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
-        },
-      ],
-    }),
+    option: titledOption(
+      { x: 'RTT (log scale)', y: 'Share of probes' },
+      {
+        legend: { show: false },
+        xAxis: logDurationAxis(timeout.range),
+        yAxis: { ...linearAxis('percent-short'), max: 1 },
+        series: [
+          {
+            name: 'answered within',
+            type: 'line',
+            step: points < CURVE_POINTS ? 'end' : false,
+            symbol: 'none',
+            data,
+            lineStyle: { width: 2 },
+            itemStyle: { color: color('first') },
+            tooltip: { valueFormatter: fn('percent') },
+            ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
+          },
+        ],
+      },
+    ),
     table: quantileTable(rtts),
   }
 }
@@ -107,17 +112,20 @@ export function tailChart({ rtts }: DistributionInput): Chart {
   ]
   return {
     id: 'rtt-tail',
-    title: 'Tail, by percentile',
+    title: 'Tail latency by percentile',
     summary:
       `The highest RTT is ${formatDuration(rtts.at(count))}. Each step to the right is ten times rarer; ` +
-      'where the dashed lines end, too few samples stand behind the curve for a 95 % interval.',
+      'where the dashed lines end, there are too few samples for a 95 % interval.',
     heightPx: 280,
-    option: baseOption({
-      legend: legend(series),
-      xAxis: tailAxis(nines),
-      yAxis: logDurationAxis(logRange([rtts.at(1), rtts.at(count)])),
-      series,
-    }),
+    option: titledOption(
+      { x: 'Percentile', y: 'RTT (log scale)' },
+      {
+        legend: legend(series),
+        xAxis: tailAxis(nines),
+        yAxis: logDurationAxis(logRange([rtts.at(1), rtts.at(count)])),
+        series,
+      },
+    ),
     table: quantileTable(rtts),
   }
 }

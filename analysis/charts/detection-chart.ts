@@ -49,8 +49,8 @@ export function detectionChart(
   const series: ChartOption[] = [
     // A flat line would claim that nobody suspected, when suspicions may just not be reported.
     ...(suspect.length === 0 ? [] : [steps('first suspicion', 'suspect', suspect)]),
-    steps('first dead verdict', 'second', dead),
-    steps('all survivors agree', 'dead', all),
+    steps('first detection', 'second', dead),
+    steps('full detection', 'dead', all),
   ]
   if (check !== undefined) {
     const { theory } = check
@@ -70,7 +70,7 @@ export function detectionChart(
   return {
     id: 'detection',
     title: 'Time to detection',
-    summary: `Share of ${plural(crashes.length, 'crash', 'crashes')} noticed within a time. ${agreementText(check)}`,
+    summary: `Share of ${plural(crashes.length, 'crash', 'crashes')} detected within a given time. ${agreementText(check)}`,
     heightPx: 320,
     option: titledOption(
       { x: 'Time since the crash', y: 'Share of crashes' },
@@ -104,7 +104,7 @@ export function agreementText(check: ReturnType<typeof checkDetection>): string 
   if (first === undefined) return ''
   const { mean, interval, expected, agrees } = first
   const measured = `The first suspicion came after ${formatDuration(mean)} on average`
-  const expectation = `the protocol’s expectation is ${formatDuration(expected)}`
+  const expectation = `the SWIM model predicts ${formatDuration(expected)}`
   if (interval === undefined) return `${measured}; ${expectation}.`
   const range = `95 % interval ${formatDuration(interval[0])} to ${formatDuration(interval[1])}`
   return `${measured} (${range}); ${expectation}, which ${agrees ? 'agrees' : 'does not agree'}.`
@@ -117,7 +117,7 @@ function shareTable(crashes: readonly Detection[]): Chart['table'] {
     crashes.map((crash) => crash[key] ?? Number.POSITIVE_INFINITY).sort((a, b) => a - b),
   )
   return {
-    columns: ['of all crashes', 'first suspicion', 'first dead', 'all survivors'],
+    columns: ['share of crashes', 'first suspicion', 'first detection', 'full detection'],
     rows: SHARES.map((share) => [
       formatPercent(share),
       ...columns.map((times) => formatDuration(times[Math.ceil(share * times.length) - 1])),
@@ -131,8 +131,8 @@ function crashTable(crashes: readonly Detection[]): Chart['table'] {
       'member',
       'crashed at',
       'first suspicion',
-      'first dead',
-      'all survivors',
+      'first detection',
+      'full detection',
       'detected by',
     ],
     rows: crashes.map((crash) => [

@@ -1,4 +1,5 @@
 /** How the RTTs are distributed: a histogram on a logarithmic axis, with the probe timeout marked. */
+
 import {
   formatCount,
   formatDuration,
@@ -9,7 +10,8 @@ import {
 import { logBins } from '../figures/latency/log-bins.ts'
 import type { Ranked } from '../figures/latency/ranked.ts'
 import { linearAxis, log, logDurationAxis, round } from './axes.ts'
-import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, color, fn, type Json } from './chart.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = {
@@ -38,29 +40,32 @@ export function distributionChart(input: DistributionInput): Chart {
     id: 'rtt-distribution',
     title: 'RTT distribution',
     summary:
-      `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}; most often ` +
+      `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}; the most common range is ` +
       `${formatDuration(mode.fromS)} to ${formatDuration(mode.toS)}. ` +
       withoutRttText(input),
     heightPx: 280,
-    option: baseOption({
-      legend: { show: false },
-      xAxis: logDurationAxis(timeout.range),
-      yAxis: { ...linearAxis('count'), minInterval: 1 },
-      series: [
-        {
-          name: 'probes',
-          type: 'line',
-          step: 'end',
-          symbol: 'none',
-          data: steps,
-          lineStyle: { width: 1.5 },
-          itemStyle: { color: color('first') },
-          areaStyle: { color: color('first'), opacity: 0.25 },
-          tooltip: { valueFormatter: fn('count') },
-          ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
-        },
-      ],
-    }),
+    option: titledOption(
+      { x: 'RTT (log scale)', y: 'Probes' },
+      {
+        legend: { show: false },
+        xAxis: logDurationAxis(timeout.range),
+        yAxis: { ...linearAxis('count'), minInterval: 1 },
+        series: [
+          {
+            name: 'probes',
+            type: 'line',
+            step: 'end',
+            symbol: 'none',
+            data: steps,
+            lineStyle: { width: 1.5 },
+            itemStyle: { color: color('first') },
+            areaStyle: { color: color('first'), opacity: 0.25 },
+            tooltip: { valueFormatter: fn('count') },
+            ...(timeout.markLine === undefined ? {} : { markLine: timeout.markLine }),
+          },
+        ],
+      },
+    ),
     table: {
       columns: ['from', 'to', 'probes', 'share'],
       rows: bins
@@ -80,7 +85,7 @@ function withoutRttText({ relayed, timedOut }: DistributionInput): string {
   if (relayed + timedOut === 0) return 'No probe timed out.'
   const parts = [
     timedOut === 0 ? '' : `${plural(timedOut, 'probe')} timed out`,
-    relayed === 0 ? '' : `${plural(relayed, 'probe')} got through a relay only`,
+    relayed === 0 ? '' : `${plural(relayed, 'probe')} received only an indirect ack`,
   ]
-  return `${parts.filter((part) => part !== '').join(', ')} and have no RTT.`
+  return `${parts.filter((part) => part !== '').join(', ')}. Such probes have no RTT.`
 }

@@ -36,11 +36,11 @@ export function doubtTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): 
   return {
     columns: [
       'member',
-      'doubted from',
-      'for',
-      'most suspecting',
-      'most calling it dead',
-      'most seeing it gone',
+      'start',
+      'duration',
+      'suspected by (max)',
+      'declared dead by (max)',
+      'seen as left by (max)',
     ],
     rows: rows.slice(0, ROWS_MAX).map((row) => row.cells),
   }

@@ -3,6 +3,7 @@
  * it alive, suspect, dead or left. Members that nobody ever doubted share one strip, so that the
  * chart reads the same at four agents and at two hundred.
  */
+
 import { type Outage, outagesOf } from '../figures/detection/outages.ts'
 import { plural } from '../figures/format.ts'
 import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../figures/views/view-counts.ts'
@@ -10,7 +11,8 @@ import { viewIntervals } from '../figures/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { doubtTable } from './doubt-table.ts'
 import { shortNames } from './short-names.ts'
 
@@ -22,7 +24,7 @@ const COLUMNS = 800
 /** Stacking order from the bottom of a strip: what is worst stands first. */
 const STACKED = [2, 1, 3, 0] as const
 /** Ground truth, beside what the agents thought. */
-const DOWN = 'really down'
+const DOWN = 'actually down'
 
 export type MemberViewsInput = {
   readonly changes: readonly ViewChange[]
@@ -54,27 +56,30 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
     title: 'Members’ views over time',
     summary: summarize(counts, outages),
     heightPx: Math.round(84 + strips.length * rowPx),
-    option: baseOption({
-      legend: {
-        ...legend([...shown, ...(outages.length > 0 ? [DOWN] : [])].map((name) => ({ name }))),
-        show: true,
-        selectedMode: false,
+    option: titledOption(
+      { x: 'Time', y: 'Member' },
+      {
+        legend: {
+          ...legend([...shown, ...(outages.length > 0 ? [DOWN] : [])].map((name) => ({ name }))),
+          show: true,
+          selectedMode: false,
+        },
+        tooltip: { show: false },
+        xAxis: timeAxis(0, durationS),
+        yAxis: {
+          type: 'category',
+          data: strips.map((strip) => strip.name),
+          inverse: true,
+          ...axisLook(),
+          splitLine: { show: false },
+          axisLabel: { color: color('muted'), interval: 0, fontSize: rowPx < 16 ? 10 : 12 },
+        },
+        series: [
+          ...VIEW_STATUSES.map((name, status) => stripSeries(name, status, strips)),
+          outageSeries(strips, outages),
+        ],
       },
-      tooltip: { show: false },
-      xAxis: timeAxis(0, durationS),
-      yAxis: {
-        type: 'category',
-        data: strips.map((strip) => strip.name),
-        inverse: true,
-        ...axisLook(),
-        splitLine: { show: false },
-        axisLabel: { color: color('muted'), interval: 0, fontSize: rowPx < 16 ? 10 : 12 },
-      },
-      series: [
-        ...VIEW_STATUSES.map((name, status) => stripSeries(name, status, strips)),
-        outageSeries(strips, outages),
-      ],
-    }),
+    ),
     table: doubtTable(counts),
   }
 }
@@ -203,9 +208,9 @@ function summarize(
   const every = plural(counts.size, 'member')
   if (counts.size === 0) return 'No member was seen.'
   const truth =
-    outages.length === 0 ? '' : ' The line under a strip is when the member was really down.'
-  const height = `The height of a colour is the share of running agents that thought so.${truth}`
+    outages.length === 0 ? '' : ' The line under a strip marks when the member was actually down.'
+  const height = `The height of a colour is the share of running agents that reported that state.${truth}`
   return doubted === 0
-    ? `Every agent thought ${every === '1 member' ? 'the one member' : `all ${every}`} alive throughout. ${height}`
-    : `${doubted} of ${every} were at some time thought suspect, dead or gone. ${height}`
+    ? `Every agent saw ${every === '1 member' ? 'the one member' : `all ${every}`} alive throughout. ${height}`
+    : `${doubted} of ${every} were marked suspect, dead or left at some point. ${height}`
 }

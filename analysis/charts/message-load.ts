@@ -1,8 +1,10 @@
 /** What a member sends, by kind of message: how many and how many bytes per second. */
+
 import { formatBytes, formatCount, formatNumber } from '../figures/format.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 export type MessageLoadInput = {
   readonly byType: NonNullable<RunRecord['messages']>['byType']
@@ -54,6 +56,7 @@ export function messageLoadChart({ byType, members, durationS }: MessageLoadInpu
     gridIndex: index,
     splitNumber: 3,
     axisLabel: { show: false },
+    nameGap: 6,
     splitLine: { show: false },
   })
   const rowsPx = Math.max(1, kinds.length) * 30
@@ -83,18 +86,21 @@ export function messageLoadChart({ byType, members, durationS }: MessageLoadInpu
     title: 'Message load',
     summary:
       `A member sends ${formatNumber(rate)} messages and ${formatBytes(load)} per second on average, ` +
-      'membership news included. Sizes are of the datagrams’ payload.',
-    heightPx: 56 + 2 * rowsPx + 24,
-    option: baseOption({
-      legend: legend(series),
-      tooltip: { show: false },
-      grid: [grid(36), grid(36 + rowsPx + 20)],
-      xAxis: [value(0, 'number'), value(1, 'bytes-short')],
-      yAxis: [category(0), category(1)],
-      series,
-    }),
+      'including membership updates. Sizes are UDP payload bytes.',
+    heightPx: 72 + 2 * rowsPx + 32,
+    option: titledOption(
+      { x: ['Messages/s per member', 'Bytes/s per member'] },
+      {
+        legend: legend(series),
+        tooltip: { show: false },
+        grid: [grid(36), grid(36 + rowsPx + 36)],
+        xAxis: [value(0, 'number'), value(1, 'bytes-short')],
+        yAxis: [category(0), category(1)],
+        series,
+      },
+    ),
     table: {
-      columns: ['kind', 'messages', 'bytes', 'mean size', 'per member and second'],
+      columns: ['kind', 'messages', 'bytes', 'mean size', 'messages/s per member'],
       rows: kinds.map(({ kind, count, bytes, rate }) => [
         kind,
         formatCount(count),

@@ -50,7 +50,7 @@ export function ringsOf(
 ): ChartOption {
   return {
     ...DOT_LOOK,
-    name: 'slowest: told below',
+    name: 'slowest (listed below)',
     symbol: 'circle',
     symbolSize: RING_PX,
     itemStyle: { color: 'transparent', borderColor: color('ink'), borderWidth: 1.5 },

@@ -1,9 +1,11 @@
 /** What the agents' processes cost: CPU and memory, a bar per process. */
+
 import { formatBytes, formatPercent, plural } from '../figures/format.ts'
 import { processOf } from '../figures/process-of.ts'
 import type { AgentRecord } from '../records/run-record.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { shortNames } from './short-names.ts'
 
 type Process = {
@@ -65,19 +67,22 @@ export function resourcesChart(agents: readonly AgentRecord[]): Chart | undefine
     summary:
       `${plural(processes.length, 'process', 'processes')} for ${plural(agents.length, 'agent')}. ` +
       `CPU ${extent(cpu, formatPercent)} of a core, memory ${extent(rss, formatBytes)} per process.`,
-    heightPx: 330,
-    option: baseOption({
-      legend: legend(series),
-      grid: [grid(40), grid(196)],
-      xAxis: [category(0), category(1)],
-      yAxis: [
-        { ...linearAxis('percent-short'), gridIndex: 0, splitNumber: 3 },
-        { ...linearAxis('bytes-short'), gridIndex: 1, ...binaryTicks(Math.max(1, ...rss)) },
-      ],
-      series,
-    }),
+    heightPx: 366,
+    option: titledOption(
+      { x: ['', 'Process'], y: ['CPU (of a core)', 'Memory (RSS)'] },
+      {
+        legend: legend(series),
+        grid: [grid(40), grid(196)],
+        xAxis: [category(0), category(1)],
+        yAxis: [
+          { ...linearAxis('percent-short'), gridIndex: 0, splitNumber: 3 },
+          { ...linearAxis('bytes-short'), gridIndex: 1, ...binaryTicks(Math.max(1, ...rss)) },
+        ],
+        series,
+      },
+    ),
     table: {
-      columns: ['process of', 'CPU, share of a core', 'memory'],
+      columns: ['process', 'CPU, share of a core', 'memory'],
       rows: processes.map(({ name, cpuCores, rssBytes }) => [
         name,
         formatPercent(cpuCores),

@@ -61,7 +61,7 @@ function chartFunction(name: string, palette: Readonly<Record<string, string>>):
     case 'cell':
       return cellRenderer(palette)
     default:
-      throw new Error(`no chart function is called ${name}`)
+      throw new Error(`unknown chart function ${name}`)
   }
 }
 

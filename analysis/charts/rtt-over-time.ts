@@ -1,4 +1,5 @@
 /** RTT over time: every sample when there are few; else median, p99 and maximum per slice of time, and the highest samples singly. */
+
 import { formatCount, formatDuration, formatDurationShort, plural } from '../figures/format.ts'
 import {
   highestRtts,
@@ -11,7 +12,8 @@ import {
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord, SlowCycle } from '../records/run-record.ts'
 import { log, logDurationAxis, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import { faultMarks, faultSummary } from './fault-marks.ts'
 import { DOT_LOOK, dotsOf, ringsOf } from './probe-dots.ts'
 import { shortNames } from './short-names.ts'
@@ -75,7 +77,7 @@ export function rttOverTime(input: TimeChartInput): Chart {
   }
   curves.push(
     {
-      name: 'through a relay',
+      name: 'indirect ack',
       ...DOT_LOOK,
       symbol: 'diamond',
       symbolSize: 7,
@@ -99,16 +101,19 @@ export function rttOverTime(input: TimeChartInput): Chart {
     title: 'RTT over time',
     summary: summarize(buckets, all, single) + withoutRttText(relayed, lost) + faultSummary(faults),
     heightPx: 340,
-    option: baseOption({
-      legend: legend(drawn),
-      xAxis: timeAxis(range.fromS, range.toS),
-      yAxis: logDurationAxis(timeout.range),
-      series: [
-        ...(all ? [] : bandOf(buckets)),
-        ...drawn,
-        ...faultMarks(faults, shortNames(probes.addresses), range),
-      ],
-    }),
+    option: titledOption(
+      { x: 'Time', y: 'RTT (log scale)' },
+      {
+        legend: legend(drawn),
+        xAxis: timeAxis(range.fromS, range.toS),
+        yAxis: logDurationAxis(timeout.range),
+        series: [
+          ...(all ? [] : bandOf(buckets)),
+          ...drawn,
+          ...faultMarks(faults, shortNames(probes.addresses), range),
+        ],
+      },
+    ),
     table: bucketTable(buckets),
   }
 }
@@ -163,7 +168,7 @@ function summarize(buckets: readonly RttBucket[], all: boolean, single: Points):
   }
   return (
     `Median, p99 and maximum of ${plural(shown + single.left, 'answered probe')} per ${slice}; ` +
-    `the ${formatCount(shown)} highest are drawn singly.`
+    `the ${formatCount(shown)} highest are drawn as dots.`
   )
 }
 
@@ -174,7 +179,7 @@ function withoutRttText(relayed: Points, lost: Points): string {
   return (
     (through === 0
       ? ''
-      : ` ${plural(through, 'probe')} got an answer through a relay only (diamonds).`) +
+      : ` ${plural(through, 'probe')} received only an indirect ack (diamonds).`) +
     (timedOut === 0
       ? ' No probe timed out.'
       : ` ${plural(timedOut, 'probe')} timed out (triangles on the upper edge).`)

@@ -2,6 +2,7 @@
  * Where the round trip goes: the medians of its segments end to end, and below them each segment by
  * itself with its p50, p90 and p99. Blue is our thread, amber the peer's; numbers tell the segments apart.
  */
+
 import { formatDuration, formatPercent, plural } from '../figures/format.ts'
 import {
   SEGMENT_LABELS,
@@ -12,6 +13,7 @@ import {
 } from '../figures/latency/segments.ts'
 import type { Distribution, RunRecord, Segments } from '../records/run-record.ts'
 import { axisLook, linearAxis, log, logDurationAxis, logRange, round } from './axes.ts'
+import { titledOption } from './axis-titles.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
 import { segmentTable } from './segment-table.ts'
 
@@ -26,7 +28,7 @@ const FIGURES = [
 const ROW_PX = 46
 const STACK_PX = 40
 const STACK_TOP_PX = 20
-const ROWS_TOP_PX = 104
+const ROWS_TOP_PX = 128
 /** Room for the names of the segments, and for a figure at the right. */
 const NAMES_PX = 148
 const FIGURE_PX = 58
@@ -50,31 +52,34 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
   }
   return {
     id: 'segments',
-    title: 'Segments of a round trip, by p50, p90 and p99',
+    title: 'RTT segments: p50, p90 and p99',
     summary: summaryOf(segments, sumS, p50),
-    heightPx: ROWS_TOP_PX + rowsPx + 30,
-    option: baseOption({
-      legend: NONE,
-      tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
-      grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
-      xAxis: [
-        {
-          ...linearAxis('duration-short'),
-          max: round(sumS),
-          splitNumber: 3,
-          gridIndex: 0,
-        },
-        { ...logDurationAxis(rangeOf(segments)), gridIndex: 1 },
-      ],
-      yAxis: [
-        names(0, [`medians: ${formatDuration(sumS)}`]),
-        names(
-          1,
-          SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`),
-        ),
-      ],
-      series: [...stackOf(segments, sumS), ...SEGMENT_NAMES.map(rowOf(segments))],
-    }),
+    heightPx: ROWS_TOP_PX + rowsPx + 50,
+    option: titledOption(
+      { x: ['Cumulative duration', 'Duration (log scale)'] },
+      {
+        legend: NONE,
+        tooltip: { ...(baseOption({})['tooltip'] as ChartOption), trigger: 'item' },
+        grid: [grid(STACK_TOP_PX, STACK_PX), grid(ROWS_TOP_PX, rowsPx)],
+        xAxis: [
+          {
+            ...linearAxis('duration-short'),
+            max: round(sumS),
+            splitNumber: 3,
+            gridIndex: 0,
+          },
+          { ...logDurationAxis(rangeOf(segments)), gridIndex: 1 },
+        ],
+        yAxis: [
+          names(0, [`medians: ${formatDuration(sumS)}`]),
+          names(
+            1,
+            SEGMENT_NAMES.map((name, index) => `${SEGMENT_LABELS[name]} ${index + 1}`),
+          ),
+        ],
+        series: [...stackOf(segments, sumS), ...SEGMENT_NAMES.map(rowOf(segments))],
+      },
+    ),
     table: segmentTable(segments),
   }
 }
@@ -85,11 +90,11 @@ function summaryOf({ cycles, unsplit, parts }: Segments, sumS: number, p50: numb
   const shares = largest.map(
     (name) => `${SEGMENT_LABELS[name]} (${formatPercent(medianOf(name) / sumS)})`,
   )
-  const rest = unsplit === 0 ? '' : ` ${plural(unsplit, 'cycle')} could not be split.`
+  const rest = unsplit === 0 ? '' : ` ${plural(unsplit, 'cycle')} could not be split into segments.`
   return (
-    `${plural(cycles, 'round trip')} from the send call to the ack; blue is our thread, amber the peer’s. ` +
+    `${plural(cycles, 'round trip')} from the send call to the ack; blue is the prober’s thread, amber the peer’s. ` +
     `The segments’ medians sum to ${formatDuration(sumS)} (the median RTT is ${formatDuration(p50)}); ` +
-    `the largest are ${shares.join(' and ')}. Below, each by its p50, p90 and p99.${rest}`
+    `the largest are ${shares.join(' and ')}. The rows show each segment’s p50, p90 and p99.${rest}`
   )
 }
 

@@ -43,7 +43,7 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
       xAxis: {
         ...linearAxis('duration-short'),
         max: round(axisEnd(longestS)),
-        name: 'full detection time',
+        name: 'Full detection time',
         nameLocation: 'middle',
         nameGap: 26,
       },
@@ -52,7 +52,7 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
         type: 'log',
         min,
         max: 10 ** Math.ceil(most),
-        name: 'false positives per 1,000 member-hours',
+        name: 'False positives per 1,000 member-hours',
         nameLocation: 'end',
         nameTextStyle: { align: 'left', color: color('muted') },
         axisLabel: { color: color('muted'), formatter: fn(min < 1 ? 'number' : 'count') },

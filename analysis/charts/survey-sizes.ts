@@ -52,7 +52,7 @@ function ofOne({ point, nodes, sizes, lowest }: Told): Chart {
     summary: `Means over ${runs}. The smallest view in any run had ${lowest} of ${plural(nodes, 'member')}, including the observer.`,
     yAxis: sizeAxis(lowest, nodes),
     table: {
-      columns: ['at', 'most', 'median', 'fewest', 'minimum of all runs'],
+      columns: ['time', 'largest view', 'median', 'smallest view', 'minimum of all runs'],
       rows: changesOf(sizes).map(({ atS, most, median, least, lowest: worst }) => [
         atS.toFixed(1),
         ...[most, median, least, worst].map(formatNumber),
@@ -75,7 +75,7 @@ function ofSeveral(told: readonly Told[], points: number): Chart {
   const others = points - told.length
   const [longest] = told.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
   return chartOf(series, longest?.sizes ?? [], {
-    summary: `Smallest cluster size that any member reports, averaged over runs.${others === 0 ? '' : ` Not shown: ${plural(others, 'point')} with less disagreement.`}`,
+    summary: `Smallest cluster size that any member reports, averaged over runs.${others === 0 ? '' : ` Not shown: ${plural(others, 'configuration')} with less disagreement.`}`,
     yAxis: { ...linearAxis('percent'), min: round(axisStart(lowest, 1)), max: 1 },
     table: {
       columns: ['', 'smallest view, mean over runs', 'smallest view in any run'],

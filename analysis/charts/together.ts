@@ -1,4 +1,5 @@
 /** Several measurements in one chart and on one scale: how their round trips are distributed, and their medians over time. */
+
 import { formatCount, formatDuration, plural } from '../figures/format.ts'
 import { type Ranked, rank } from '../figures/latency/ranked.ts'
 import type { Samples } from '../figures/latency/samples.ts'
@@ -6,7 +7,8 @@ import { summarizeSamples } from '../figures/latency/summarize-latency.ts'
 import { rangeOf, rttBuckets, rttsOf } from '../figures/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
 export type Measured = {
   readonly name: string
@@ -46,14 +48,17 @@ function cumulative(measured: readonly Sorted[]): Chart {
   return {
     ...frame(measured, series),
     id: 'cumulative-together',
-    title: 'Round trips of all',
-    summary: `The share of round trips that took at most so long. ${fastestText(measured)}`,
-    option: baseOption({
-      legend: namesOf(series),
-      xAxis: logDurationAxis(logRange(ends)),
-      yAxis: { ...linearAxis('percent-short'), max: 1 },
-      series,
-    }),
+    title: 'RTT distribution by input',
+    summary: `Cumulative share of round trips at or below each RTT. ${fastestText(measured)}`,
+    option: titledOption(
+      { x: 'RTT (log scale)', y: 'Cumulative share' },
+      {
+        legend: namesOf(series),
+        xAxis: logDurationAxis(logRange(ends)),
+        yAxis: { ...linearAxis('percent-short'), max: 1 },
+        series,
+      },
+    ),
   }
 }
 
@@ -73,14 +78,17 @@ function medians(measured: readonly Sorted[]): Chart {
   return {
     ...frame(measured, series),
     id: 'medians-together',
-    title: 'Medians over time of all',
-    summary: `The median RTT per ${formatDuration((toS - fromS) / BUCKETS)}, each from the start of its own measurement.`,
-    option: baseOption({
-      legend: namesOf(series),
-      xAxis: timeAxis(fromS, toS),
-      yAxis: logDurationAxis(logRange(buckets.flat().map(({ p50S }) => p50S))),
-      series,
-    }),
+    title: 'Median RTT over time by input',
+    summary: `The median RTT per ${formatDuration((toS - fromS) / BUCKETS)}. Time is relative to the start of each measurement.`,
+    option: titledOption(
+      { x: 'Time', y: 'Median RTT (log scale)' },
+      {
+        legend: namesOf(series),
+        xAxis: timeAxis(fromS, toS),
+        yAxis: logDurationAxis(logRange(buckets.flat().map(({ p50S }) => p50S))),
+        series,
+      },
+    ),
   }
 }
 

@@ -1,7 +1,9 @@
 /** Who thinks what of whom at a moment: a row for who thinks, a column for of whom. Only doubts are drawn; where nothing is, it is alive. */
+
 import { formatCount } from '../figures/format.ts'
 import type { MemberStatus } from '../records/run-record.ts'
-import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
 import { CELL_MARKS, type CellMark } from './revive.ts'
 import { shortNames } from './short-names.ts'
@@ -15,7 +17,7 @@ export type Standing = {
 
 const ROWS_PX = 560
 const [ROW_PX_MIN, ROW_PX_MAX] = [3, 34]
-const HEAD_PX = 62
+const HEAD_PX = 86
 /** So many who think the same are named. */
 const NAMED_MAX = 12
 /** Lines between cells would hide smaller ones. */
@@ -81,21 +83,24 @@ export function viewMatrix({ members, views }: Standing): Chart {
     title: 'Membership views',
     summary: 'Rows are observers, columns are peers. Click a member or a marked cell.',
     heightPx: Math.round(HEAD_PX + rowPx * members.length),
-    option: baseOption({
-      legend: legend(series),
-      grid: {
-        ...{ left: 4, right: 4, top: 30, bottom: 4, outerBoundsMode: 'same' },
-        ...{ show: true, borderWidth: 0, backgroundColor: color('alive') },
+    option: titledOption(
+      { x: 'Peer', y: 'Observer' },
+      {
+        legend: legend(series),
+        grid: {
+          ...{ left: 4, right: 4, top: 54, bottom: 4, outerBoundsMode: 'same' },
+          ...{ show: true, borderWidth: 0, backgroundColor: color('alive') },
+        },
+        tooltip: { trigger: 'item', formatter: '{b}' },
+        xAxis: {
+          ...axis,
+          position: 'top',
+          axisLabel: { ...axis.axisLabel, rotate: members.length > LEVEL_LABELS_MAX ? 45 : 0 },
+        },
+        yAxis: { ...axis, inverse: true },
+        series: [...series, { ...cells('', 'background', empty), silent: true }],
       },
-      tooltip: { trigger: 'item', formatter: '{b}' },
-      xAxis: {
-        ...axis,
-        position: 'top',
-        axisLabel: { ...axis.axisLabel, rotate: members.length > LEVEL_LABELS_MAX ? 45 : 0 },
-      },
-      yAxis: { ...axis, inverse: true },
-      series: [...series, { ...cells('', 'background', empty), silent: true }],
-    }),
+    ),
     table: {
       columns: ['member', 'state', 'observers'],
       rows: [...Map.groupBy(doubts, ({ of, shown }) => `${names[of]} ${shown.name}`).values()].map(

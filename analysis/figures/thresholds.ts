@@ -55,14 +55,15 @@ export function parseThreshold(text: string): ParsedThreshold {
   const metric = METRICS.find((one) => one.id === id)
   if (metric === undefined) {
     const known = METRICS.map(({ id }) => id)
-    return { ok: false, problem: `there is no metric ${name}`, known, meant: name }
+    return { ok: false, problem: `unknown metric ${name}`, known, meant: name }
   }
   const operator = OPERATORS.find((one) => one === sign)
   if (operator === undefined) return refused(`${text}: write == for "equal"`)
   const [, digits = '', suffix = ''] = NUMBER.exec(amount) ?? []
   const factor = SUFFIXES[metric.unit][suffix]
   if (digits === '' || factor === undefined) {
-    const why = digits !== '' && suffix === '' ? `${amount} has no unit` : `${amount} is no limit`
+    const why =
+      digits !== '' && suffix === '' ? `${amount} has no unit` : `${amount} is not a valid limit`
     return refused(`${text}: ${why} for ${name}; write ${EXAMPLES[metric.unit]}`)
   }
   // Without rounding, 1ms could differ from 0.001 in the last digit.
@@ -81,7 +82,8 @@ export function checkThresholds(
     if (typeof value === 'number') {
       return { ...threshold, value, reason: null, isMet: holds(value, threshold) }
     }
-    const reason = value === null ? NOT_MEASURED : `${record.implementation.name} does not tell it`
+    const reason =
+      value === null ? NOT_MEASURED : `${record.implementation.name} does not report this metric`
     return { ...threshold, value: null, reason, isMet: false }
   })
 }

@@ -29,9 +29,12 @@ export function findUndecidable(
   plan: RunPlan,
 ): Undecidable | undefined {
   for (const { text, metric } of thresholds) {
-    const problem = `${text} cannot be decided`
+    const problem = `${text} cannot be evaluated`
     if (metric.startsWith('detection.') && plan.crashS === undefined && !plan.isPlayedWith) {
-      return { problem: `${problem}: nobody crashes in this run`, advice: 'Add --scenario crash.' }
+      return {
+        problem: `${problem}: no member crashes in this scenario`,
+        advice: 'Add --scenario crash.',
+      }
     }
     if (metric === 'bareRtt.p50' && !plan.bareRtt) {
       const advice = 'Leave out --no-bare-rtt.'
@@ -45,7 +48,7 @@ export function findUndecidable(
   const needed = most === undefined ? 0 : samplesFor(most.metric)
   if (most === undefined || samples >= needed) return undefined
   return {
-    problem: `${most.text} cannot be decided: it needs ${plural(needed, 'sample')}, and this run will have at most ${formatCount(samples)}`,
+    problem: `${most.text} cannot be evaluated: it needs ${plural(needed, 'sample')}, and this run will have at most ${formatCount(samples)}`,
     advice: `Use ${enough(needed, plan)}, or a shorter --probe-interval.`,
   }
 }

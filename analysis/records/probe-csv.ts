@@ -80,7 +80,7 @@ export class ProbeTableParser {
     if (rtt !== '' && !(rttS >= 0)) return 'the RTT is not a duration'
     if ((outcome === TIMED_OUT) !== (rtt === '')) return 'the outcome contradicts the RTT'
     if (!WHOLE.test(cycles) || Number(cycles) === 0 || Number(cycles) > CYCLES_MAX)
-      return 'the number of cycles is none'
+      return 'the cycle count is not a valid positive integer'
     const [agentIndex, targetIndex] = [this.#builder.indexOf(agent), this.#builder.indexOf(target)]
     this.#builder.appendIndexed(
       agentIndex,

@@ -26,10 +26,13 @@ import {
 
 /** Told before anything is tried. */
 export const ADVICE_RULE =
-  'Tried are, as far as they can be in time at all, the profiles wan, lan and local of memberlist and Serf, then probe intervals from 5s to 100ms, each with suspicions from long to short. The first that does what is wanted is the advice: the profiles need no settings, and each of the others sends more messages, or is wrong more often, than those before it'
+  'The search tries the memberlist and Serf presets (wan, lan, local), then probe intervals from 5s down to 100ms, each with suspicion timeouts from long to short. It skips settings that cannot meet the detection time. The first configuration that meets both targets is recommended: presets need no tuning, and each later configuration sends more messages or has more false positives'
+
+const COLUMN_LEGEND =
+  '“late” is the share of crashes not fully detected in time. “false deaths/day” is the 95 % interval for healthy members declared dead'
 
 const SLOW_MEMBERS =
-  'What makes members wrong is often that one of them is slow: to have such among them, add --scenario crash-and-starve'
+  'Slow members are a common cause of false positives. To include them, add --scenario crash-and-starve'
 
 /** Times as many halve an interval. */
 const MORE_RUNS = 4
@@ -37,11 +40,11 @@ const MORE_RUNS = 4
 type TriedPoint = Tried<MeasuredPoint>
 
 const STANDINGS: Readonly<Record<Standing, { readonly text: string; readonly tone: Tone }>> = {
-  good: { text: 'does', tone: 'good' },
-  unseen: { text: 'too short to tell', tone: 'attention' },
+  good: { text: 'meets targets', tone: 'good' },
+  unseen: { text: 'needs more runs', tone: 'attention' },
   slow: { text: 'too slow', tone: 'bad' },
-  wrong: { text: 'wrong too often', tone: 'bad' },
-  open: { text: 'not certain', tone: 'attention' },
+  wrong: { text: 'false positives', tone: 'bad' },
+  open: { text: 'inconclusive', tone: 'attention' },
 }
 
 export function adviceOf(
@@ -62,8 +65,8 @@ export function adviceOf(
     blocks: [
       warningsOf(presentOf(doubts)),
       triedTable(tried),
-      part('answer', 'options', 'As options', [best && optionsOf(best.point)]),
-      part('detail', 'rule', 'How it was searched', [textOf(ADVICE_RULE, SLOW_MEMBERS)]),
+      part('answer', 'options', 'Recommended settings', [best && optionsOf(best.point)]),
+      part('detail', 'rule', 'Search method', [textOf(ADVICE_RULE, COLUMN_LEGEND, SLOW_MEMBERS)]),
     ],
   }
 }
@@ -80,16 +83,16 @@ function verdictOf(
   isInterrupted: boolean,
 ): Document['verdict'] {
   const { withinS, deathsPerDay } = wish
-  const inTime = `${100 * (1 - LATE_MAX)} of 100 crashes are known to all within ${formatDurationShort(withinS)}`
-  const seldom = `with fewer than ${plural(deathsPerDay, 'healthy member')} a day declared dead`
+  const inTime = `${100 * (1 - LATE_MAX)} % of crashes are fully detected within ${formatDurationShort(withinS)}`
+  const seldom = `with fewer than ${plural(deathsPerDay, 'healthy member')} declared dead per day`
   if (best === undefined && isInterrupted) {
-    const soFar = `${plural(tried, 'choice')} tried so far`
+    const soFar = `${plural(tried, 'configuration')} tried so far`
     return { tone: 'attention', text: `The search was interrupted, with ${soFar}` }
   }
   if (best === undefined) {
     return {
       tone: 'bad',
-      text: `None of ${plural(tried, 'choice')} was shown to do this: ${inTime}, ${seldom}`,
+      text: `None of ${plural(tried, 'configuration')} was shown to meet the targets: ${inTime}, ${seldom}`,
     }
   }
   const { name } = best.point
@@ -97,7 +100,7 @@ function verdictOf(
     ? { tone: 'good', text: `With ${name}, ${inTime}, ${seldom}` }
     : {
         tone: 'attention',
-        text: `With ${name}, ${inTime}; how seldom it is wrong cannot be told yet`,
+        text: `With ${name}, ${inTime}; more runs are needed to bound the false positive rate`,
       }
 }
 
@@ -107,15 +110,15 @@ function tooShort({ point, judged }: TriedPoint, wish: Wish, more: MoreRuns): Do
   const hours = hoursOf(point.records)
   const runs = runsToTell(wish, hours / point.records.length)
   return {
-    message: `Nobody healthy was declared dead in ${formatDurationShort(hours * 3600)}: that is at most ${formatNumber(judged.deaths?.interval[1])} a day, and may be none`,
-    advice: `To tell whether it is fewer than ${formatCount(wish.deathsPerDay)}: ${more(runs)}`,
+    message: `No healthy member was declared dead in ${formatDurationShort(hours * 3600)}: the false positive rate is between 0 and ${formatNumber(judged.deaths?.interval[1])} per day`,
+    advice: `To check that it is below ${formatCount(wish.deathsPerDay)}: ${more(runs)}`,
   }
 }
 
 function notCertain({ point: { name, records } }: TriedPoint, more: MoreRuns): Doubt {
   return {
-    message: `${name} did what is wanted in ${plural(records.length, 'run')} taken together, but that may be luck`,
-    advice: `To tell: ${more(MORE_RUNS * records.length)}`,
+    message: `${name} met the targets on average over ${plural(records.length, 'run')}, but the result is not significant`,
+    advice: `Add runs: ${more(MORE_RUNS * records.length)}`,
   }
 }
 
@@ -125,13 +128,13 @@ function triedTable(tried: readonly TriedPoint[]): Table {
   }
   return {
     kind: 'table',
-    label: 'What was tried, in this order',
+    label: 'Configurations in the order tried',
     columns: [
-      column('', 0, 'text'),
+      column('configuration', 0, 'text'),
       column('suspicion', 0, 'text'),
-      column('', 0, 'text'),
-      ...[column('too late', 1), column('95 %', 4, 'text')],
-      column('wrong a day, 95 %', 1, 'text'),
+      column('result', 0, 'text'),
+      ...[column('late', 1), column('95 % CI', 4, 'text')],
+      column('false deaths/day', 1, 'text'),
       ...[column('messages/s', 3), column('sent/s', 2)],
     ],
     rows: tried.map(({ point, judged, standing }): Cell[] => {

@@ -12,7 +12,7 @@ export function bareRttDocument(measured: {
   const { gapS, rtt, lost } = measured
   return {
     command: 'bare-rtt',
-    title: 'Bare round trip',
+    title: 'Baseline RTT',
     about: [`two processes, no protocol, one round trip every ${formatDurationShort(gapS)}`],
     blocks: presentOf([
       latencyTable({ rtt: rtt }),

@@ -31,7 +31,7 @@ export function latencyTable({
 }: Latencies): Table | undefined {
   if (rtt === null || rtt.count === 0) return undefined
   const others = [
-    { name: 'through relays', of: relayed?.count === 0 ? null : relayed, rank: 2 },
+    { name: 'indirect acks', of: relayed?.count === 0 ? null : relayed, rank: 2 },
     { name: 'lag', of: lag, rank: 2 },
     { name: 'baseline, before', of: bareRtt?.before, rank: 3 },
     { name: 'baseline, after', of: bareRtt?.after, rank: 3 },
@@ -45,7 +45,7 @@ export function latencyTable({
   const plain = (label: string, key: Key) => row(label, '', (of) => formatDuration(of[key]))
   return {
     kind: 'table',
-    label: 'RTT and lag in figures',
+    label: 'RTT and scheduling lag',
     columns: [
       { name: '', holds: 'text', rank: 0 },
       { name: 'RTT', holds: 'number', rank: 0 },

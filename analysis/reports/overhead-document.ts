@@ -63,7 +63,7 @@ export function overheadDocument(overhead: Overhead): Document {
     command: 'overhead',
     title: 'Instrumentation overhead',
     ...(outcome === 'interrupted' && {
-      verdict: { tone: 'attention', text: 'Interrupted: fewer rounds than asked for.' },
+      verdict: { tone: 'attention', text: 'Interrupted before all rounds were finished.' },
     }),
     about: aboutOf(overhead),
     blocks: presentOf([
@@ -74,7 +74,7 @@ export function overheadDocument(overhead: Overhead): Document {
       asideOf(isTraced ? 'CPU covers the agents only, not the tracing tool.' : ''),
       warningsOf([
         ...skipped.map(({ label, reason, advice }) => ({
-          message: `${label} was left out: ${reason}`,
+          message: `${label} was skipped: ${reason}`,
           advice,
         })),
         ...warnings,
@@ -94,7 +94,7 @@ function aboutOf(overhead: Overhead): string[] {
     `Node ${overhead.environment.node}`,
     ...(commit === null
       ? []
-      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with changes' : ''}`]),
+      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with uncommitted changes' : ''}`]),
   ]
 }
 

@@ -85,7 +85,8 @@ export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] 
 function figuresOf(points: readonly MeasuredPoint[], planned: number): (Block | undefined)[] {
   const [first] = points as [MeasuredPoint, ...MeasuredPoint[]]
   if (planned === 1) return [figureTable(first)]
-  const caption = 'Suspected and declared dead are false positives per 1,000 member-hours'
+  const caption =
+    'The columns “suspected” and “declared dead” count false positives per 1,000 member-hours'
   return [pointTable(points), textOf(caption)]
 }
 

@@ -76,8 +76,8 @@ export function visualizationDocument(visualizations: readonly Visualization[]):
 function togetherPart(visualizations: readonly Visualization[]): Part | undefined {
   const charts = chartsTogether(visualizations)
   const [first] = charts
-  return part('answer', 'together', 'All of them, on one scale', [
-    chartsOf(charts, [first && tableOf('All of them, in figures', first.table)]),
+  return part('answer', 'together', 'All inputs on one scale', [
+    chartsOf(charts, [first && tableOf('Statistics by input', first.table)]),
   ])
 }
 

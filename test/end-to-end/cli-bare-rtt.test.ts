@@ -14,10 +14,7 @@ describe('swimbench bare-rtt', { skip: FFI_MISSING }, () => {
   test('tells a person', async () => {
     const { code, stdout, stderr } = await cli([...SHORT, '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(
-      stdout,
-      /^Bare round trip\ntwo processes, no protocol, one round trip every 10 ms$/m,
-    )
+    assert.match(stdout, /^Baseline RTT\ntwo processes, no protocol, one round trip every 10 ms$/m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s$/m)
   })
 

@@ -50,7 +50,7 @@ export function sampleView({
     shift: shiftFunction(rtts.base, rtts.candidate, { seed: 1, resamples: 100 }),
     segments: [
       { label: 'send call', baseS: 15e-6, candidateS: 15.1e-6 },
-      { label: 'the peer’s handling', baseS: 8e-6, candidateS: 8e-6 * (1 + 10 * change) },
+      { label: 'peer handling', baseS: 8e-6, candidateS: 8e-6 * (1 + 10 * change) },
     ],
     syscalls: undefined,
     captures: [],

@@ -54,7 +54,7 @@ export function steppedRuns(
 
 export function metricNamed(id: string): Quantity {
   const found = METRICS.find((metric) => metric.id === id)
-  if (found === undefined) throw new Error(`there is no metric ${id}`)
+  if (found === undefined) throw new Error(`unknown metric ${id}`)
   return found
 }
 

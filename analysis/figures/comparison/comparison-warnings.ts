@@ -149,7 +149,7 @@ function normalized({ options, metrics }: Compared): Warning[] {
   return when(
     options.normalizeBy === 'bare-rtt',
     'normalized',
-    `what is made of round trips was divided by the bare round trip of its run (${metrics
+    `RTT metrics were divided by the baseline RTT of their run (${metrics
       .filter(({ unit }) => unit === 'bare-rtts')
       .map(({ title }) => title)
       .join(', ')})`,

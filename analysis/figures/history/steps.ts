@@ -128,5 +128,5 @@ function bareRttMoved(points: readonly PointWithRuns[], { before, after }: Sides
   if (old === undefined || young === undefined || old <= 0) return []
   const moved = young / old - 1
   if (Math.abs(moved) <= BARE_RTT_MOVED) return []
-  return [`the machine's bare round trip ${moved < 0 ? '−' : '+'}${formatPercent(Math.abs(moved))}`]
+  return [`baseline RTT ${moved < 0 ? '−' : '+'}${formatPercent(Math.abs(moved))}`]
 }

@@ -19,11 +19,11 @@ export const SEGMENT_NAMES = [
 /** What people call them. */
 export const SEGMENT_LABELS: Readonly<Record<SegmentName, string>> = {
   send: 'send call',
-  peerWakeUp: 'wake-up at the peer',
-  peerHandling: 'the peer’s handling',
+  peerWakeUp: 'peer wake-up',
+  peerHandling: 'peer handling',
   reply: 'reply call',
-  wakeUp: 'our wake-up',
-  handling: 'our handling',
+  wakeUp: 'prober wake-up',
+  handling: 'prober handling',
 }
 
 /** In whose thread each passes. */

@@ -18,7 +18,7 @@ function fewRounds(costs: readonly ArmCost[]): Warning[] {
   )
   const fewest = Math.min(...rounds)
   if (rounds.length === 0 || fewest >= ROUNDS_ADVISED) return []
-  const had = `${plural(fewest, 'round')} of both arms`
+  const had = `${plural(fewest, 'round')} with both configurations`
   const message =
     fewest < ROUNDS_MIN
       ? `some ratios are based on ${had}: a conclusion needs at least ${ROUNDS_MIN}`

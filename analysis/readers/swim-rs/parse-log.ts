@@ -73,7 +73,7 @@ export function parseSwimRsLog(text: string): SwimRsLog {
     const read = readMessage(message === '' ? line : message, atS)
     if (read === undefined) unrecognized += 1
     else if (typeof read === 'string') problems.add(index + 1, read)
-    else if (Number.isNaN(atS)) problems.add(index + 1, 'the line has no readable time')
+    else if (Number.isNaN(atS)) problems.add(index + 1, 'the line has no valid timestamp')
     else if (read.kind === 'sample') samples.push(read.sample)
     else if (read.kind === 'state') states.push(read.state)
     else ticks.push(read.tick)
@@ -116,7 +116,7 @@ function readMessage(message: string, atS: number): Read | string | undefined {
     for (const figure of figures.split(/\s+/)) {
       const [, name = '', value = ''] = FIGURE.exec(figure) ?? []
       const read = parseDuration(value)
-      if (read === undefined) return `"${figure}" is not a figure with a duration`
+      if (read === undefined) return `"${figure}" is not a valid name=duration pair`
       seconds[name] = read
     }
     return { kind: 'tick', tick: { atS, count: Number(count), seconds } }

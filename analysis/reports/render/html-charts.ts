@@ -15,6 +15,6 @@ function figure({ id, title, summary, heightPx, table }: Chart): Html {
   return html`<figure id="${id}">
 <figcaption><h3>${title}</h3><p>${unbroken(summary)}</p></figcaption>
 <div class="plot" data-chart="${id}" style="height:${heightPx}px" role="img" aria-label="${`${title}. ${summary}`}"></div>
-${asTable === undefined ? undefined : html`<details><summary>The same as a table</summary>${tableHtml(asTable)}</details>`}
+${asTable === undefined ? undefined : html`<details><summary>Show as a table</summary>${tableHtml(asTable)}</details>`}
 </figure>`
 }

@@ -44,7 +44,7 @@ function barHtml(bar: Bar, { startS, totalS }: Scale): Html {
   const usual =
     usualS === undefined
       ? undefined
-      : html` <span class="usual muted">usually ${unbroken(formatDuration(usualS))}</span>`
+      : html` <span class="usual muted">median ${unbroken(formatDuration(usualS))}</span>`
   return html`<div class="${look}" style="--depth:${depth}">
 <div class="name">${label} <span class="muted">${of}</span></div>
 <div class="track"${detail === '' ? undefined : html` title="${detail}"`}><i style="left:${left};width:${percent(durationS / totalS)}"></i><b style="${isLate ? 'right' : 'left'}:${isLate ? percent(1 - share) : left}">${formatDuration(durationS)}${ok ? '' : ', failed'}${usual}</b></div>

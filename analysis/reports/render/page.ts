@@ -13,7 +13,7 @@ export function renderPage(document: Document, assets: PageAssets): string {
     title: `${document.title} – swimbench`,
     style: graph === undefined ? '' : GRAPH_STYLE,
     body: documentHtml(document),
-    withoutScript: 'Pictures need JavaScript; the tables below them hold the same figures.',
+    withoutScript: 'Charts need JavaScript. The table below each chart has the same data.',
     scripts: html`${chartScripts(document, assets)}
 <script>${elementText(assets.reportScript)}</script>${
       graph === undefined

@@ -45,7 +45,7 @@ const COLUMNS: readonly Column[] = [
     rank: 10,
   },
   {
-    name: 'refuted itself',
+    name: 'refutations',
     rare: true,
     value: (agent) => agent.selfRefutations,
     format: formatCount,
@@ -82,11 +82,11 @@ export function agentTable(agents: readonly AgentRecord[]): Table {
   const isMany = agents.length > AGENTS_IN_ORDER_MAX
   return {
     kind: 'table',
-    label: isMany ? 'Agents, the slowest first' : 'Agents',
+    label: isMany ? 'Agents, slowest first' : 'Agents',
     columns: [
       { name: 'agent', holds: 'text', rank: 0 },
       ...columns.map(({ name, rank }) => ({ name, holds: 'number' as const, rank })),
-      { name: 'ended', holds: 'text', rank: 2 },
+      { name: 'exit', holds: 'text', rank: 2 },
     ],
     rows: (isMany ? agents.toSorted(slowestFirst) : agents).map((agent, index): Cell[] => [
       { text: agent.agent, sortBy: index },

@@ -21,8 +21,8 @@ export function detectionWords(record: RunRecord): (Block | undefined)[] {
       { name: 'crashed', holds: 'text', rank: 0 },
       { name: 'at', holds: 'number', rank: 1 },
       { name: 'first suspicion', holds: 'number', rank: 2 },
-      { name: 'first dead', holds: 'number', rank: 0 },
-      { name: 'all survivors', holds: 'number', rank: 0 },
+      { name: 'first detection', holds: 'number', rank: 0 },
+      { name: 'full detection', holds: 'number', rank: 0 },
       { name: 'detected by', holds: 'number', rank: 3 },
     ],
     rows: record.detection.map((crash) => [

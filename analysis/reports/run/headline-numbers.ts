@@ -1,4 +1,4 @@
-/** The few figures that a run is about, which its scenario decides: how soon crashes were known, or round trips. */
+/** The headline metrics of a run. The scenario decides which: detection times, recovery or RTT. */
 
 import { type DetectionStage, detectionStages } from '../../figures/detection/detection-stages.ts'
 import { healingsOf } from '../../figures/detection/healings.ts'
@@ -8,37 +8,53 @@ import { formatCount, formatDuration, plural } from '../../figures/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-words.ts'
-import { rttNumbers } from './rtt-numbers.ts'
-import { accusationNumber, cpuNumber, unknownNumber } from './run-numbers.ts'
+import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
 
-export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
-  if (record.detection.length === 0) return calmAnswer(record)
-  const { firstSuspectS, firstDeadS, allDeadS } = detectionStages(record)
-  const { suspicions, membership } = reportedStates(record)
-  return [
-    stageNumber('Suspected after', firstSuspectS, suspicions),
-    stageNumber('Declared dead after', firstDeadS, membership),
-    stageNumber('Known to all after', allDeadS, membership),
-    accusationNumber(record),
-  ]
+type Headline = {
+  /** Numbers that only this scenario has. */
+  readonly specific: readonly HeadlineNumber[]
+  readonly groups: readonly MetricGroup[]
 }
 
-/** Nobody had a crash to notice: it is about who was away and came back, what was thought wrongly, or speed. */
-function calmAnswer(record: RunRecord): HeadlineNumber[] {
+export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
+  const { specific, groups } = headlineOf(record)
+  return [...specific, ...groupNumbers(record, groups)]
+}
+
+/** The common metrics that the headline shows, so that the rest of the report can omit them. */
+export function headlineGroups(record: RunRecord): readonly MetricGroup[] {
+  return headlineOf(record).groups
+}
+
+function headlineOf(record: RunRecord): Headline {
+  if (record.detection.length === 0) return headlineWithoutCrashes(record)
+  const { firstSuspectS, firstDeadS, allDeadS } = detectionStages(record)
+  const { suspicions, membership } = reportedStates(record)
+  const specific = [
+    stageNumber('Suspected after', firstSuspectS, suspicions),
+    stageNumber('Declared dead after', firstDeadS, membership),
+    stageNumber('Full detection time', allDeadS, membership),
+  ]
+  return { specific, groups: ['falsePositives'] }
+}
+
+/** Pauses, partitions and recovery if there were any; otherwise RTT and CPU. */
+function headlineWithoutCrashes(record: RunRecord): Headline {
   const { faults } = record
   const interruptions = interruptionsOf(record)
   const healings = reportedStates(record).failures ? healingsOf(faults) : undefined
-  const numbers = [
+  const specific = [
     ...(interruptions === undefined ? [] : interruptionNumbers(interruptions)),
     ...(healings === undefined ? [] : [healingNumber(healings)]),
-    ...(faults.length === 0 ? [] : [accusationNumber(record)]),
   ]
-  if (numbers.length > 1) return numbers
-  const cpu = record.cpu.perAgent === null ? [] : [cpuNumber(record)]
-  return [...numbers, ...rttNumbers(record), ...cpu]
+  const groups: MetricGroup[] = faults.length === 0 ? [] : ['falsePositives']
+  if (specific.length > 0) return { specific, groups }
+  groups.push('rtt')
+  if (record.cpu.perAgent !== null) groups.push('cpu')
+  return { specific, groups }
 }
 
-/** `1.70 s (95 %: 741 ms … 2.66 s; expected 1.82 s)`. */
+/** `1.70 s (95 % CI 741 ms … 2.66 s; expected 1.82 s)`. */
 function stageNumber(
   label: string,
   { measured, missed, expected }: DetectionStage,
@@ -50,8 +66,8 @@ function stageNumber(
   const notes = [
     missed === 0
       ? ''
-      : `${formatCount(missed)} of ${plural(missed + (measured?.count ?? 0), 'crash', 'crashes')} never`,
-    range === undefined ? '' : `95 %: ${range}`,
+      : `${formatCount(missed)} of ${plural(missed + (measured?.count ?? 0), 'crash', 'crashes')} missed`,
+    range === undefined ? '' : `95 % CI ${range}`,
     theory === undefined ? '' : `expected ${theory}`,
   ]
   return {

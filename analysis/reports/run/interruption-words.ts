@@ -33,7 +33,7 @@ export function interruptionNumbers(summary: InterruptionSummary): HeadlineNumbe
         shortestDeadS === undefined
           ? ''
           : kind === 'pause'
-            ? `shortest such pause: ${formatDuration(shortestDeadS)}`
+            ? `shortest pause that caused it: ${formatDuration(shortestDeadS)}`
             : `after ${formatDuration(firstDeadS?.mean)}`,
       alarming: false,
     },
@@ -51,7 +51,12 @@ export function healingNumber({ agreedAfterS, never }: Healings): HeadlineNumber
   return {
     label: 'Reconverged after',
     value: agreedAfterS === undefined ? 'never' : formatDuration(agreedAfterS.mean),
-    note: never > 0 ? `not after ${plural(never, 'fault')}` : interval ? `95 %: ${interval}` : '',
+    note:
+      never > 0
+        ? `no reconvergence after ${plural(never, 'fault')}`
+        : interval
+          ? `95 % CI ${interval}`
+          : '',
     alarming: never > 0,
   }
 }
@@ -60,6 +65,6 @@ export function healingNumber({ agreedAfterS, never }: Healings): HeadlineNumber
 function lengthText({ lengthsS, members, count }: InterruptionSummary): string {
   if (lengthsS.length === 0) return 'until the end'
   const ends = [lengthsS[0], lengthsS.at(-1)].map(formatDuration)
-  const times = count === members ? '' : `${formatCount(count)} times in all, `
+  const times = count === members ? '' : `${formatCount(count)} times in total, `
   return `${times}for ${[...new Set(ends)].join(' … ')}`
 }

@@ -18,14 +18,14 @@ export function loadFacts(record: RunRecord): Fact[] {
   const facts: (Fact | false)[] = [
     ...(messages === null ? [] : messageFacts(messages)),
     cpu.perAgent !== null && ['CPU per agent', `${formatPercent(cpu.perAgent)} of a core`],
-    machineCpu !== null && ['CPU taken away by the host', stolenText(machineCpu)],
+    machineCpu !== null && ['CPU steal', stolenText(machineCpu)],
     memory.rssBytesPerAgent !== null && ['memory per agent', formatBytes(memory.rssBytesPerAgent)],
     ...(network === null ? [] : networkFacts(network)),
     measuredUnder.spans && telemetry !== null && ['telemetry', spansText(telemetry)],
     ...(runtime === null
       ? []
       : ([
-          ['waiting for the telemetry thread', pausesText(runtime.telemetryDelay)],
+          ['telemetry queue delay', pausesText(runtime.telemetryDelay)],
           ['garbage collection, protocol thread', pausesText(runtime.gc.protocol)],
           ['garbage collection, telemetry thread', pausesText(runtime.gc.telemetry)],
         ] satisfies Fact[])),
@@ -36,12 +36,12 @@ export function loadFacts(record: RunRecord): Fact[] {
 /** What the virtual network carried, and what it added to each round trip. */
 function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
   const { packets, bytes, lost, delayed, cpuS, held } = network
-  const disturbed = `${formatCount(lost)} lost and ${formatCount(delayed)} delayed on purpose`
+  const disturbed = `${formatCount(lost)} dropped and ${formatCount(delayed)} delayed by fault injection`
   const added = held && `about ${formatDuration(2 * held.p50S)} at the median`
   return [
     ['virtual network', `${plural(packets, 'packet')}, ${formatBytes(bytes)}; ${disturbed}`],
-    ['added to a round trip', added ?? 'nothing was carried'],
-    ['CPU of the network', formatDuration(cpuS)],
+    ['RTT added by the virtual network', added ?? 'no packets'],
+    ['virtual network CPU', formatDuration(cpuS)],
   ]
 }
 
@@ -49,7 +49,7 @@ function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
 function stolenText({ usedS, stolenS }: NonNullable<RunRecord['machineCpu']>): string {
   if (stolenS === 0) return 'none'
   const share = formatPercent(stolenS / (usedS + stolenS))
-  return `${formatDuration(stolenS)}, ${share} of what was wanted`
+  return `${formatDuration(stolenS)}, ${share} of demand`
 }
 
 function messageFacts(messages: Messages): Fact[] {
@@ -60,7 +60,7 @@ function messageFacts(messages: Messages): Fact[] {
       'sent per agent',
       `${formatNumber(sentPerMemberPerSecond)} messages/s, ${formatBytes(bytesPerMemberPerSecond)}/s`,
     ],
-    ['by kind', kindsText(byType)],
+    ['by message type', kindsText(byType)],
     ...(malformed > 0 ? [['malformed', plural(malformed, 'datagram')] as const] : []),
   ]
 }

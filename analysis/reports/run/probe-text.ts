@@ -12,13 +12,13 @@ export function probeText({ probes, relayed, lag }: RunRecord): Block | undefine
       : `${plural(intended, 'probe cycle')} intended = ${count(sent)} sent + ${count(skipped)} skipped`,
     sent === null
       ? undefined
-      : `${count(sent)} sent = ${count(acked)} acked + ${count(ackedIndirect)} acked through relays + ${count(timedOut)} timed out + ${count(inFlight)} in flight`,
+      : `${count(sent)} sent = ${count(acked)} acked + ${count(ackedIndirect)} acked indirectly + ${count(timedOut)} timed out + ${count(inFlight)} in flight`,
     relayed === null || relayed.count === 0
       ? undefined
-      : `answers through relays took ${formatDuration(relayed.mean)} from the ping (mean), ${formatDuration(relayed.max)} at most, and are no round trips`,
-    late === null || late === 0 ? undefined : `${plural(late, 'ack')} came after the time-out`,
+      : `indirect acks arrived ${formatDuration(relayed.mean)} after the ping (mean), ${formatDuration(relayed.max)} at most, and are excluded from RTT`,
+    late === null || late === 0 ? undefined : `${plural(late, 'ack')} arrived after the timeout`,
     lag === null || lag.count === 0
       ? undefined
-      : `sent later than intended by ${formatDuration(lag.p50)} (p50), ${formatDuration(lag.max)} at most`,
+      : `scheduling lag: probes were sent late by ${formatDuration(lag.p50)} (p50), ${formatDuration(lag.max)} at most`,
   )
 }

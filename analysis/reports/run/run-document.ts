@@ -21,7 +21,7 @@ import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
 import { accusationBlocks, detectionWords } from './detection-blocks.ts'
-import { headlineNumbers } from './headline-numbers.ts'
+import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
 import { probeText } from './probe-text.ts'
@@ -73,20 +73,18 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     warningsOf(record.warnings),
     isSteady ? latency : undefined,
     isOfCrashes ? detection : undefined,
-    part('detail', 'views', 'Who thought what of whom', [
-      chartsOf(named('cluster-size', 'member-views')),
-    ]),
-    part('detail', 'besides', 'Also measured', [
-      { kind: 'numbers', numbers: otherNumbers(record, answer) },
+    part('detail', 'views', 'Membership views', [chartsOf(named('cluster-size', 'member-views'))]),
+    part('detail', 'besides', 'Other metrics', [
+      { kind: 'numbers', numbers: otherNumbers(record, headlineGroups(record)) },
     ]),
     isSteady ? undefined : latency,
-    part('detail', 'where-it-goes', 'Where the round trip goes', [
+    part('detail', 'where-it-goes', 'RTT breakdown', [
       chartsOf(named('segments'), segmentWords(record)),
     ]),
     isOfCrashes ? undefined : detection,
     hostsPart(record, probes),
     slowCycles(record),
-    part('detail', 'load', 'Load and cost', [
+    part('detail', 'load', 'Message load and resource use', [
       chartsOf(named('message-load', 'resources')),
       { kind: 'facts', facts: loadFacts(record) },
     ]),
@@ -106,7 +104,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     verdict: verdictOf(record),
     about: aboutOf(record),
     blocks: presentOf(blocks),
-    note: `Written by swimbench ${record.environment.swimbench}. Durations on CLOCK_MONOTONIC; intervals are distribution-free, 95 %, within this run.`,
+    note: `Written by swimbench ${record.environment.swimbench}. Durations use CLOCK_MONOTONIC. Percentiles have distribution-free 95 % confidence intervals, which apply to this run only.`,
   }
 }
 
@@ -128,6 +126,6 @@ function aboutOf(record: RunRecord): string[] {
     `Node ${environment.node}`,
     ...(commit === null
       ? []
-      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with changes' : ''}`]),
+      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with uncommitted changes' : ''}`]),
   ]
 }

@@ -17,7 +17,7 @@ export function environmentFacts(record: RunRecord): Fact[] {
     ['world', record.world],
     ['implementation', implementationText(implementation)],
     ['commit', commitText(commit)],
-    ['measured under', measuredText(measuredUnder)],
+    ['instrumentation', measuredText(measuredUnder)],
     ['host', `${machine.host}, ${machine.platform} ${machine.arch}, kernel ${machine.kernel}`],
     ['CPU', `${machine.cores} × ${machine.cpuModel}`],
     ['memory', formatBytes(machine.memoryBytes)],
@@ -45,8 +45,10 @@ export function pausesText({ count, totalS, maxS, measuredMaxS }: Pauses): strin
       ? `, at most ${formatDuration(measuredMaxS)}`
       : maxS === null
         ? ''
-        : `, none longer than the ${formatDuration(maxS)} of a start`
-  return count === 0 ? 'never' : `${plural(count, 'time')}, ${formatDuration(totalS)} in all${most}`
+        : `, none longer than the ${formatDuration(maxS)} seen at startup`
+  return count === 0
+    ? 'never'
+    : `${plural(count, 'time')}, ${formatDuration(totalS)} in total${most}`
 }
 
 function implementationText({ name, version, transport }: RunRecord['implementation']): string {
@@ -57,7 +59,7 @@ function implementationText({ name, version, transport }: RunRecord['implementat
 function commitText(commit: RunRecord['commit']): string {
   if (commit === null) return 'not in a repository'
   const ref = commit.ref === null ? '' : ` (${commit.ref})`
-  return `${commit.sha.slice(0, 12)}${ref}${commit.dirty ? ', with changes' : ''}`
+  return `${commit.sha.slice(0, 12)}${ref}${commit.dirty ? ', with uncommitted changes' : ''}`
 }
 
 function measuredText({
@@ -66,7 +68,7 @@ function measuredText({
   realtime,
   tool,
 }: RunRecord['measuredUnder']): string {
-  const context = contextOnWire ? ', context on the wire' : ''
+  const context = contextOnWire ? ', trace context propagated' : ''
   const priority = realtime ? ', real-time priority' : ''
   return `spans ${spans ? 'on' : 'off'}${context}${priority}, tool ${tool}`
 }

@@ -16,8 +16,18 @@ import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'
 
+const METRIC_GROUPS = ['falsePositives', 'rtt', 'cpu'] as const
+
+/** Metrics that every run has, shown either in the headline or further down. */
+export type MetricGroup = (typeof METRIC_GROUPS)[number]
+
+export function groupNumbers(record: RunRecord, groups: readonly MetricGroup[]): HeadlineNumber[] {
+  const numbersOf = { falsePositives: falsePositiveNumber, rtt: rttNumbers, cpu: cpuNumber }
+  return groups.flatMap((group) => numbersOf[group](record))
+}
+
 /** Without faults, members only probe each other, so their CPU use is the protocol's idle cost. */
-export function cpuNumber({ cpu, faults }: RunRecord): HeadlineNumber {
+function cpuNumber({ cpu, faults }: RunRecord): HeadlineNumber {
   return {
     label: faults.length === 0 ? 'Idle CPU' : 'CPU',
     value: formatPercent(cpu.perAgent),
@@ -30,10 +40,10 @@ export function unknownNumber(label: string): HeadlineNumber {
   return { label, value: 'unknown', note: 'not reported by the members', alarming: false }
 }
 
-export function accusationNumber(record: RunRecord): HeadlineNumber {
+function falsePositiveNumber(record: RunRecord): HeadlineNumber {
   const { suspicions } = record.falsePositives
   const [deaths, ofDisturbed] = [healthyDeaths(record), disturbedSuspicions(record)]
-  const label = 'False accusations'
+  const label = 'False positives'
   if (suspicions === null) {
     if (deaths === null) return unknownNumber(label)
     const note = 'healthy members declared dead; suspicions are not reported'
@@ -45,9 +55,11 @@ export function accusationNumber(record: RunRecord): HeadlineNumber {
       ? ''
       : deaths === 0
         ? 'no healthy member declared dead'
-        : `healthy ones ${formatCount(deaths)} × declared dead`,
-    ofDisturbed === 0 ? '' : `${formatCount(ofDisturbed)} of those to whom something was done`,
-    theory === undefined ? '' : `SWIM paper: ${theory.interval.map(formatCount).join(' … ')}`,
+        : `healthy members declared dead ${plural(deaths, 'time')}`,
+    ofDisturbed === 0 ? '' : `${formatCount(ofDisturbed)} about members with an injected fault`,
+    theory === undefined
+      ? ''
+      : `SWIM model predicts ${theory.interval.map(formatCount).join(' … ')}`,
   ]
   return {
     label,
@@ -57,16 +69,14 @@ export function accusationNumber(record: RunRecord): HeadlineNumber {
   }
 }
 
-/** What every run has besides its `answer`. */
-export function otherNumbers(
-  record: RunRecord,
-  answer: readonly HeadlineNumber[],
-): HeadlineNumber[] {
+/** The metrics of every run, except the groups that are already `shown`. */
+export function otherNumbers(record: RunRecord, shown: readonly MetricGroup[]): HeadlineNumber[] {
   const { messages, memory, convergenceS, world } = record
   const { sent, timedOut, late } = record.probes
   return [
-    ...[accusationNumber(record), ...rttNumbers(record), cpuNumber(record)].filter(
-      ({ label }) => !answer.some((one) => one.label === label),
+    ...groupNumbers(
+      record,
+      METRIC_GROUPS.filter((group) => !shown.includes(group)),
     ),
     {
       label: 'Probes',
@@ -108,7 +118,9 @@ function convergenceNumber(record: RunRecord): HeadlineNumber {
   const isMissing = convergenceS === null
   if (isMissing && outcome !== 'failed' && !reportedStates(record).membership)
     return unknownNumber('Converged in')
-  const note = isMissing ? 'not all members were seen by all' : plural(config.nodes, 'agent')
+  const note = isMissing
+    ? 'some members never saw the whole cluster'
+    : plural(config.nodes, 'agent')
   const value = formatDuration(convergenceS)
   return { label: 'Converged in', value, note, alarming: isMissing }
 }

@@ -11,12 +11,12 @@ export function segmentWords({ rtt, slowest }: RunRecord): (Block | undefined)[]
   const { cycles, unsplit } = segments
   const worst = slowestText(slowest)
   return [
-    tableOf('Segments of the round trip', segmentTable(segments), { ranks: [0, 0, 2, 1, 3] }),
+    tableOf('RTT segments', segmentTable(segments), { ranks: [0, 0, 2, 1, 3] }),
     textOf(
       unsplit === 0
         ? undefined
-        : `${plural(cycles, 'cycle')} split, ${plural(unsplit, 'other')} could not be`,
-      worst === undefined ? undefined : `the slowest that could be split took ${worst}`,
+        : `${plural(cycles, 'cycle')} split into segments, ${plural(unsplit, 'other')} lacked timestamps`,
+      worst === undefined ? undefined : `the slowest cycle with a breakdown took ${worst}`,
     ),
   ]
 }

@@ -26,9 +26,9 @@ export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefi
     `${plural(slowest.length, 'cycle')}, slowest first.`,
     segments === null
       ? undefined
-      : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. What a cycle says of where its time went counts from the segments’ medians.',
+      : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. Each heading gives the time spent in excess of the segment medians.',
     isTraced
-      ? 'What got no ack of its own shows its spans; those of other agents show when trace context travelled on the wire.'
+      ? 'Cycles without a direct ack show their spans instead. Spans from other agents appear only if trace context was propagated.'
       : undefined,
   ])
   const timelines = slowest.map((cycle, index) => ({
@@ -43,7 +43,7 @@ export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefi
 function timeline(cycle: SlowCycle, short: Short, segments: Segments | null): Omit<Timeline, 'id'> {
   const { answerS, outcome, agent, target, atS, spans, traceId } = cycle
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
-  const through = outcome === 'acked-indirect' ? ' through a relay' : ''
+  const through = outcome === 'acked-indirect' ? ' (indirect ack)' : ''
   const parts = segmentBars(cycle, short, segments)
   return {
     title: [

@@ -12,7 +12,7 @@ const SEGMENT_SHARE_MIN = 0.8
 const EXCESS_SHARE_MIN = 0.1
 
 const GROUP_PLACES: Readonly<Record<BlameGroup, string>> = {
-  oursS: 'in our thread',
+  oursS: 'in the prober’s thread',
   peerS: 'in the peer’s thread',
   wireS: 'in the two send calls',
 }
@@ -23,7 +23,7 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
   peerHandling: 'in the peer’s handling',
   reply: 'in the reply call',
   wakeUp: 'waking up for the ack',
-  handling: 'in our handling of the ack',
+  handling: 'in the prober’s handling of the ack',
 }
 
 /** `1.80 ms: 1.50 ms waking up at the peer` of the slowest cycle that could be split. */
@@ -34,15 +34,15 @@ export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
 
 /** `1.50 ms waking up at the peer`, counted from the medians; or why that is not known. */
 export function blameText({ answerS, outcome, blame }: SlowCycle): string {
-  if (answerS === null) return 'cannot be split: no ack came'
-  if (outcome === 'acked-indirect') return 'cannot be split: its ack came through a relay'
-  if (blame === null) return 'cannot be split: one of its ends is not known'
+  if (answerS === null) return 'no breakdown: no ack received'
+  if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
+  if (blame === null) return 'no breakdown: timestamps are missing'
   return [...places(blame, answerS), ...late(blame, answerS)].join(', ')
 }
 
 function places(blame: Blame, answerS: number): string[] {
   const { excessS } = blame
-  if (excessS < answerS * EXCESS_SHARE_MIN) return ['as usual']
+  if (excessS < answerS * EXCESS_SHARE_MIN) return ['close to the median']
   return (Object.keys(BLAME_GROUPS) as BlameGroup[])
     .filter((group) => blame[group] >= excessS * NAMED_SHARE_MIN)
     .sort((one, other) => blame[other] - blame[one])
@@ -57,5 +57,5 @@ function places(blame: Blame, answerS: number): string[] {
 /** Lag is no part of the RTT, but what delays a thread often delays both. */
 function late({ lagS, excessS }: Blame, answerS: number): string[] {
   const isLate = lagS >= Math.max(excessS * NAMED_SHARE_MIN, answerS * EXCESS_SHARE_MIN)
-  return isLate ? [`and it left ${formatDuration(lagS)} late`] : []
+  return isLate ? [`and the ping was sent ${formatDuration(lagS)} late`] : []
 }

@@ -9,15 +9,15 @@ export function answerTimeText({ witnessed }: RunRecord): string {
   if (typeof answer?.p50 !== 'number') return ''
   const interval = answer.intervals.p50
   const precise = interval === null ? '' : ` (95 %: ${formatInterval(interval)})`
-  return `Members themselves took ${formatDuration(answer.p50)} to answer a ping at the median${precise}, from when it was there until their answer was sent; at most ${formatDuration(answer.max)}`
+  return `Ping response time (from ping arrival to ack sent): ${formatDuration(answer.p50)} at the median${precise}; at most ${formatDuration(answer.max)}`
 }
 
-const TITLE = 'How old news was when a member first heard it'
+const TITLE = 'Dissemination time of membership updates'
 const NEWS = [
-  ['suspect', 'a member is suspected'],
-  ['alive', 'it is alive after all'],
-  ['dead', 'it is dead'],
-  ['left', 'it has left'],
+  ['suspect', 'suspect'],
+  ['alive', 'alive (refutation)'],
+  ['dead', 'dead'],
+  ['left', 'left'],
 ] as const
 
 /** Undefined where there was no news, or nobody saw it. */
@@ -29,8 +29,8 @@ export function newsAgePart({ witnessed }: RunRecord): Part | undefined {
     kind: 'table',
     label: TITLE,
     columns: [
-      { name: 'that', holds: 'text', rank: 0 },
-      { name: 'heard', holds: 'number', rank: 2 },
+      { name: 'update', holds: 'text', rank: 0 },
+      { name: 'deliveries', holds: 'number', rank: 2 },
       { name: 'p50', holds: 'number', rank: 0 },
       { name: 'p90', holds: 'number', rank: 1 },
       { name: 'max', holds: 'number', rank: 0 },

@@ -62,9 +62,9 @@ function probesOf({ record, probes }: RunData): RunTable {
     cycles: probes?.cycles[row] as number,
   }))
   return tableOf(record, 'probes', 'the probe cycles', rows, {
-    agent: ['text', 'who probed', ({ agent }) => agent],
-    target: ['text', 'whom', ({ target }) => target],
-    intended_s: ['number', 'when it was due, in seconds', ({ intendedAtS }) => intendedAtS],
+    agent: ['text', 'member that sent the probe', ({ agent }) => agent],
+    target: ['text', 'probed member', ({ target }) => target],
+    intended_s: ['number', 'scheduled time, in seconds', ({ intendedAtS }) => intendedAtS],
     sent_s: ['number', 'when the ping was sent, in seconds', ({ sentAtS }) => sentAtS],
     answer_s: [
       'number',
@@ -78,24 +78,28 @@ function probesOf({ record, probes }: RunData): RunTable {
     ],
     cycles: [
       'count',
-      'how many cycles the row stands for; 1 but in long runs',
+      'number of cycles the row represents; above 1 only in long runs',
       ({ cycles }) => cycles,
     ],
   })
 }
 
 function viewsOf({ record, views }: RunData): RunTable {
-  const about = 'changes of what one member thinks of another; in long runs, as some members saw it'
+  const about = 'member state changes; long runs cover a subset of observers'
   return tableOf(record, 'views', about, views, {
-    at_s: ['number', 'when, in seconds', ({ atS }) => atS],
-    agent: ['text', 'who thinks so', ({ agent }) => agent],
-    member: ['text', 'of whom', ({ member }) => member],
+    at_s: ['number', 'time of the change, in seconds', ({ atS }) => atS],
+    agent: ['text', 'observer', ({ agent }) => agent],
+    member: ['text', 'member whose state changed', ({ member }) => member],
     status: ['text', '`alive`, `suspect`, `dead`, `left` or `reaped`', ({ status }) => status],
-    incarnation: ['count', 'of the member; null where nobody tells', (row) => row.incarnation],
-    why: ['text', 'how the agent came to think so; null where nobody tells', ({ why }) => why],
+    incarnation: [
+      'count',
+      'incarnation number of the member; null if not reported',
+      (row) => row.incarnation,
+    ],
+    why: ['text', 'reason for the change; null if not reported', ({ why }) => why],
     accuser: [
       'text',
-      'who accused first, as the agent heard it; null: the agent itself, or nobody tells',
+      'original reporter of the suspicion; null if it is the observer or is not reported',
       ({ by }) => by,
     ],
   })
@@ -116,52 +120,64 @@ function packetsOf({ record, unanswered }: RunData): RunTable {
       ]),
     ]
   })
-  const about = 'what became of the packets of pings that had no answer in time'
+  const about = 'packets of probes that were not acknowledged in time'
   return tableOf(record, 'packets', about, rows, {
-    agent: ['text', 'who pinged', ({ agent }) => agent],
-    target: ['text', 'whom', ({ target }) => target],
+    agent: ['text', 'member that sent the ping', ({ agent }) => agent],
+    target: ['text', 'probed member', ({ target }) => target],
     pinged_s: ['number', 'when that ping was sent, in seconds', ({ pingedAtS }) => pingedAtS],
     packet: [
       'text',
-      '`ping`, `answer`, `request` (to a relay), `relayed-ping`, `relayed-answer` or `word` (of the relay)',
+      '`ping`, `answer`, `request` (to a relay), `relayed-ping`, `relayed-answer` or `word` (the relay’s ack or nack)',
       ({ kind }) => kind,
     ],
-    sender: ['text', 'who sent it', ({ from }) => from],
-    receiver: ['text', 'to whom', ({ to }) => to],
-    sent_s: ['number', 'when, in seconds', ({ sentAtS }) => sentAtS],
-    arrived_s: ['number', 'when, in seconds; null: it was lost', ({ arrivedAtS }) => arrivedAtS],
+    sender: ['text', 'sender', ({ from }) => from],
+    receiver: ['text', 'recipient', ({ to }) => to],
+    sent_s: ['number', 'send time, in seconds', ({ sentAtS }) => sentAtS],
+    arrived_s: [
+      'number',
+      'arrival time, in seconds; null if the packet was lost',
+      ({ arrivedAtS }) => arrivedAtS,
+    ],
   })
 }
 
 function newsOf({ record }: RunData): RunTable {
   const rows = Object.entries(record.witnessed?.newsAge ?? {})
-  const about = 'how old news of members was when others first heard it'
+  const about = 'dissemination time of membership updates'
   return tableOf(record, 'news', about, rows, {
-    members: ['count', 'how many there were at the start', () => record.config.nodes],
-    status: ['text', 'what the news says of a member', ([status]) => status],
-    heard: ['count', 'how often it was heard for the first time', ([, { count }]) => count],
-    p50_s: ['number', 'median age, in seconds; null: too few', ([, { p50 }]) => p50],
-    p99_s: ['number', '99 % were younger, in seconds; null: too few', ([, { p99 }]) => p99],
-    max_s: ['number', 'the oldest, in seconds', ([, { max }]) => max],
+    members: ['count', 'initial cluster size', () => record.config.nodes],
+    status: ['text', 'member state in the update', ([status]) => status],
+    heard: ['count', 'number of first deliveries', ([, { count }]) => count],
+    p50_s: ['number', 'median, in seconds; null with too few samples', ([, { p50 }]) => p50],
+    p99_s: ['number', 'p99, in seconds; null with too few samples', ([, { p99 }]) => p99],
+    max_s: ['number', 'maximum, in seconds', ([, { max }]) => max],
   })
 }
 
 function faultsOf({ record }: RunData): RunTable {
   const names = (members: readonly string[] | null) => members?.join(' ') ?? null
-  return tableOf(record, 'faults', 'what was done to the cluster', record.faults, {
+  return tableOf(record, 'faults', 'injected faults', record.faults, {
     kind: ['text', '`crash`, `pause`, `cut`, `loss` …', ({ kind }) => kind],
     senders: [
       'text',
-      'whose packets, with spaces between them; null: all',
+      'source members, separated by spaces; null means all',
       ({ from }) => names(from),
     ],
-    members: ['text', 'whom it befell, in the same way', ({ to }) => names(to)],
-    amount: ['number', 'share of packets, or seconds; null: there is none', (row) => row.amount],
-    started_s: ['number', 'in seconds', ({ startedAtS }) => startedAtS],
-    ended_s: ['number', 'in seconds; null: it lasted to the end', ({ endedAtS }) => endedAtS],
+    members: [
+      'text',
+      'affected members, separated by spaces; null means all',
+      ({ to }) => names(to),
+    ],
+    amount: ['number', 'share of packets, or seconds; null if not applicable', (row) => row.amount],
+    started_s: ['number', 'start time, in seconds', ({ startedAtS }) => startedAtS],
+    ended_s: [
+      'number',
+      'end time, in seconds; null if the fault lasted until the end of the run',
+      ({ endedAtS }) => endedAtS,
+    ],
     agreed_s: [
       'number',
-      'when all saw each other alive again, in seconds; null: never, or nobody looked',
+      'time of reconvergence, in seconds; null if it never happened or was not measured',
       ({ agreedAtS }) => agreedAtS,
     ],
   })

@@ -15,7 +15,7 @@ describe('the chart of runs', () => {
     assert.equal(chart?.table.rows.length, 20)
     assert.match(
       chart?.summary ?? '',
-      /^10 runs of base around \d+ µs, 10 runs of candidate around \d+ µs\./,
+      /^10 runs of the base average \d+ µs, 10 runs of the candidate average \d+ µs\./,
     )
   })
 

@@ -4,7 +4,7 @@ import type { ChartOption } from '../../../analysis/charts/chart.ts'
 import { gridFor } from '../../../analysis/charts/fit-width.ts'
 
 const legend = {
-  data: ['one probe', 'p50', 'timed out', 'slowest: told below'].map((name) => ({ name })),
+  data: ['one probe', 'p50', 'timed out', 'slowest (listed below)'].map((name) => ({ name })),
 }
 
 test('a legend that needs more lines moves the plot down, and no other does', () => {

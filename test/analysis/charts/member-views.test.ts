@@ -39,7 +39,7 @@ describe('members’ views over time', () => {
 
   test('show who was really down beside who was thought to be', () => {
     const chart = chartOf({ agents: 4, durationS: 30, crashes: 1 })
-    assert.equal(stripsOf(chart, 'really down').length, 1)
+    assert.equal(stripsOf(chart, 'actually down').length, 1)
     assert.ok(stripsOf(chart, 'suspect').length > 0)
     assert.ok(stripsOf(chart, 'dead').some(([, , , , high]) => high === 1))
     assert.equal(chart.table.rows.length, 1)

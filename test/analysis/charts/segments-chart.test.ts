@@ -37,7 +37,7 @@ describe('the picture of the segments', () => {
   test('says in words what it shows, and what it leaves out', () => {
     const { summary = '', table } = segmentsChart(record) ?? {}
     assert.match(summary, /medians sum to 12\d µs \(the median RTT is 12\d µs\)/)
-    assert.match(summary, /our wake-up \(\d\d\.\d %\) and wake-up at the peer/)
+    assert.match(summary, /prober wake-up \(\d\d\.\d %\) and peer wake-up/)
     assert.match(summary, /\d+ cycles could not be split\.$/)
     assert.equal(table?.rows.length, 6)
   })

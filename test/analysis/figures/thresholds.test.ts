@@ -62,7 +62,11 @@ describe('a threshold', () => {
     const texts = ['rtt.p99<1ms', 'probes.lost<1%', 'lag.p50<1ms', 'messages.perAgent<20']
     const results = checkThresholds(untold(shownRun()), texts.map(threshold))
     for (const { text, isMet, value, reason } of results) {
-      assert.deepEqual([isMet, value, reason], [false, null, 'serf does not tell it'], text)
+      assert.deepEqual(
+        [isMet, value, reason],
+        [false, null, 'serf does not report this metric'],
+        text,
+      )
     }
     const [few] = checkThresholds(shownRun(), [threshold('rtt.p99<1ms')])
     assert.deepEqual([few?.isMet, few?.reason], [false, 'not measured, or too few samples'])

@@ -27,7 +27,7 @@ describe('a threshold that a run can only miss', () => {
   test('is told with the duration that would decide it', () => {
     assert.deepEqual(found(['rtt.p99<1ms']), {
       problem:
-        'rtt.p99<1ms cannot be decided: it needs 368 samples, and this run will have at most 124',
+        'rtt.p99<1ms cannot be evaluated: it needs 368 samples, and this run will have at most 124',
       advice: 'Use --duration 1m42s, or a shorter --probe-interval.',
     })
     assert.equal(found(['rtt.p99<1ms'], { durationS: 102 }), undefined)
@@ -49,7 +49,7 @@ describe('a threshold that a run can only miss', () => {
 
   test('may be about crashes that do not happen, or about what is not measured', () => {
     assert.deepEqual(found(['detection.all<10s']), {
-      problem: 'detection.all<10s cannot be decided: nobody crashes in this run',
+      problem: 'detection.all<10s cannot be evaluated: no member crashes in this scenario',
       advice: 'Add --scenario crash.',
     })
     assert.equal(found(['detection.all<10s'], { crashS: 6 }), undefined)

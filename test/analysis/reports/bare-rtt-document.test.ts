@@ -9,7 +9,7 @@ const rtt = summarizeLatency([Float64Array.from({ length: 100 }, (_, index) => (
 test('the bare round trip has percentiles with their intervals, and how it was measured', () => {
   const document = bareRttDocument({ gapS: 0.1, rtt, lost: 0 })
   assert.deepEqual(document.about, ['two processes, no protocol, one round trip every 100 ms'])
-  const rows = rowsIn(document, 'RTT and lag in figures')
+  const rows = rowsIn(document, 'RTT and scheduling lag')
   assert.deepEqual(rows[2], ['p50', '129 µs', '119 µs … 140 µs'])
   assert.deepEqual(rows[5], ['p99', '–', 'needs 368 samples'])
   assert.equal(saidIn(document), '')

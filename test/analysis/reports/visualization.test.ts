@@ -40,7 +40,7 @@ describe('a visualization', () => {
     assert.equal(together, 'together')
     assert.equal(partIn(document, first).title, '<one>')
     assert.equal(saidIn(partIn(document, first)), 'from a log')
-    assert.equal(rowsIn(document, 'RTT and lag in figures')[0]?.[1], '120')
+    assert.equal(rowsIn(document, 'RTT and scheduling lag')[0]?.[1], '120')
   })
 
   test('of nothing says so', () => {

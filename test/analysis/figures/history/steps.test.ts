@@ -92,10 +92,7 @@ describe('a step', () => {
       versions: { Node: index < 75 ? '24.1.0' : '24.2.0', kernel: '6.1' },
       bareRttP50S: index < 75 ? 0.00005 : 0.00006,
     }))
-    assert.deepEqual(stepsOf(runs)[0]?.alongside, [
-      'Node 24.1.0 → 24.2.0',
-      "the machine's bare round trip +20.0 %",
-    ])
+    assert.deepEqual(stepsOf(runs)[0]?.alongside, ['Node 24.1.0 → 24.2.0', 'baseline RTT +20.0 %'])
   })
 
   test('of a metric that may be zero is a difference', () => {

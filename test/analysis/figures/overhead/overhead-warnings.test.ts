@@ -29,10 +29,10 @@ describe('doubts about what instruments cost', () => {
 
   test('tell of few rounds, and of too few to conclude anything', () => {
     assert.deepEqual(said(5), [
-      'few-rounds: some ratios are based on 5 rounds of both arms: their intervals are wide',
+      'few-rounds: some ratios are based on 5 rounds with both configurations: their intervals are wide',
     ])
     assert.deepEqual(said(2), [
-      'few-rounds: some ratios are based on 2 rounds of both arms: a conclusion needs at least 3',
+      'few-rounds: some ratios are based on 2 rounds with both configurations: a conclusion needs at least 3',
     ])
   })
 
@@ -44,7 +44,7 @@ describe('doubts about what instruments cost', () => {
 
   test('tell of probes that timed out, by arm', () => {
     assert.deepEqual(said(6, { timedOut: 2 }), [
-      'probes-timed-out: probes timed out and have no RTT (on: 12 of 2,400)',
+      'probes-timed-out: probes timed out. Such probes have no RTT (on: 12 of 2,400)',
     ])
   })
 })

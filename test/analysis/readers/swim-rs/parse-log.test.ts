@@ -70,8 +70,8 @@ describe('a log of swim-rs', () => {
     const log = parseSwimRsLog(text)
     assert.deepEqual(log.problems, [
       { line: 1, reason: '"3 parsecs" is not a duration' },
-      { line: 2, reason: 'the line has no readable time' },
-      { line: 3, reason: '"min=x" is not a figure with a duration' },
+      { line: 2, reason: 'the line has no valid timestamp' },
+      { line: 3, reason: '"min=x" is not a valid name=duration pair' },
     ])
     assert.equal(log.unrecognized, 1)
     assert.equal(log.samples.length, 0)

@@ -44,7 +44,7 @@ describe('the document of a comparison', () => {
       /^RTT p50,\d+ µs,\d+ µs,\+[\d.]+ %,.*,regression,p /,
     )
     assert.match(rowsIn(partIn(document, 'metrics'), 'Other metrics').join(), /^RTT p99,/)
-    assert.match(saidIn(partIn(document, 'segments')), /“the peer’s handling”/)
+    assert.match(saidIn(partIn(document, 'segments')), /“peer handling”/)
   })
 
   test('shows system calls and captures where both sides have some', () => {

@@ -16,9 +16,9 @@ test('segments of both sides show which of them moved', () => {
   const slower = { ...run, rtt: { ...run.rtt, segments: { ...segments, parts: slow } } }
   const blocks = segmentChangeBlocks(segmentChanges([run], [slower, slower]))
   const shown = { blocks: blocks.filter((block) => block !== undefined) }
-  assert.match(saidIn(shown), /“the peer’s handling”: \+171 µs /)
+  assert.match(saidIn(shown), /“peer handling”: \+171 µs /)
   const rows = rowsIn(shown, 'RTT segments')
-  assert.deepEqual(rows.find(([label]) => label === 'the peer’s handling')?.slice(1), [
+  assert.deepEqual(rows.find(([label]) => label === 'peer handling')?.slice(1), [
     '29.0 µs',
     '200 µs',
     '+171 µs',

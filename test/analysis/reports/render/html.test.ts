@@ -136,10 +136,7 @@ describe('a document as HTML', () => {
       page,
       /<figure id="rtt">\n<figcaption><h3>RTT<\/h3><p>a curve<\/p><\/figcaption>\n<div class="plot" data-chart="rtt" style="height:9px" role="img" aria-label="RTT\. a curve">/,
     )
-    assert.match(
-      page,
-      /<summary>The same as a table<\/summary>.*<th scope="row" class="text">1<\/th>/s,
-    )
+    assert.match(page, /<summary>Show as a table<\/summary>.*<th scope="row" class="text">1<\/th>/s)
     assert.doesNotMatch(page, /Nothing happened/)
     const empty = { ...chart, table: { ...table, rows: [] } }
     assert.doesNotMatch(shown({ kind: 'charts', charts: [empty] }), /<details/)

@@ -52,10 +52,10 @@ describe('the table of agents', () => {
   test('has columns of what is rare only where it happened', () => {
     const named = (name: string, agents = perAgent) =>
       agentTable(agents).columns.some((column) => column.name === name)
-    assert.ok(!named('refuted itself') && !named('local health max'))
+    assert.ok(!named('refutations') && !named('local health max'))
     const [first, ...rest] = perAgent
     assert.ok(first !== undefined)
-    assert.ok(named('refuted itself', [{ ...first, selfRefutations: 1 }, ...rest]))
+    assert.ok(named('refutations', [{ ...first, selfRefutations: 1 }, ...rest]))
   })
 
   test('sorts by figures and not by how they read', () => {
@@ -79,6 +79,6 @@ describe('the table of agents', () => {
       p50s.toSorted((one, other) => other - one),
     )
     assert.equal(table.rowsShort, 8)
-    assert.equal(table.label, 'Agents, the slowest first')
+    assert.equal(table.label, 'Agents, slowest first')
   })
 })

@@ -12,7 +12,7 @@ describe('what a run is about', () => {
     const numbers = headlineNumbers(record)
     assert.deepEqual(
       numbers.map(({ label }) => label),
-      ['Suspected after', 'Declared dead after', 'Known to all after', 'False accusations'],
+      ['Suspected after', 'Declared dead after', 'Full detection time', 'False positives'],
     )
     for (const { value, note } of numbers.slice(0, 2)) {
       assert.match(value, /^\d[\d.]* s$/)

@@ -9,11 +9,11 @@ describe('the load of a run', () => {
       ['sent per agent', '19.9 messages/s, 179 B/s'],
       ['by kind', '1,200 ping, 1 nack'],
       ['CPU per agent', '0.26 % of a core'],
-      ['CPU taken away by the host', '20.0 ms, 1.23 % of what was wanted'],
+      ['CPU steal', '20.0 ms, 1.23 % of demand'],
       ['memory per agent', '64.0 MiB'],
       ['telemetry', '240 spans, 240 received, 0 dropped'],
       [
-        'waiting for the telemetry thread',
+        'telemetry queue delay',
         '60 times, 12.3 ms in all, none longer than the 33.0 ms of a start',
       ],
       ['garbage collection, protocol thread', '2 times, 800 µs in all, at most 500 µs'],

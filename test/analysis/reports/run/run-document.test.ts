@@ -75,7 +75,7 @@ describe('the document of a run', () => {
   test('counts what became of every probe cycle', () => {
     assert.equal(
       saidIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')),
-      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked through relays + 2 timed out + 0 in flight. 1 ack came after the time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.`,
+      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout. Sent later than intended by 400 µs (p50), 1.32 ms at most.`,
     )
   })
 
@@ -84,7 +84,7 @@ describe('the document of a run', () => {
     const ids = allCharts(bare.blocks).map(({ id }) => id)
     assert.ok(!ids.includes('rtt-over-time') && !ids.includes('member-views'))
     assert.ok(!partIds(bare).includes('views'))
-    assert.equal(rowsIn(bare, 'RTT and lag in figures')[0]?.[0], 'samples')
+    assert.equal(rowsIn(bare, 'RTT and scheduling lag')[0]?.[0], 'samples')
   })
 
   test('says nothing of what was not measured', () => {
@@ -111,7 +111,7 @@ describe('the document of a run', () => {
     const relayed = { ...shownRun().rtt, count: 3, mean: 0.61, max: 0.75 }
     assert.match(
       saidIn(partIn(runDocument(shownRun({ relayed })), 'latency')),
-      /Answers through relays took 610 ms from the ping \(mean\), 750 ms at most, and are no round trips\./,
+      /Answers through relays took 610 ms from the ping \(mean\), 750 ms at most, and are excluded from RTT\./,
     )
   })
 
@@ -122,7 +122,7 @@ describe('the document of a run', () => {
     assert.match(cut.verdict?.text ?? '', /^The run was interrupted/)
     assert.ok(cut.about.includes('never converged'))
     assert.match(numberIn(cut, 'Samples (n)'), /^0 /)
-    assert.equal(numberIn(cut, 'Converged in'), '– (not all members were seen by all)')
+    assert.equal(numberIn(cut, 'Converged in'), '– (some members never saw the whole cluster)')
   })
 
   test('has a part of system calls where a tool watched, and nowhere else', () => {

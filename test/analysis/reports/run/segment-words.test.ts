@@ -14,16 +14,16 @@ describe('where the round trip goes, in words', () => {
 
   test('is a row for each segment, and what made the slowest cycle slow', () => {
     const words = wordsOf(record)
-    const rows = rowsIn(words, 'Segments of the round trip')
+    const rows = rowsIn(words, 'RTT segments')
     assert.deepEqual(
       rows.map(([segment]) => segment),
       [
         'send call',
-        'wake-up at the peer',
-        'the peer’s handling',
+        'peer wake-up',
+        'peer handling',
         'reply call',
-        'our wake-up',
-        'our handling',
+        'prober wake-up',
+        'prober handling',
       ],
     )
     for (const figures of rows) assert.match(figures.join(' '), /(?: \d[\d.]+ [µm]s){4}$/)
@@ -34,7 +34,7 @@ describe('where the round trip goes, in words', () => {
   })
 
   test('keeps the median and then the tail where there is little room', () => {
-    const table = tableIn(wordsOf(record), 'Segments of the round trip')
+    const table = tableIn(wordsOf(record), 'RTT segments')
     assert.deepEqual(columnsByRank(table), ['segment', 'p50', 'p99', 'p90', 'max'])
   })
 

@@ -90,7 +90,7 @@ describe('the title of a slow cycle', () => {
   })
 
   test('says why it was slow, or why that is not known, where cycles could be split', () => {
-    assert.match(titleOf(timelineOf([], true)), /: cannot be split: its ack came through a relay$/)
+    assert.match(titleOf(timelineOf([], true)), /: no breakdown: the ack was indirect$/)
   })
 })
 

@@ -27,26 +27,23 @@ describe('what a slow cycle is blamed on', () => {
     ['1.50 ms waking up at the peer', cycle({ peerWakeUp: 0.0015, wakeUp: 0.0001 })],
     ['1.50 ms in the peer’s thread', cycle({ peerWakeUp: 0.0008, peerHandling: 0.0007 })],
     [
-      '1.00 ms in our handling of the ack, 600 µs in the send call',
+      '1.00 ms in the prober’s handling of the ack, 600 µs in the send call',
       cycle({ handling: 0.001, send: 0.0006, peerWakeUp: -0.0001 }),
     ],
     ['1.20 ms in the two send calls', cycle({ send: 0.0006, reply: 0.0006 })],
     [
-      '1.00 ms waking up for the ack, and it left 2.00 ms late',
+      '1.00 ms waking up for the ack, and the ping was sent 2.00 ms late',
       cycle({ wakeUp: 0.001 }, {}, 0.002),
     ],
     ['1.00 ms waking up for the ack', cycle({ wakeUp: 0.001 }, {}, 0.0001)],
     ['as usual', cycle({ wakeUp: 0.00001 })],
-    ['as usual, and it left 1.00 ms late', cycle({}, {}, 0.001)],
+    ['as usual, and the ping was sent 1.00 ms late', cycle({}, {}, 0.001)],
     [
-      'cannot be split: no ack came',
+      'no breakdown: no ack received',
       cycle({}, { answerS: null, outcome: 'timed-out', blame: null }),
     ],
-    [
-      'cannot be split: its ack came through a relay',
-      cycle({}, { outcome: 'acked-indirect', blame: null }),
-    ],
-    ['cannot be split: one of its ends is not known', cycle({}, { blame: null })],
+    ['no breakdown: the ack was indirect', cycle({}, { outcome: 'acked-indirect', blame: null })],
+    ['no breakdown: timestamps are missing', cycle({}, { blame: null })],
   ]
   for (const [text, of] of cases) {
     test(`is said: ${text}`, () => assert.equal(blameText(of), text))

@@ -16,7 +16,7 @@ describe('what packets told of a run', () => {
   test('is how long members took to answer', () => {
     assert.equal(
       answerTimeText(shownRun({ witnessed })),
-      'Members themselves took 2.00 ms to answer a ping at the median (95 %: 1.00 ms … 9.00 ms), from when it was there until their answer was sent; at most 9.00 ms',
+      'Ping response time (from ping arrival to ack sent): 2.00 ms at the median (95 %: 1.00 ms … 9.00 ms); at most 9.00 ms',
     )
     assert.equal(answerTimeText(shownRun()), '')
   })
@@ -25,7 +25,7 @@ describe('what packets told of a run', () => {
     const [table] = newsAgePart(shownRun({ witnessed }))?.blocks ?? []
     assert.ok(table?.kind === 'table')
     assert.deepEqual(table.rows, [
-      ['a member is suspected', '2', '–', '–', '200 ms'],
+      ['suspect', '2', '–', '–', '200 ms'],
       ['it is dead', '1', '–', '–', '100 ms'],
     ])
     assert.equal(newsAgePart(shownRun()), undefined)

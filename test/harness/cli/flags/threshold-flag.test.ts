@@ -20,7 +20,7 @@ describe('a threshold on the command line', () => {
 
   test('that was mistyped is asked for again, with what it may have meant', () => {
     const { message, suggestion, exitCode } = failure('rtt.p9<1ms')
-    assert.equal(message, 'there is no metric rtt.p9')
+    assert.equal(message, 'unknown metric rtt.p9')
     assert.match(suggestion ?? '', /^Did you mean rtt\.p9\d\? Metrics: rtt\.p50, /)
     assert.equal(exitCode, 2)
     assert.match(failure('rtt.p99').suggestion ?? '', /Quote it/)

@@ -140,38 +140,38 @@ Round-trip time
   431 µs after it. It shows whether the machine changed during the run, and is
   not comparable with the members' RTT.
   121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1
-  acked through relays + 2 timed out + 0 in flight. 1 ack came after the
+  acked indirectly + 2 timed out + 0 in flight. 1 ack came after the
   time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.
 
-Also measured
-  False accusations  0         no healthy member declared dead
+Other metrics
+  False positives  0         no healthy member declared dead
   Probes             120       98.3 % answered
   Timed out          2         1 late ack
   Converged in       412 ms    3 agents
   Messages           19.9 /s   179 B/s per member
   Memory             64.0 MiB  resident, per agent
 
-Where the round trip goes
+RTT breakdown
                            p50      p90      max
   send call            57.9 µs  73.6 µs   118 µs
-  wake-up at the peer   174 µs   221 µs   354 µs
-  the peer’s handling  28.9 µs  36.8 µs  59.0 µs
+  peer wake-up   174 µs   221 µs   354 µs
+  peer handling  28.9 µs  36.8 µs  59.0 µs
   reply call           57.9 µs  73.6 µs   118 µs
-  our wake-up           232 µs   294 µs   472 µs
-  our handling         28.9 µs  36.8 µs  59.0 µs
+  prober wake-up           232 µs   294 µs   472 µs
+  prober handling         28.9 µs  36.8 µs  59.0 µs
   116 cycles split, 1 other could not be.
 
 Failure detection
   No false positives were reported.
 
-Load and cost
+Message load and resource use
   sent per agent                        19.9 messages/s, 179 B/s
   by kind                               1,200 ping, 1 nack
   CPU per agent                         0.26 % of a core
-  CPU taken away by the host            20.0 ms, 1.23 % of what was wanted
+  CPU steal            20.0 ms, 1.23 % of demand
   memory per agent                      64.0 MiB
   telemetry                             240 spans, 240 received, 0 dropped
-  waiting for the telemetry thread      60 times, 12.3 ms in all, none longer
+  telemetry queue delay      60 times, 12.3 ms in all, none longer
                                         than the 33.0 ms of a start
   garbage collection, protocol thread   2 times, 800 µs in all, at most 500 µs
   garbage collection, telemetry thread  never
@@ -210,11 +210,11 @@ Exploratory metrics
   metrics; q is the false discovery rate across the others.
 
 RTT breakdown
-  The largest change is in “the peer’s handling”: +16.0 µs (mean of each run’s
+  The largest change is in “peer handling”: +16.0 µs (mean of each run’s
   p50).
                           base  candidate  difference
   send call            15.0 µs    15.1 µs     +100 ns
-  the peer’s handling  8.00 µs    24.0 µs    +16.0 µs
+  peer handling  8.00 µs    24.0 µs    +16.0 µs
 
 Files
   report  results/comparisons/a..b/report.html`,
