@@ -15,10 +15,10 @@ export type Json =
 export type ChartOption = { readonly [key: string]: Json }
 
 export type Chart = {
-  /** Kebab-case; names the files of the exported picture. */
+  /** Kebab-case; used as the file name of the exported image. */
   readonly id: string
   readonly title: string
-  /** What the chart says, for those who cannot see it and as its caption. */
+  /** Caption and alternative text. */
   readonly summary: string
   readonly heightPx: number
   readonly option: ChartOption

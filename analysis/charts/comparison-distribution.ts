@@ -8,7 +8,7 @@ import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './a
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 
-/** Of the runs of each side. */
+/** RTT histograms of each side's runs. */
 export type RttHistograms = {
   readonly base: readonly RunHistogram[]
   readonly candidate: readonly RunHistogram[]

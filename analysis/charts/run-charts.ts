@@ -17,7 +17,7 @@ import { rollingJitterChart } from './rolling-jitter-chart.ts'
 import { rttOverTime, type TimeChartInput } from './rtt-over-time.ts'
 import { segmentsChart } from './segments-chart.ts'
 
-/** What can be drawn from probe cycles alone, whoever measured them. None without a round trip. */
+/** Charts that need only probe cycles, from any source. Empty if there are no RTTs. */
 export function probeCharts(input: TimeChartInput): Chart[] {
   const { probes, probeTimeoutS } = input
   const rtts = rank([rttsOf(probes)])
@@ -34,7 +34,7 @@ export function probeCharts(input: TimeChartInput): Chart[] {
   ]
 }
 
-/** `probes` may be missing: then its charts are. */
+/** All charts of a run. Without `probes`, the charts that need them are omitted. */
 export function runCharts(
   record: RunRecord,
   probes: ProbeTable | undefined,

@@ -24,7 +24,7 @@ const BUCKETS = 60
 /** More names than these stand on pages that the reader turns. */
 const NAMES_MAX = 8
 
-/** None for a single measurement. Those without a round trip have no curve. */
+/** Overlays several measurements, omitting those without RTTs. Empty for a single measurement. */
 export function chartsTogether(all: readonly Measured[]): Chart[] {
   const measured = all
     .map((one) => ({ ...one, samples: rttsOf(one.probes) }))

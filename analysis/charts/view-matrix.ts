@@ -9,9 +9,9 @@ import { CELL_MARKS, type CellMark } from './revive.ts'
 import { shortNames } from './short-names.ts'
 
 export type Standing = {
-  /** All that there ever were. */
+  /** Every member seen so far. */
   readonly members: readonly { readonly address: string; readonly isRunning: boolean }[]
-  /** By member, what it thinks of each; null where it does not know it. */
+  /** Indexed by observer, then by peer; null if the observer does not know the peer. */
   readonly views: readonly (readonly (MemberStatus | null)[])[]
 }
 

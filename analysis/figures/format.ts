@@ -1,6 +1,6 @@
 /** Numbers as a person would write them. */
 
-/** What stands where nothing was measured. */
+/** Placeholder for a value that was not measured. */
 export const ABSENT = '–'
 
 /** Seconds with three significant digits in the unit that suits them: `84.2 µs`, `1.53 ms`, `2m 05s`. */
@@ -19,7 +19,7 @@ export function formatDuration(seconds: number | null | undefined): string {
   return `${sign}${Math.floor(whole / 3600)}h ${two(Math.floor((whole % 3600) / 60))}m`
 }
 
-/** The same without trailing zeros, for axes and for settings: `20 µs`, `30 s`, `2m`. */
+/** Like `formatDuration` without trailing zeros, for axes and settings: `20 µs`, `30 s`, `2m`. */
 export function formatDurationShort(seconds: number | null | undefined): string {
   return formatDuration(seconds)
     .replace(/(\.\d*?)0+ /, '$1 ')
@@ -35,7 +35,7 @@ function significant(value: number): string {
   return value.toFixed(digits)
 }
 
-/** Whole numbers with their thousands apart: `1,234,567`. */
+/** An integer with thousands separators: `1,234,567`. */
 export function formatCount(value: number | null | undefined): string {
   if (value === null || value === undefined || !Number.isFinite(value)) return ABSENT
   return Math.round(value)
@@ -57,7 +57,7 @@ export function formatBytes(bytes: number | null | undefined): string {
   return `${text} ${units[unit]}`
 }
 
-/** A share of one: `0.31 %`, `99.97 %`, `100 %`. Never rounds up to a whole that was not reached. */
+/** A fraction as a percentage: `0.31 %`, `99.97 %`, `100 %`. Never rounds up to 100 %. */
 export function formatPercent(share: number | null | undefined): string {
   if (share === null || share === undefined || !Number.isFinite(share)) return ABSENT
   if (share === 0 || share === 1) return `${share * 100} %`

@@ -32,7 +32,7 @@ export function metricText(unit: Unit, value: number | null): string {
   }
 }
 
-/** `121 µs … 130 µs`, or one of them where they read the same. */
+/** `121 µs … 130 µs`, or a single value if both format the same. */
 export function extentText(
   unit: Quantity['unit'],
   low: number | null,
@@ -42,7 +42,7 @@ export function extentText(
   return from === to ? from : `${from} … ${to}`
 }
 
-/** From the least to the greatest of several runs; of a single run it is nothing. */
+/** The minimum-to-maximum range over runs. A single run has no range. */
 export function rangeText(
   { unit, spreads }: { readonly unit: Quantity['unit']; readonly spreads: readonly Spread[] },
   point: number,

@@ -3,7 +3,7 @@
 /** Control characters and those that turn the direction of writing, which can make a text show as another. */
 const DECEPTIVE = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/gu
 
-/** The text with such characters spelt out; safe for a terminal. Line breaks become spaces. */
+/** Escapes control characters so that the text is safe for a terminal. Line breaks become spaces. */
 export function printable(text: string): string {
   return text.replace(/\r?\n|\t/g, ' ').replace(DECEPTIVE, (character) => {
     const code = character.codePointAt(0) ?? 0
@@ -11,12 +11,12 @@ export function printable(text: string): string {
   })
 }
 
-/** The same line by line, where line breaks are meant. */
+/** Like `printable`, but keeps line breaks. */
 export function printableLines(text: string): string {
   return text.split(/\r?\n/).map(printable).join('\n')
 }
 
-/** The same for every string in a value of plain data. */
+/** Applies `printable` to every string in a plain data value. */
 export function printableStrings<T>(value: T): T {
   if (typeof value === 'string') return printable(value) as T
   if (Array.isArray(value)) return value.map(printableStrings) as T

@@ -75,7 +75,7 @@ const MEMBER_HOURS = 1000
 
 type Accused = Pick<RunRecord, 'accusations' | 'falsePositives' | 'faults'>
 
-/** How often somebody declared a member dead that nothing was done to at that time; null where nobody tells. */
+/** How often a member without an active fault was declared dead; null if not reported. */
 export function healthyDeaths(record: Accused): number | null {
   const { deaths } = record.falsePositives
   return deaths && deaths - ofDisturbed(record, ({ outcome }) => outcome === 'confirmed')

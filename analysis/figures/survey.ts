@@ -5,29 +5,29 @@
 import type { RunRecord } from '../records/run-record.ts'
 import { type RunsFigure, type RunsFigureName, runsFigures } from './repeated-runs.ts'
 
-/** One implementation with certain settings. */
+/** One configuration in a sweep: an implementation and its settings. */
 export type SurveyPoint = {
   readonly side: string
-  /** What was tried of each flag, as it was typed; `default` where it was left out. */
+  /** The value of each swept flag, as typed; `default` if omitted. */
   readonly settings: Readonly<Record<string, string>>
   readonly records: readonly RunRecord[]
-  /** The settings in the words of several programs, line by line. */
+  /** Equivalent configuration lines, by program. */
   readonly inOtherWords?: Readonly<Record<string, readonly string[]>> | undefined
 }
 
 export type MeasuredPoint = SurveyPoint & {
-  /** The side, and those settings that are not its own: `serf`, `loss 5%`. */
+  /** Display name from the implementation and overridden settings: `serf`, `loss 5%`. */
   readonly name: string
   readonly isAtDefaults: boolean
   readonly figures: Partial<Record<RunsFigureName, RunsFigure>>
   readonly crashes: number
-  /** Crashes that not all who were left have noticed. */
+  /** Number of crashes not detected by every survivor. */
   readonly missed: number
 }
 
 export const DEFAULT_SETTING = 'default'
 
-/** Those that have a run. */
+/** Metrics of the configurations that have at least one run. */
 export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] {
   const sides = new Set(points.map(({ side }) => side))
   return points

@@ -19,9 +19,9 @@ export type ParsedThreshold =
   | {
       readonly ok: false
       readonly problem: string
-      /** The names that exist, where there is a list of them. */
+      /** Valid names, if applicable. */
       readonly known: readonly string[]
-      /** The name that was written and does not exist. */
+      /** The unknown name that was given. */
       readonly meant: string | undefined
     }
 

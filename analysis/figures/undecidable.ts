@@ -23,7 +23,7 @@ export type RunPlan = {
 
 export type Undecidable = { readonly problem: string; readonly advice: string }
 
-/** Undefined when all can be decided; otherwise the one that asks for most. */
+/** Finds the most demanding threshold that the planned run cannot evaluate, if any. */
 export function findUndecidable(
   thresholds: readonly Threshold[],
   plan: RunPlan,

@@ -27,7 +27,7 @@ const RESTARTS: ReadonlyMap<number, string> = new Map([
   [516, 'ERESTART_RESTARTBLOCK'],
 ])
 
-/** As strace would call it: `ERRNO_999` when nobody has a name for it. */
+/** The errno name as strace prints it; `ERRNO_999` for an unknown number. */
 export function errnoName(number: number): string {
   const name = NAMES[number - 1] ?? RESTARTS.get(number)
   return name === undefined || name === '-' ? `ERRNO_${number}` : name

@@ -35,35 +35,35 @@ export type SyscallMessage = {
   readonly sizeBytes: number
 }
 
-/** What a parser makes of a capture. Nothing is kept for it: each is called as the line is read. */
+/** Receives a parser's output as each line is read. */
 export interface SyscallSink {
   call(call: Syscall): void
 }
 
-/** What every line of a capture was; `lines` is the sum of the others. */
+/** Line counts by type; `lines` is the total. */
 export type LineCounts = {
   readonly lines: number
   /** Lines that end a call: whole ones and resumed ones. */
   readonly calls: number
   readonly signals: number
   readonly exits: number
-  /** The tool's own words. */
+  /** Messages from the tracing tool itself. */
   readonly notices: number
-  /** Beginnings that are resumed later, dumps and stacks of a call, empty lines. */
+  /** Unfinished calls that resume later, dumps, stack traces and empty lines. */
   readonly continuations: number
   readonly unrecognized: number
 }
 
-/** What a parser knows when the capture has ended. */
+/** A parser's summary at the end of a capture. */
 export type ParseOutcome = {
   readonly counts: LineCounts
-  /** The first few, cut and as they are: they need escaping. */
+  /** The first few unrecognized lines, truncated but not escaped. */
   readonly unrecognized: readonly { readonly line: number; readonly text: string }[]
-  /** Calls that began and of which the capture never tells the end. */
+  /** Calls that started but did not finish within the capture. */
   readonly unfinished: number
-  /** Calls that the tool says it saw and had no room for, where it says so. */
+  /** Calls that the tool reports as dropped. */
   readonly lost?: number
-  /** Seconds since 1970 that times count from; 0 for clocks that do not count from there. */
+  /** Time origin in Unix seconds; 0 for other clocks. */
   readonly originS: number
 }
 

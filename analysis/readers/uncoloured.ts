@@ -10,7 +10,7 @@ const [TEXT, ESCAPED, COMMAND] = [0, 1, 2]
 export class Uncoloured {
   #place = TEXT
 
-  /** The text in a piece of it; pieces may end anywhere. */
+  /** Strips colour codes from a chunk. Chunks may end anywhere. */
   read(piece: Uint8Array): Uint8Array {
     let place = this.#place
     if (place === TEXT && !piece.includes(ESCAPE)) return piece

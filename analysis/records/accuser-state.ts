@@ -1,19 +1,19 @@
 /**
- * How a member was doing when it accused another: a suspicion is worth no more than whoever has it. `accusers.jsonl` has
- * one a line. What is not known is null.
+ * A reporter's health when it raised a suspicion, which shows how reliable the suspicion is. `accusers.jsonl`
+ * has one per line. Unknown values are null.
  */
 import { z } from 'zod'
 import { type ParsedRows, parseJsonLines } from './json-lines.ts'
 
 const accuserState = z.object({
   agent: z.string(),
-  /** In seconds, as all times of a run. */
+  /** Seconds since the start of the measurement. */
   atS: z.number(),
-  /** The higher of what it reported just before and just after. */
+  /** The higher of the local health scores reported just before and just after. */
   localHealth: z.number().nullable(),
-  /** For how long its protocol stood still between these reports while garbage was collected. */
+  /** Garbage collection pauses of the protocol thread between those reports. */
   garbage: z.object({ tookS: z.number(), withinS: z.number() }).nullable(),
-  /** Of all threads of its process together, in the last seconds: had a CPU, and waited for one although they had work. */
+  /** Recent CPU time and run-queue wait, summed over the process's threads. */
   cpu: z.object({ usedS: z.number(), waitedS: z.number(), withinS: z.number() }).nullable(),
 })
 

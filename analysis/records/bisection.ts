@@ -1,6 +1,6 @@
 /**
- * A bisection: its plan and what was found, as it stands on disk in `results/<id>/bisection.json` and as
- * `bisect --json` prints it. This file owns the format. Changes are commit ÷ GOOD − 1.
+ * The format of `results/<id>/bisection.json` and `bisect --json`: a bisection's plan and results. Changes are
+ * commit ÷ GOOD − 1.
  */
 import { z } from 'zod'
 import { currentName } from './former-names.ts'
@@ -12,14 +12,14 @@ const bisectionCommit = z.object({ sha: z.string(), subject: z.string() })
 
 const step = z.object({
   sha: z.string(),
-  /** `undecided`: all its blocks were not enough. `skipped`: it cannot be built or measured. */
+  /** `undecided`: inconclusive after all blocks. `skipped`: the commit cannot be built or measured. */
   verdict: z.enum(['good', 'bad', 'undecided', 'skipped']),
-  /** Complete ones. */
+  /** Number of completed blocks. */
   blocks: z.number().int().nonnegative(),
   change: z.number().nullable(),
-  /** Of the change, as wide as the number of commits and looks asks for; never narrower than 95 %. */
+  /** Confidence interval of the change: at least 95 %, corrected for the number of commits and interim analyses. */
   interval: interval.nullable(),
-  /** That the verdict is right; null where there is none. */
+  /** Confidence in the verdict; null without a verdict. */
   confidence: z.number().nullable(),
   /** Why it was skipped. */
   reason: z.string().nullable(),
@@ -29,15 +29,15 @@ const bisection = z.object({
   schemaVersion: z.literal(1),
   id: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/),
   startedAt: z.iso.datetime(),
-  /** As somebody wrote them, and their commits. */
+  /** The revisions as given, and the commits they resolve to. */
   good: bisectionCommit.extend({ name: z.string() }),
   bad: bisectionCommit.extend({ name: z.string() }),
-  /** From the first behind GOOD to BAD, by first parents. */
+  /** First-parent commits after GOOD, up to and including BAD. */
   commits: z.array(bisectionCommit),
   metric: z.string().transform(currentName),
   /** The smallest change that matters, as a share. */
   margin: z.number().positive(),
-  /** Looks at a commit, in blocks; the last is all it gets. */
+  /** Block counts at which a commit is tested; the last is the maximum. */
   looks: z.array(z.number().int().positive()),
   seed: z.number().int().nonnegative(),
   /** Options of every run, named as in the harness. */
@@ -45,14 +45,14 @@ const bisection = z.object({
   /** In the order in which they were measured; BAD first. */
   steps: z.array(step),
   /**
-   * `found`: one commit. `range`: one of `suspects`. `no-difference`: GOOD and BAD are the same within the
-   * margin. `undecided`: whether they differ could not be told. `interrupted`: it can go on.
+   * `found`: one commit. `range`: one of `suspects`. `no-difference`: GOOD and BAD are equal within the margin.
+   * `undecided`: their comparison was inconclusive. `interrupted`: can be resumed.
    */
   outcome: z.enum(['found', 'range', 'no-difference', 'undecided', 'interrupted']),
   culprit: bisectionCommit.nullable(),
-  /** Where the step may be: the culprit alone, when it was found. */
+  /** Commits that may have caused the change; exactly one if the outcome is `found`. */
   suspects: z.array(bisectionCommit),
-  /** That the suspects are right: 1 less the chances of error of all verdicts. */
+  /** Confidence in `suspects`: 1 minus the summed error probabilities of all verdicts. */
   confidence: z.number().nullable(),
 })
 
@@ -64,7 +64,7 @@ export type ParsedBisection =
   | { readonly ok: true; readonly bisection: Bisection }
   | { readonly ok: false; readonly problem: string }
 
-/** One that is broken is a problem and not an exception. */
+/** Parses `bisection.json`. Invalid input is reported in the result, not thrown. */
 export function parseBisection(text: string): ParsedBisection {
   const stored = parseStored(text, bisection)
   return stored.ok ? { ok: true, bisection: stored.value } : stored

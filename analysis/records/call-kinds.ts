@@ -1,21 +1,21 @@
-/** What a system call does, by its name: how it is coloured, and whether its time can be waiting. */
+/** Classifies system calls by name, for colouring and for separating waiting from work. */
 
 export const CALL_KINDS = ['send', 'receive', 'wait', 'other'] as const
 
 export type CallKind = (typeof CALL_KINDS)[number]
 
-/** What a name says about a call. */
+/** Properties of a system call that follow from its name. */
 export type CallNature = {
   readonly kind: CallKind
   /** It returns bytes or datagrams that were sent or received. */
   readonly carries: boolean
-  /** It does so for sockets only. */
+  /** It operates only on sockets. */
   readonly isOfSockets: boolean
   /** It returns how many datagrams, not how many bytes. */
   readonly isBatch: boolean
-  /** It may sleep although it is there for something else. */
+  /** It may block, although waiting is not its purpose. */
   readonly mayBlock: boolean
-  /** Of those that wait for descriptors, 0 means that the time-out ended it. */
+  /** It waits for descriptors and returns 0 on timeout. */
   readonly isPoll: boolean
 }
 
@@ -80,7 +80,7 @@ const RECEIVES: ReadonlySet<string> = new Set([
   'preadv2',
 ])
 
-/** Besides those that send and receive. */
+/** Blocking calls other than sends and receives. */
 const MAY_BLOCK: ReadonlySet<string> = new Set(['accept', 'accept4', 'connect', 'fcntl', 'vfork'])
 
 export function natureOf(name: string): CallNature {

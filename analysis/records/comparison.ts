@@ -1,7 +1,6 @@
 /**
- * What a comparison of two builds is made of and what it says. This file owns the format in which sides
- * and comparisons go to disk. Changes are told as candidate ÷ base − 1, or as candidate − base in the
- * metric's unit where a quotient makes no sense (see `Scale`).
+ * The stored format of a comparison and its two sides. Changes are candidate ÷ base − 1, or candidate − base in
+ * the metric's unit if a ratio is undefined (see `Scale`).
  */
 import { z } from 'zod'
 import { currentName } from './former-names.ts'
@@ -9,10 +8,7 @@ import { parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
 import { warning } from './run-record.ts'
 
-/**
- * What a run was made under, by a stable key (`nodes`, `settings.probeIntervalS`), with the plain values of its
- * record. A key that is not there was not told.
- */
+/** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
 export type Circumstances = Readonly<Record<string, string | number | boolean>>
 
 /** One run's numbers. The run is the unit of every comparison: its samples are never pooled with another's. */
@@ -20,14 +16,14 @@ export type RunValues = {
   readonly id: string
   /** By metric id; null or absent: not measured. */
   readonly values: Readonly<Record<string, number | null>>
-  /** Of an interleaved measurement; runs of the two sides with the same number are a pair. */
+  /** Block number in an interleaved measurement. Base and candidate runs with the same number form a pair. */
   readonly block?: number
   readonly order?: 'first' | 'second'
   readonly startedAt: string | null
   readonly bareRttP50S: number | null
-  /** How many probes stand behind its shares. */
+  /** Number of probes that the run's rates are based on. */
   readonly probes?: number | null
-  /** Whether its working tree had changes that are in no commit. */
+  /** Whether the working tree had uncommitted changes. */
   readonly dirty?: boolean
   readonly circumstances?: Circumstances
   readonly methods?: MeasurementMethods
@@ -44,7 +40,7 @@ export type Side = { readonly label: string; readonly runs: readonly RunValues[]
 
 const metricId = z.string().transform(currentName)
 
-/** One of a closed set of names, or what it was called before. */
+/** An enum that also accepts former names. */
 function named<const T extends readonly string[]>(names: T) {
   return z.string().transform(currentName).pipe(z.enum(names))
 }
@@ -59,13 +55,13 @@ const compareOptions = z
     primary: z.array(metricId).readonly(),
     normalizeBy: named(['none', 'bare-rtt']),
     design: z.enum(['interleaved', 'recorded']),
-    /** The margin that this machine can tell from nothing, from a comparison of a build with itself. */
+    /** The smallest margin that this machine can resolve, from an A/A comparison. */
     noiseFloor: z.number().optional(),
-    /** Only where chance is needed: sign flips of more blocks than can be enumerated. */
+    /** Seeds the sign-flip test when there are too many blocks to enumerate. */
     seed: z.number(),
-    /** How many blocks were decided on beforehand; fewer measured is looking before the end. */
+    /** Number of blocks planned in advance, used to detect early stopping. */
     plannedBlocks: z.number().int().optional(),
-    /** Chance of a false claim, two-sided; 0.05. Less for those who look more than once. */
+    /** Two-sided significance level; 0.05 by default. Lower it for repeated testing. */
     alpha: z.number().optional(),
   })
   .readonly()
@@ -75,10 +71,10 @@ const spread = z
     /** Runs with a value. */
     runs: z.number(),
     median: z.number().nullable(),
-    /** The least and the greatest of the runs. */
+    /** Minimum and maximum over runs. */
     low: z.number().nullable(),
     high: z.number().nullable(),
-    /** One a run that has one, in the order of the runs. */
+    /** The values in run order, skipping runs without one. */
     values: z.array(z.number()).readonly(),
   })
   .readonly()
@@ -89,7 +85,7 @@ const metricComparison = z
   .object({
     metric: metricId,
     title: z.string(),
-    /** `bare round trips`: multiples of the machine's bare round trip. */
+    /** `bare-rtts`: multiples of the baseline RTT. */
     unit: named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number', 'bare-rtts']),
     better: z.enum(['lower', 'higher']),
     role: z.enum(['primary', 'exploratory']),
@@ -97,30 +93,27 @@ const metricComparison = z
     scale: z.enum(['ratio', 'difference']),
     /** The smallest change that matters, on that scale. On `ratio`, m means the factors 1 + m and 1 ÷ (1 + m). */
     margin: z.number(),
-    /** Each side by itself. Where it was measured in blocks, these medians say nothing of the change. */
+    /** Per-side summaries. In a paired design, the change is not derived from these medians. */
     base: spread,
     candidate: spread,
-    /**
-     * What the change lies between: the means over the runs that were compared, geometric ones on `ratio`. Null
-     * where a side has no value, and in files from before they were kept.
-     */
+    /** Means over the compared runs (geometric for `ratio`). Null if a side has no value, and in older files. */
     baseLevel: z.number().nullable().default(null),
     candidateLevel: z.number().nullable().default(null),
     change: z.number().nullable(),
-    /** Of the change, at 1 − alpha (95 %). */
+    /** Confidence interval of the change, at 1 − alpha (95 %). */
     interval: interval.nullable(),
-    /** That there is no change at all; by which test is in `test`. */
+    /** p-value for the null hypothesis of no change; `test` names the test. */
     p: z.number().nullable(),
     /** `sign-flip-sampled`: too many blocks to try all flips, so that p is a seeded estimate. */
     test: z.enum(['sign-flip', 'sign-flip-sampled', 'welch']),
-    /** After Holm, over the primary metrics; null for the others. */
+    /** Holm-adjusted p-value across the primary metrics; null for other metrics. */
     pAdjusted: z.number().nullable(),
-    /** False-discovery rate after Benjamini and Hochberg, over the exploratory metrics; null for primary ones. */
+    /** Benjamini-Hochberg false discovery rate across the exploratory metrics; null for primary metrics. */
     q: z.number().nullable(),
     verdict,
     /** Why a verdict is inconclusive, in words; null for the others. */
     reason: z.string().nullable(),
-    /** How many blocks in all would most likely (80 %) decide, if the spread stays as it is. */
+    /** Estimated total blocks needed for a verdict, at 80 % power and the observed variance. */
     blocksToDecide: z.number().nullable(),
     /** Change of each block, on the scale; empty where runs are not paired. */
     blocks: z.array(z.object({ block: z.number(), change: z.number() }).readonly()).readonly(),
@@ -132,7 +125,7 @@ const comparison = z
     base: z.string(),
     candidate: z.string(),
     options: compareOptions,
-    /** Of the primary metrics: the worst news there is. */
+    /** The worst verdict among the primary metrics. */
     verdict,
     metrics: z.array(metricComparison).readonly(),
     warnings: z.array(warning).readonly(),
@@ -145,7 +138,7 @@ export type MetricComparison = z.infer<typeof metricComparison>
 export type Scale = MetricComparison['scale']
 export type Comparison = z.infer<typeof comparison>
 export type CompareOptions = z.infer<typeof compareOptions> & {
-  /** What the metrics of these runs are, where they are not those of run records. */
+  /** Metric definitions, if they differ from those of run records. */
   readonly metrics?: readonly Quantity[]
 }
 
@@ -153,7 +146,7 @@ export type ParsedComparison =
   | { readonly ok: true; readonly comparison: Comparison }
   | { readonly ok: false; readonly problem: string }
 
-/** Reads a comparison as JSON. One that is broken is a problem and not an exception. */
+/** Parses a stored comparison. Invalid input is reported in the result, not thrown. */
 export function parseComparison(text: string): ParsedComparison {
   const stored = parseStored(text, comparison)
   return stored.ok ? { ok: true, comparison: stored.value } : stored

@@ -1,4 +1,4 @@
-/** Where and with what something was measured. */
+/** The machine, tools and commit of a measurement. */
 import { z } from 'zod'
 
 const count = z.number().int().nonnegative()
@@ -14,7 +14,7 @@ export const environment = z.object({
   governor: z.string().nullable(),
   clockSource: z.string().nullable(),
   virtualization: z.string().nullable(),
-  /** Runnable processes per minute when the run began, as in /proc/loadavg. */
+  /** One-minute load average at the start of the run. */
   loadAverage1m: z.number(),
   node: z.string(),
   v8: z.string(),

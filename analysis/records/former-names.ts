@@ -1,7 +1,4 @@
-/**
- * Names that were given up and still stand in what was stored, in scripts and in people's fingers: until
- * it was called the bare round trip, it was the floor.
- */
+/** Former names that stored files and scripts may still use. The baseline RTT was once called the floor. */
 
 const CURRENT: ReadonlyMap<string, string> = new Map([
   ['floor.p50', 'bareRtt.p50'],
@@ -10,7 +7,7 @@ const CURRENT: ReadonlyMap<string, string> = new Map([
   ['floors', 'bare-rtts'],
 ])
 
-/** What it is called now. */
+/** Maps a former name to its current name. */
 export function currentName(name: string): string {
   return CURRENT.get(name) ?? name
 }

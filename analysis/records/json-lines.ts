@@ -1,4 +1,4 @@
-/** Rows that are stored as JSON, one a line. */
+/** JSON Lines: one row per line. */
 import type { z } from 'zod'
 import { parseStored } from './parse-stored.ts'
 import { linesOf } from './text-lines.ts'

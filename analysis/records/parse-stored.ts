@@ -1,14 +1,14 @@
-/** Reads what was stored as JSON. What is broken, or of another version, is a problem in words and not an exception. */
+/** Parses stored JSON. Invalid input and unsupported versions are reported in the result, not thrown. */
 import type { z } from 'zod'
 
 export type Stored<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly problem: string }
 
-/** By version, what makes a document of that version one that the schema can read. */
+/** Functions that upgrade a document to the current schema, by source version. */
 export type Upgrades = Readonly<Record<number, z.ZodType>>
 
-/** With a `version`, that of the document is looked at first: another one explains all else that is wrong. */
+/** Checks `version` first, if given, because a mismatch explains any other validation error. */
 export function parseStored<T>(
   text: string,
   schema: z.ZodType<T>,
@@ -33,7 +33,7 @@ export function parseStored<T>(
   return { ok: false, problem: `${what}; this swimbench reads version ${version}` }
 }
 
-/** Nothing of ours comes near it, and what is much deeper could not be written again. */
+/** Far deeper than any valid document. Much deeper nesting could not be serialized again. */
 const DEPTH_MAX = 100
 
 function isDeep(value: unknown, depth = 0): boolean {

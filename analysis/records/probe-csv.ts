@@ -1,8 +1,7 @@
 /**
- * `probes.csv`: the probe cycles of a run, a line each, times in seconds with nine decimals and `rtt_s` empty
- * where the cycle timed out; where it ended `acked-indirect` that is the time until a relay's ack. Where lines
- * stand for several cycles, a column more says for how many. Reading never throws: a line it cannot read is a
- * problem with its number.
+ * `probes.csv`: one probe cycle per line, with times in seconds to nine decimals. `rtt_s` is empty after a
+ * timeout, and is the time to the relayed ack for `acked-indirect`. Sampled tables have an extra column with
+ * each row's weight. Parsing never throws; errors are returned with line numbers.
  */
 
 import { csvField, type LineProblem, secondsIn, TableReader } from './csv.ts'
@@ -13,14 +12,14 @@ export const PROBE_CSV_HEADER = 'agent,target,intended_s,sent_s,rtt_s,outcome'
 
 const WITH_CYCLES = `${PROBE_CSV_HEADER},cycles`
 
-/** Lines that are made at a time. */
+/** Rows formatted per chunk. */
 const CHUNK_ROWS = 10_000
 const WHOLE = /^\d+$/
-/** As many as a column holds. */
+/** The largest value that the column can hold. */
 const CYCLES_MAX = 2 ** 32 - 1
 const TIMED_OUT = PROBE_OUTCOMES.indexOf('timed-out')
 
-/** The whole text, in pieces. */
+/** Yields the CSV text in chunks. */
 export function* formatProbeTable(table: ProbeTable): Generator<string> {
   const names = table.addresses.map(csvField)
   const hasCycles = table.cycles.some((cycles) => cycles > 1)
@@ -41,19 +40,19 @@ export function* formatProbeTable(table: ProbeTable): Generator<string> {
 
 export type ParsedProbes = {
   readonly probes: ProbeTable
-  /** The first of them; `problemCount` says how many there were. */
+  /** The first few parse errors; `problemCount` is the total. */
   readonly problems: readonly LineProblem[]
   readonly problemCount: number
 }
 
-/** The whole text, or its pieces in order. */
+/** Parses `probes.csv` from a string or a sequence of chunks. */
 export function parseProbeTable(text: string | Iterable<string>): ParsedProbes {
   const parser = new ProbeTableParser()
   for (const chunk of typeof text === 'string' ? [text] : text) parser.push(chunk)
   return parser.end()
 }
 
-/** For readers that get their text piece by piece. */
+/** Streaming parser for `probes.csv`. */
 export class ProbeTableParser {
   readonly #builder = new ProbeTableBuilder()
   readonly #rows = new TableReader([PROBE_CSV_HEADER, WITH_CYCLES], (fields) => this.#row(fields))

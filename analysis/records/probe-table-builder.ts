@@ -33,7 +33,7 @@ export class ProbeTableBuilder {
     this.appendIndexed(agent, target, intendedAtS, sentAtS, answerS, outcome, cycles)
   }
 
-  /** The same without looking names up, for readers of a million rows. */
+  /** Appends a row by address index, which avoids name lookups in large tables. */
   appendIndexed(
     agent: number,
     target: number,
@@ -55,7 +55,7 @@ export class ProbeTableBuilder {
     this.#length = row + 1
   }
 
-  /** What has been appended so far. What comes later is not in it, though both share memory. */
+  /** A snapshot of the rows appended so far. It shares memory with the builder. */
   build(): ProbeTable {
     const length = this.#length
     return {

@@ -1,7 +1,6 @@
 /**
- * The probe cycles of a run, as columns: what the charts are drawn from. Times are seconds from the start of
- * the measured part. Missing acks are NaN. Every cycle is in it: as a row of its own or, in a long run, in a row
- * that stands for several with the same outcome.
+ * A run's probe cycles in columnar form. Times are seconds since the start of the measurement; missing acks are
+ * NaN. In a long run, one row may represent several cycles with the same outcome.
  */
 export type ProbeTable = {
   /** Names that `agent` and `target` index into. */
@@ -11,11 +10,11 @@ export type ProbeTable = {
   readonly target: Uint16Array | Uint32Array
   readonly intendedAtS: Float64Array
   readonly sentAtS: Float64Array
-  /** From the ping to the first ack, whichever way it came; NaN when the cycle timed out. See `rttOf`. */
+  /** Time from the ping to the first ack, direct or indirect; NaN after a timeout. See `rttOf`. */
   readonly answerS: Float64Array
   /** Index into `PROBE_OUTCOMES`. */
   readonly outcome: Uint8Array
-  /** How many cycles the row stands for. */
+  /** Number of cycles that the row represents. */
   readonly cycles: Uint32Array
 }
 
@@ -27,7 +26,7 @@ export const PROBE_OUTCOMES = ['acked', 'acked-indirect', 'timed-out'] as const
 
 export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number]
 
-/** A row by itself. */
+/** One row of a `ProbeTable`. */
 export type ProbeCycle = {
   readonly agent: string
   readonly target: string
@@ -51,12 +50,12 @@ export function cycleAt(table: ProbeTable, row: number): ProbeCycle {
   }
 }
 
-/** The round trip of a row; NaN where there is none, because no ack came or a relay had to help. */
+/** The RTT of a row; NaN without a direct ack. */
 export function rttOf({ outcome, answerS }: ProbeTable, row: number): number {
   return outcome[row] === ACKED ? (answerS[row] as number) : Number.NaN
 }
 
-/** The rows whose cycles ended like that, in order. */
+/** Indexes of the rows with the given outcome, in order. */
 export function rowsWith({ outcome }: ProbeTable, wanted: ProbeOutcome): number[] {
   const index = PROBE_OUTCOMES.indexOf(wanted)
   const rows: number[] = []
@@ -64,7 +63,7 @@ export function rowsWith({ outcome }: ProbeTable, wanted: ProbeOutcome): number[
   return rows
 }
 
-/** How many cycles ended like that. */
+/** Number of cycles with the given outcome. */
 export function cyclesWith(table: ProbeTable, wanted: ProbeOutcome): number {
   return rowsWith(table, wanted).reduce((sum, row) => sum + (table.cycles[row] as number), 0)
 }

@@ -1,14 +1,14 @@
-/** What a metric's numbers are, wherever they come from. */
+/** The definition of a metric, independent of its source. */
 export type Quantity = {
   readonly id: string
   readonly title: string
   readonly unit: 'seconds' | 'bytes' | 'share' | 'count' | 'per-second' | 'number'
   readonly better: 'lower' | 'higher'
   /**
-   * For metrics that are zero when all is well, of which no quotient can be made: they are compared by
-   * difference, and this is the smallest one that matters, in the unit and a run. Others: null.
+   * For metrics that are normally zero and are therefore compared by difference: the smallest relevant
+   * difference per run, in the metric's unit. Otherwise null.
    */
   readonly marginAbsolute: number | null
-  /** Whether it is made of the machine's round trip, so that dividing by the bare round trip means something. */
+  /** Whether the metric can be normalized by the baseline RTT. */
   readonly scalesWithBareRtt: boolean
 }

@@ -1,4 +1,4 @@
-/** What a run record says of round trips: their distribution, where their time went, and the bare one beside them. */
+/** The RTT fields of a run record: distribution, segments and baseline RTT. */
 import { z } from 'zod'
 
 const seconds = z.number()
@@ -10,7 +10,7 @@ export const distribution = z.object({
   count,
   min: seconds.nullable(),
   mean: seconds.nullable(),
-  /** Percentiles are null where too few samples stand behind them. */
+  /** Percentiles with too few samples are null. */
   p50: seconds.nullable(),
   p90: seconds.nullable(),
   p95: seconds.nullable(),
@@ -31,22 +31,22 @@ export const distribution = z.object({
 })
 
 /**
- * Where the round trip of a directly acked probe cycle went, for cycles both of whose ends are known to
- * this host's clock. One distribution per segment; the segments of a cycle sum to its RTT.
+ * RTT breakdown of directly acked cycles whose prober and peer share a clock. There is one distribution per
+ * segment; a cycle's segments sum to its RTT.
  */
 export const segments = z.object({
   /** Cycles that could be split. */
   cycles: count,
-  /** Directly acked cycles that could not: an end is unknown. */
+  /** Directly acked cycles that lack timestamps from one side. */
   unsplit: count,
   parts: z.object({
-    /** The ping's send call, until the datagram lies in the peer's kernel. */
+    /** From the ping's send call until the datagram reaches the peer's kernel. */
     send: distribution,
     /** Until the peer's thread is awake. */
     peerWakeUp: distribution,
     /** Until the peer makes the send call of its ack. */
     peerHandling: distribution,
-    /** That send call, until the ack lies in the prober's kernel. */
+    /** From the ack's send call until it reaches the prober's kernel. */
     reply: distribution,
     /** Until the prober's thread is awake. */
     wakeUp: distribution,
@@ -56,20 +56,20 @@ export const segments = z.object({
 })
 
 /**
- * How a slow cycle differs from the others: each part of it less that part's median over the run, so
- * that a part that was shorter than usual is negative. Ours, the peer's and the wire's sum to the excess.
+ * Each segment of a slow cycle minus that segment's median over the run; negative if it was faster. `oursS`,
+ * `peerS` and `wireS` sum to the excess.
  */
 export const blame = z.object({
-  /** How late we sent it; no part of the RTT. */
+  /** Scheduling lag of the ping; not part of the RTT. */
   lagS: seconds,
   excessS: seconds,
-  /** Our thread: waking up for the ack, and receiving it. */
+  /** The prober's thread: waking up and receiving the ack. */
   oursS: seconds,
   /** The peer's thread: waking up for the ping, and until it replied. */
   peerS: seconds,
-  /** Both send calls, each until its datagram lay in the other's kernel: the network's part, on one host done by the sender. */
+  /** Network time: both send calls, each until its datagram reached the other kernel. */
   wireS: seconds,
-  /** The same by segment. */
+  /** The excess per segment. */
   segments: z.object({
     send: seconds,
     peerWakeUp: seconds,
@@ -81,11 +81,11 @@ export const blame = z.object({
 })
 
 /**
- * The round trip of this machine with the same system calls and no protocol, between two processes,
- * right before and right after the run.
+ * Baseline RTT: a UDP echo between two processes, with the same system calls and no protocol, measured just
+ * before and after the run.
  */
 export const bareRtt = z.object({
-  /** Between one round trip and the next. */
+  /** Interval between echoes. */
   gapS: seconds,
   before: distribution.nullable(),
   after: distribution.nullable(),

@@ -1,11 +1,10 @@
 /**
- * The run record: what a run leaves for analysis, as it stands on disk in `results/<run id>/record.json`.
- * This file owns the format: its type, its version, its validation. Durations are seconds and sizes
- * bytes; times ending in `AtS` count from the moment the measured part of the run began. What was not
- * measured, or what an implementation does not tell, is null and never zero.
+ * The type, version and validation of `results/<run id>/record.json`. Durations are in seconds and sizes in
+ * bytes. Fields ending in `AtS` count from the start of the measurement. A value that was not measured or
+ * reported is null, never zero.
  *
- * What is added later gets a default, so that records without it stay readable. The version rises only
- * when something that is there changes its name or meaning.
+ * New fields need a default so that older records stay readable. The version increases only when an existing
+ * field changes its name or meaning.
  */
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
@@ -19,27 +18,27 @@ export const SCHEMA_VERSION = 2
 
 const seconds = z.number()
 const count = z.number().int().nonnegative()
-/** Of something that not every implementation tells. */
+/** A count that not every implementation reports. */
 const toldCount = count.nullable()
 const address = z.string()
-/** Far more than anybody has simulated: what theory says of a crash is worked out member by member. */
+/** Bounds the cost of the detection model, which iterates over members. */
 const NODES_MAX = 10_000_000
 
 const pauses = z.object({
   count,
   totalS: seconds,
-  /** Since the agents' start, which is the worst part of their lives. */
+  /** Longest pause since the agents started, including startup. */
   maxS: seconds.nullable(),
   /**
-   * The longest that is known to lie in the measured part: longer than any before it in its process. A
-   * process that was started meanwhile has no say, since its longest is most likely of its start.
+   * Longest pause known to fall within the measurement, because it exceeded the process's earlier maximum.
+   * Excludes processes started during the measurement, whose maximum is probably from startup.
    */
   measuredMaxS: seconds.nullable(),
 })
 
-/** What the agents' runtime did in the measured part, over all processes. */
+/** Runtime pauses during the measurement, over all agent processes. */
 const runtime = z.object({
-  /** How long what the protocol thread handed over waited for the telemetry thread's event loop. */
+  /** Time that protocol events waited for the telemetry thread's event loop. */
   telemetryDelay: pauses,
   /** Garbage-collection pauses by thread. */
   gc: z.object({ protocol: pauses, telemetry: pauses }),
@@ -54,24 +53,21 @@ const probeCounts = z.object({
   /** Answered through a relay, when the target itself did not answer in time. */
   ackedIndirect: toldCount,
   timedOut: toldCount,
-  /** Still open when the measured part ended. */
+  /** Still pending when the measurement ended. */
   inFlight: toldCount,
-  /** Acks that came after their cycle was given up; those cycles count as timed out. */
+  /** Acks that arrived after their cycle ended; those cycles count as timed out. */
   late: toldCount,
 })
 
 const status = z.enum(['alive', 'suspect', 'dead', 'left', 'reaped'])
 
-/**
- * One member that was gone, and how the survivors learned of it. `firstSuspectS`, `firstDeadS` and
- * `allDeadS` count from `goneAtS`.
- */
+/** Detection of one crash. `firstSuspectS`, `firstDeadS` and `allDeadS` count from `goneAtS`. */
 const detection = z.object({
   member: address,
   goneAtS: seconds,
   firstSuspectS: seconds.nullable(),
   firstDeadS: seconds.nullable(),
-  /** The last survivor's verdict; null when not all of them came to it. */
+  /** Full detection time; null if some survivor never declared the member dead. */
   allDeadS: seconds.nullable(),
   survivors: count,
   detectedBy: count,
@@ -81,10 +77,10 @@ const detection = z.object({
   rejoinedAtS: seconds.nullable(),
 })
 
-/** The same for a member that ran all the time; it may be back before anybody can know that it was away. */
+/** Detection of a paused or isolated member, which may return before it is suspected. */
 const interruption = detection.extend({ kind: z.enum(['pause', 'cut']) })
 
-/** A healthy member was accused: by whom, and how it ended. */
+/** A false positive: the suspected member, the reporter and the outcome. */
 const accusation = z.object({
   member: address,
   by: address,
@@ -95,23 +91,20 @@ const accusation = z.object({
 
 const traffic = z.object({ count, bytes: count })
 
-/** What packets tell and members cannot. */
+/** Statistics derived from observed packets. */
 const witnessed = z.object({
-  /** How long members took to answer a ping: from when it was there until their answer was sent. */
+  /** Ping response time: from the ping's arrival until the ack was sent. */
   answerTime: distribution,
-  /**
-   * How old news about a member was when another one first heard it, counted from when anybody first sent it, by
-   * what it says of that member.
-   */
+  /** Dissemination time by member state: from an update's first transmission until each member first received it. */
   newsAge: z.object({
     alive: distribution,
     suspect: distribution,
     dead: distribution,
     left: distribution,
   }),
-  /** Probe cycles that were answered through a stream, when datagrams had failed; among `ackedIndirect`. */
+  /** Cycles acknowledged by the TCP fallback; included in `ackedIndirect`. */
   ackedByStream: count,
-  /** Datagrams that could not be read, or not all of them, by reason. */
+  /** Datagrams that could not be fully decoded, by reason. */
   unread: z.record(z.string(), count),
 })
 
@@ -129,9 +122,9 @@ const spanSummary = z.object({
 
 const agentRecord = z.object({
   agent: address,
-  /** Of its process; null for members that are none. */
+  /** Null for members without a process. */
   pid: toldCount,
-  /** `stopped`: ended by the harness in order; `killed`: by a fault; `died`: by itself. */
+  /** `stopped`: shut down by the harness. `killed`: ended by an injected fault. `died`: exited unexpectedly. */
   outcome: z.enum(['stopped', 'killed', 'died']),
   exit: z
     .object({ code: z.number().int().nullable(), signal: z.string().nullable(), atS: seconds })
@@ -141,16 +134,16 @@ const agentRecord = z.object({
   probes: probeCounts,
   messages: z
     .object({
-      /** By kind. */
+      /** Traffic by message type. */
       sent: z.record(z.string(), traffic),
       received: z.record(z.string(), traffic),
-      /** Datagrams and streams that were no messages, by reason. */
+      /** Invalid datagrams and streams, by reason. */
       malformed: z.record(z.string(), count),
       /** Failed sends, by error code. */
       sendErrors: z.record(z.string(), count).exactOptional(),
     })
     .nullable(),
-  /** Of the agent's process; agents that share a process show the same. Cores: 1 is one core kept busy. */
+  /** CPU use of the agent's process, where 1 is one busy core. Agents that share a process have the same value. */
   cpuCores: z.number().nullable(),
   rssBytes: count.nullable(),
   selfRefutations: toldCount,
@@ -163,20 +156,20 @@ export const warning = z.object({
   /** Stable, kebab-case. */
   code: z.string(),
   message: z.string(),
-  /** What the reader can do about it. */
+  /** Suggested remedy. */
   advice: z.string().nullable(),
 })
 
-/** What the run was to reach, and whether it did. */
+/** A pass/fail threshold and its result. */
 const threshold = z.object({
   /** As it was written: `rtt.p99<1ms`. */
   text: z.string(),
-  /** Of analysis/figures/comparison/metrics.ts. */
+  /** A metric id from analysis/figures/comparison/metrics.ts. */
   metric: z.string(),
   unit: z.enum(['seconds', 'bytes', 'share', 'count', 'per-second', 'number']),
   operator: z.enum(['<', '<=', '>', '>=', '==', '!=']),
   limit: z.number(),
-  /** Null where the run has no such number; then the threshold is missed. */
+  /** Null if the run lacks the metric, which fails the threshold. */
   value: z.number().nullable(),
   /** Why there is no value; null where there is one. */
   reason: z.string().nullable(),
@@ -184,38 +177,38 @@ const threshold = z.object({
 })
 
 /**
- * What a cluster can be made of: processes on this machine that talk over loopback, processes whose every
- * packet the harness carries, the protocol alone on virtual time, processes on many hosts.
+ * Cluster backends: local processes on loopback, local processes on a virtual network, a simulation on virtual
+ * time, and processes on several hosts.
  */
 const WORLDS = ['local', 'virtual-network', 'simulated', 'hosts'] as const
 
 const networkUse = z.object({
   packets: count,
   bytes: count,
-  /** By what was done to packets on purpose. */
+  /** Packets dropped by fault injection. */
   lost: count,
   delayed: count,
-  /** Lost because more came than it could carry. */
+  /** Packets dropped because the virtual switch was overloaded. */
   overrun: count,
-  /** Of the process that carries them. */
+  /** CPU time of the virtual switch. */
   cpuS: seconds,
-  /** How long it held a packet beyond what it was asked for; null when it carried none. */
+  /** Forwarding delay beyond the injected delay; null if there were no packets. */
   held: z.object({ p50S: seconds, p99S: seconds, maxS: seconds }).nullable(),
-  /** Whether it was too slow for its figures to be those of the members. */
+  /** Whether the switch was slow enough to distort the results. */
   fellBehind: z.boolean(),
 })
 
 /** A host on which members ran. */
 const host = z.object({
   name: z.string(),
-  /** At which the others found it. */
+  /** The address at which other hosts reached it. */
   address,
-  /** Those that ran there; in a virtual network they have addresses of their own. */
+  /** Members on this host. In a virtual network they have their own addresses. */
   members: z.array(address),
   environment,
-  /** Times of its members are those of our clock, give or take this. */
+  /** Maximum error of this host's timestamps relative to the harness clock. */
   clockBoundS: seconds,
-  /** When it was last heard of; null when it was there until the end. */
+  /** Time of the last contact with a lost host; null if it stayed reachable. */
   lostAtS: seconds.nullable(),
 })
 
@@ -224,36 +217,39 @@ const runRecord = z.object({
   id: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/),
   outcome: z.enum(['complete', 'interrupted', 'failed']),
   startedAt: z.iso.datetime(),
-  /** Of the measured part. */
+  /** Duration of the measurement. */
   durationS: seconds,
   seed: count,
-  /** What the cluster was made of; see WORLDS. */
+  /** The cluster backend; see WORLDS. */
   world: z.enum(WORLDS),
   /** Null where members ran on this machine alone. */
   hosts: z.array(host).nullable().default(null),
-  /** Of a virtual network: what it carried in the measured part, and what that cost. */
+  /** Traffic and overhead of the virtual network during the measurement. */
   network: networkUse.nullable().default(null),
-  /** Null where nobody saw the packets of the measured part, or could read them. */
+  /** Null if packets were not observed or could not be decoded. */
   witnessed: witnessed.nullable().default(null),
-  /** The program whose instances were its members. */
+  /** The implementation under test. */
   implementation: z.object({
     name: z.string(),
     version: z.string().nullable(),
-    /** What carried its datagrams. */
+    /** The datagram transport. */
     transport: z.string().nullable(),
     /**
-     * What was in force, in base units: names in `Ms` become names in `S`. What means the same as a knob
-     * of ours has its name; what an implementation does not tell is not there.
+     * Effective settings in base units (`…Ms` becomes `…S`), under swimbench's names where equivalent.
+     * Unreported settings are absent.
      */
     settings: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])),
-    /** Those of them that nobody asked for: another commit may have others, and then that is what it changed. */
+    /**
+     * Settings left at the implementation's defaults. A difference in these between commits is part of the
+     * change under test.
+     */
     ownDefaults: z.array(z.string()).default([]),
-    /** How long one lasts in a cluster of this size: when all who can confirm it have, and when nobody has. */
+    /** Suspicion timeout at this cluster size: with all confirmations, and with none. */
     suspicion: z.object({ leastS: seconds, mostS: seconds }).nullable().default(null),
   }),
   commit,
   environment,
-  /** What stood between the agents and the bare machine while they were measured. */
+  /** Instrumentation that was active during the measurement. */
   measuredUnder: z.object({
     spans: z.boolean(),
     contextOnWire: z.boolean(),
@@ -267,33 +263,30 @@ const runRecord = z.object({
   }),
   config: z.object({
     scenario: z.string(),
-    /** What the scenario itself was asked for, in base units: `{ "crashes": 3 }`. */
+    /** Scenario options, in base units: `{ "crashes": 3 }`. */
     scenarioOptions: z.record(z.string(), z.union([z.number(), z.boolean(), z.string()])),
     nodes: count.max(NODES_MAX),
     agentsPerProcess: count,
     requestedDurationS: seconds,
     warmupS: seconds,
-    /** Null where the implementation has its own settings only. */
+    /** Null if the implementation ran without a preset. */
     preset: z.string().nullable(),
   }),
   /** From the first start until every agent saw every other alive; null when that did not happen. */
   convergenceS: seconds.nullable(),
-  /** Of direct acks alone. Segments are null where no cycle could be split. */
+  /** Covers direct acks only. `segments` is null if no cycle could be split. */
   rtt: distribution.extend({ segments: segments.nullable() }).nullable(),
-  /**
-   * How long it took from the ping until an ack came through a relay: an answer, and no round trip. Null
-   * also where these were not told apart from round trips.
-   */
+  /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */
   relayed: distribution.nullable(),
   bareRtt: bareRtt.nullable(),
   runtime: runtime.nullable(),
   lag: distribution.nullable(),
   probes: probeCounts,
-  /** How each crash was noticed. */
+  /** One entry per crash. */
   detection: z.array(detection),
   /** Members that were paused, or cut off from the largest part of the cluster. */
   interruptions: z.array(interruption).default([]),
-  /** Null where the members did not tell what they thought of each other. */
+  /** Null if the members did not report state changes. */
   falsePositives: z.object({ suspicions: toldCount, deaths: toldCount }),
   accusations: z.array(accusation),
   messages: z
@@ -308,11 +301,11 @@ const runRecord = z.object({
     /** Mean over agents: process CPU time / wall time / agents in the process. */
     perAgent: z.number().nullable(),
   }),
-  /** CPU time of the whole machine in the measured part, over all cores; null where nobody tells. */
+  /** CPU time of the whole machine during the measurement, over all cores; null if unavailable. */
   machineCpu: z
     .object({
       usedS: seconds,
-      /** Somebody wanted to run, and the host of this virtual machine ran something else. */
+      /** CPU steal time. */
       stolenS: seconds,
     })
     .nullable()
@@ -335,31 +328,28 @@ const runRecord = z.object({
       agent: address,
       target: address,
       atS: seconds,
-      /** From the ping to the first ack, whichever way it came; null when none did. */
+      /** Time from the ping to the first ack, direct or indirect; null without an ack. */
       answerS: seconds.nullable(),
       outcome: z.enum(PROBE_OUTCOMES),
-      /** Null, and without spans, where none were received. */
+      /** Null if no spans were received. */
       traceId: z.string().nullable(),
       spans: z.array(spanSummary),
       /** Null where the cycle could not be split. */
       blame: blame.nullable(),
     }),
   ),
-  /**
-   * How large its members took the cluster to be, themselves included, whenever that changed; null where they did not
-   * tell.
-   */
+  /** Cluster sizes reported by members (including themselves), at each change; null if not reported. */
   sizes: z
     .array(z.object({ atS: seconds, least: count, median: count, most: count }))
     .nullable()
     .default(null),
-  /** In the order in which they began. */
+  /** Injected faults, ordered by start time. */
   faults: z.array(fault),
   thresholds: z.array(threshold),
   warnings: z.array(warning).transform(withoutFewSamples),
 })
 
-/** Earlier records warn of percentiles that have too few samples. Reports say so where the percentile would stand. */
+/** Drops older records' warnings about too few samples. Reports show this beside the percentile instead. */
 function withoutFewSamples(warnings: readonly z.infer<typeof warning>[]) {
   return warnings.filter(({ code }) => code !== 'few-samples')
 }
@@ -384,7 +374,10 @@ export type ParsedRecord =
   | { readonly ok: true; readonly record: RunRecord }
   | { readonly ok: false; readonly problem: string }
 
-/** Reads `record.json`, also one of format 1. One that is broken, or of another version, is a problem and not an exception. */
+/**
+ * Parses `record.json`, including format 1. Invalid input and unsupported versions are reported in the result,
+ * not thrown.
+ */
 export function parseRunRecord(text: string): ParsedRecord {
   const stored = parseStored(text, runRecord, SCHEMA_VERSION, { 1: fromFormat1 })
   return stored.ok ? { ok: true, record: stored.value } : stored

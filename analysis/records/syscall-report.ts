@@ -1,8 +1,6 @@
 /**
- * What a capture of system calls says, as plain data: what is stored with the record of the capture
- * and what every report of it is drawn from. This file owns the format. Durations are seconds and
- * sizes bytes; what the capture does not say is null. Everything here is as the tool saw it: a
- * tool that stops the process for every call makes every call longer.
+ * The stored summary of a system call trace, from which its reports are built. Durations are in seconds and
+ * sizes in bytes; unknown values are null. Durations include the tracing tool's overhead.
  */
 import { z } from 'zod'
 import { CALL_KINDS } from './call-kinds.ts'
@@ -29,20 +27,20 @@ const bySyscall = z.object({
   name: z.string(),
   kind: z.enum(CALL_KINDS),
   calls: count,
-  /** How many failed with which error. */
+  /** Failure counts by error name. */
   errors: z.record(z.string(), count),
-  /** Of calls whose duration is known, waiting included. */
+  /** Covers calls with a known duration, including time spent waiting. */
   timing,
   /** The part of `timing.totalS` that was waiting. */
   waitS: seconds,
-  /** Of the working time of all calls. */
+  /** Share of the non-waiting time of all calls. */
   timeShare: z.number().nullable(),
   /** Bins that double in width, without empty ones at either end. */
   histogram: z.array(z.object({ fromS: seconds, toS: seconds, count })),
 })
 
 const thread = z.object({
-  /** 0 when the capture does not say. */
+  /** 0 if unknown. */
   tid: count,
   name: z.string().nullable(),
   calls: count,
@@ -62,7 +60,7 @@ const wait = z.object({
   toS: seconds.nullable(),
   calls: count,
   totalS: seconds,
-  /** Polls that returned nothing: their own time-out ended them. */
+  /** Polls that timed out without an event. */
   timedOut: count,
 })
 
@@ -70,7 +68,7 @@ const traffic = z.object({ calls: count, datagrams: count, bytes: count })
 
 const descriptor = z.object({
   fd: z.number().int(),
-  /** `UDP:[127.0.0.1:9000]`; empty when the capture does not say. */
+  /** `UDP:[127.0.0.1:9000]`; empty if unknown. */
   what: z.string(),
   calls: count,
   errors: count,
@@ -81,15 +79,15 @@ const descriptor = z.object({
 const peer = z.object({ address: z.string(), sent: traffic, received: traffic })
 
 const bar = z.object({
-  /** Index into `threads` of the moment. */
+  /** Index into the interval's `threads`. */
   thread: count,
   name: z.string(),
   kind: z.enum(CALL_KINDS),
-  /** From the beginning of the moment; negative for a call that began before it. */
+  /** Relative to the start of the interval; negative for a call that began earlier. */
   startS: seconds,
   durationS: seconds,
   isWait: z.boolean(),
-  /** What it carried: `ping #42 to 127.0.0.1:9001`; empty for most. */
+  /** The decoded message, if any: `ping #42 to 127.0.0.1:9001`. */
   text: z.string(),
 })
 
@@ -97,9 +95,9 @@ const moment = z.object({
   /** From the first call of the capture. */
   atS: seconds,
   lengthS: seconds,
-  /** Calls that ended in it and were no waits. */
+  /** Non-waiting calls that ended in the interval. */
   calls: count,
-  /** Calls that are not among `bars`, since there is no room for them. */
+  /** Calls omitted from `bars` because of its size limit. */
   left: count,
   threads: z.array(z.object({ tid: count, name: z.string().nullable() })),
   bars: z.array(bar),
@@ -109,7 +107,7 @@ const moment = z.object({
 const cycleCall = z.object({ name: z.string(), calls: z.number(), workS: seconds, waitS: seconds })
 
 const protocol = z.object({
-  /** Messages by what they are and where they went. */
+  /** Messages by type and direction. */
   messages: z.array(
     z.object({
       kind: z.string(),
@@ -118,34 +116,34 @@ const protocol = z.object({
       bytes: count,
     }),
   ),
-  /** Datagrams that are no message we know. */
+  /** Datagrams that could not be decoded. */
   undecoded: count,
-  /** Messages of a socket to itself: the agent's rehearsals. They are in no figure below. */
+  /** Cache-warming messages from a socket to itself; excluded from the metrics below. */
   toItself: count,
   cycles: z.object({
     pings: count,
     answered: count,
-    /** Still young when the capture ended. */
+    /** Still pending when the capture ended. */
     open: count,
-    /** Acked by somebody else than who was pinged. */
+    /** Acked by a member other than the target. */
     relayed: count,
     unanswered: count,
     /** Acks whose ping is not in the capture. */
     stray: count,
-    /** Mean over answered cycles. A call that fell into several of them counts as a part in each. */
+    /** Mean over answered cycles. A call during overlapping cycles is divided among them. */
     callsPerCycle: z.number().nullable(),
     byCall: z.array(cycleCall),
-    /** Time in calls that were no waits, per cycle. */
+    /** Time in non-waiting calls, per cycle. */
     work: timing,
     /** From the start of the ping's send call to the end of the call that received the ack. */
     rtt: timing,
-    /** Cycles of which the agent told its own RTT. */
+    /** Cycles for which the agent also reported an RTT. */
     reported: z
       .object({
         joined: count,
         agentP50S: seconds.nullable(),
         boundaryP50S: seconds.nullable(),
-        /** Mean of the agent's RTT less the boundary's, cycle by cycle. */
+        /** Mean per-cycle difference: the agent's RTT minus the RTT from system calls. */
         meanDifferenceS: seconds,
       })
       .nullable(),
@@ -171,9 +169,9 @@ export const syscallReport = z.object({
   callsPerSecond: z.number().nullable(),
   workS: seconds,
   waitS: seconds,
-  /** Whether calls came in order of time: without it, what crosses threads is not joined. */
+  /** Whether calls were in time order. If not, they are not correlated across threads. */
   inOrder: z.boolean(),
-  /** What every line was; null when the calls did not come from lines. */
+  /** Line counts by type; null if the input was not text. */
   lines: z
     .object({
       lines: count,
@@ -185,18 +183,18 @@ export const syscallReport = z.object({
       unrecognized: count,
     })
     .nullable(),
-  /** The first few, as they are. */
+  /** The first few unrecognized lines, unescaped. */
   unrecognized: z.array(z.object({ line: count, text: z.string() })),
-  /** Calls of which the capture never tells the end. */
+  /** Calls that started but did not finish within the capture. */
   unfinished: count,
-  /** Calls that the tool says it had no room for. */
+  /** Calls that the tool reports as dropped. */
   lost: count,
   /** Most working time first. */
   bySyscall: z.array(bySyscall),
   threads: z.array(thread),
   waits: z.array(wait),
   wakeUps: count,
-  /** Of the threads that receive datagrams. */
+  /** Covers the threads that receive datagrams. */
   wakeUpsPerDatagram: z.number().nullable(),
   /** Receiving calls, and those that found nothing to receive. */
   receives: z.object({ calls: count, nothing: count }),
@@ -204,12 +202,12 @@ export const syscallReport = z.object({
   received: traffic,
   descriptors: z.array(descriptor),
   peers: z.array(peer),
-  /** Null where nothing decodes. */
+  /** Null if no message could be decoded. */
   protocol: protocol.nullable(),
-  /** RTTs guessed from who was sent to and heard from next; only where nothing decodes. */
+  /** RTTs estimated by pairing each send with the next receive from that peer; only if no message could be decoded. */
   inferred: inferred.nullable(),
   busiest: moment.nullable(),
-  /** What there was no room to keep apart, in calls (for peers: datagrams). */
+  /** Calls (for peers: datagrams) not itemized because of size limits. */
   rest: z.object({ syscalls: count, threads: count, descriptors: count, peers: count }),
 })
 

@@ -1,12 +1,12 @@
-/** Text that comes in pieces → lines, in time that grows as the text does. */
+/** Splits chunked text into lines in linear time. */
 
-/** Of a longer line only the beginning is kept. Nobody writes one, and regular expressions give up on it. */
+/** Longer lines are truncated, because regular expressions can fail on them. */
 const LINE_CHARS_MAX = 2 ** 20
 
 export class TextLines {
   #rest = ''
 
-  /** The lines that end in this piece. */
+  /** Returns the lines completed by this chunk. */
   push(text: string): string[] {
     const lines = text.split('\n')
     lines[0] = this.#rest.length > LINE_CHARS_MAX ? this.#rest : this.#rest + lines[0]
@@ -22,7 +22,7 @@ export class TextLines {
   }
 }
 
-/** The lines of a whole text, without their ends on any system. */
+/** Splits text into lines, without line endings. */
 export function linesOf(text: string): string[] {
   const lines = new TextLines()
   const whole = [...lines.push(text), ...lines.end()]

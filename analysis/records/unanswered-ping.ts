@@ -1,14 +1,14 @@
 /**
- * A ping that had no answer in time, with what became of every packet that it took. Only who sees all packets can tell.
- * `unanswered.jsonl` has one a line.
+ * A ping that was not acknowledged in time, with the outcome of each related packet. Requires visibility of all
+ * packets. `unanswered.jsonl` has one per line.
  */
 import { z } from 'zod'
 import { type ParsedRows, parseJsonLines } from './json-lines.ts'
 
 const hop = z.object({
-  /** In seconds, as all times of a run. */
+  /** Seconds since the start of the measurement. */
   sentAtS: z.number(),
-  /** Null: it was lost on its way. */
+  /** Null if the packet was lost. */
   arrivedAtS: z.number().nullable(),
 })
 
@@ -16,17 +16,17 @@ const unansweredPing = z.object({
   agent: z.string(),
   target: z.string(),
   ping: hop,
-  /** The target's, which came too late or never; null where it sent none. */
+  /** The target's late or lost ack; null if it sent none. */
   answer: hop.nullable(),
-  /** Who was asked to ping the target as well. */
+  /** Members asked to probe the target indirectly. */
   relays: z.array(
     z.object({
       relay: z.string(),
       request: hop,
-      /** The relay's own, and what the target said to it. */
+      /** The relay's ping and the target's ack to it. */
       ping: hop.nullable(),
       answer: hop.nullable(),
-      /** What the relay said in the end. */
+      /** The relay's final ack or nack. */
       word: hop.extend({ kind: z.enum(['ack', 'nack']) }).nullable(),
     }),
   ),

@@ -1,13 +1,13 @@
-/** Who thought what of whom, and when: the transitions of every agent's member list. */
+/** A state change in one agent's member list. */
 import type { MemberStatus } from './run-record.ts'
 
 export type ViewChange = {
-  /** From the start of the measured part; negative before it. */
+  /** Seconds since the start of the measurement; negative before it. */
   readonly atS: number
   readonly agent: string
   readonly member: string
   readonly status: MemberStatus
-  /** Null where the implementation does not tell it, as `why`. */
+  /** Null if not reported. The same applies to `why`. */
   readonly incarnation: number | null
   readonly why: string | null
   readonly by: string | null

@@ -1,4 +1,4 @@
-/** `views.csv`: every change of an agent's mind about a member, a line each. Reading never throws. */
+/** `views.csv`: one member state change per line. Parsing never throws. */
 
 import { csvField, type LineProblem, secondsIn, TableReader } from './csv.ts'
 import type { MemberStatus } from './run-record.ts'
@@ -22,7 +22,7 @@ export function formatViewChanges(changes: readonly ViewChange[]): string {
 
 export type ParsedViews = {
   readonly changes: readonly ViewChange[]
-  /** The first of them; `problemCount` says how many there were. */
+  /** The first few parse errors; `problemCount` is the total. */
   readonly problems: readonly LineProblem[]
   readonly problemCount: number
 }
@@ -39,7 +39,7 @@ export function parseViewChanges(text: string | Iterable<string>): ParsedViews {
   return { changes, ...rows.end() }
 }
 
-/** The change, or why there is none. */
+/** Returns the change or an error message. */
 function parseChange(fields: readonly string[]): ViewChange | string {
   const [time = '', agent = '', member = '', status = '', incarnation = '', why = '', by = ''] =
     fields

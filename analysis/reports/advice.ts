@@ -24,7 +24,7 @@ import {
   warningsOf,
 } from './document.ts'
 
-/** Told before anything is tried. */
+/** Describes the search order; printed before the search starts. */
 export const ADVICE_RULE =
   'The search tries the memberlist and Serf presets (wan, lan, local), then probe intervals from 5s down to 100ms, each with suspicion timeouts from long to short. It skips settings that cannot meet the detection time. The first configuration that meets both targets is recommended: presets need no tuning, and each later configuration sends more messages or has more false positives'
 
@@ -71,7 +71,7 @@ export function adviceOf(
   }
 }
 
-/** In a line, as soon as it is known. */
+/** A one-line progress message with a configuration's result. */
 export function standingText(point: MeasuredPoint, wish: Wish): string {
   return `${point.name}: ${STANDINGS[triedOf(point, wish).standing].text}`
 }

@@ -22,7 +22,7 @@ import {
   warningsOf,
 } from './document.ts'
 
-/** What was measured, as `overhead --json` has it. */
+/** The result that `overhead --json` prints. */
 export type Overhead = {
   readonly outcome: 'complete' | 'interrupted'
   readonly seed: number

@@ -1,7 +1,4 @@
-/**
- * Texts that pages carry inside, for they may fetch nothing. Whoever writes a page reads them first:
- * analysis reads no files.
- */
+/** Scripts embedded in self-contained pages. The caller loads them, since analysis does not read files. */
 export type PageAssets = {
   /** The library that draws charts. */
   readonly echarts: string

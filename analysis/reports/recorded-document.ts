@@ -26,18 +26,18 @@ export type Recorded = {
     readonly startedAt: string
     readonly command: string
     readonly page?: string | undefined
-    /** Runs that are finished, of those that are planned. */
+    /** Number of planned runs that have finished. */
     readonly finished: number
     readonly planned: number
   }[]
-  /** They do not say when they were made. */
+  /** Comparisons do not store their own creation time. */
   readonly comparisons: readonly (Filed<Comparison> & {
     readonly startedAt: string
     readonly id?: string
   })[]
 }
 
-/** `where` is the folder that was looked in. */
+/** Lists stored results. `where` is the directory that was searched. */
 export function recordedDocument(recorded: Recorded, where: string): Document {
   const { runs, captures, comparisons, surveys } = recorded
   const counts = presentOf([

@@ -29,14 +29,14 @@ const FIGURE_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
 /** What a terminal keeps where there is little room, most important first. */
 const BY_WEIGHT: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
 
-/** At least one point with a run. */
+/** The report of a sweep. At least one configuration must have a run. */
 export function surveyDocument(survey: {
   readonly command: 'simulate' | 'compare'
   readonly id: string
   readonly points: readonly SurveyPoint[]
-  /** What settings were looked for. */
+  /** The targets, if the sweep searched for settings. */
   readonly wish?: Wish | undefined
-  /** How many runs there are to be, where somebody has interrupted it. */
+  /** Number of planned runs, if the sweep was interrupted. */
   readonly planned?: number | undefined
 }): Document {
   const points = measuredPoints(survey.points)
@@ -76,7 +76,7 @@ export function surveyDocument(survey: {
   }
 }
 
-/** What the runs come to so far; at least one point has one. */
+/** Interim metrics of a sweep. At least one configuration must have a run. */
 export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] {
   return presentOf(figuresOf(measuredPoints(points), points.length))
 }

@@ -21,14 +21,14 @@ import {
 import { latencyTable } from './latency-table.ts'
 
 export type Measurements = {
-  /** What the reader calls it: a run id, a file. */
+  /** Display name, such as a run id or file name. */
   readonly name: string
   readonly probes: ProbeTable
   readonly changes: readonly ViewChange[]
   readonly durationS: number
   readonly probeTimeoutS: number | undefined
   readonly faults: RunRecord['faults']
-  /** What the reader should know before trusting it. */
+  /** Caveats about the data. */
   readonly notes: readonly string[]
 }
 

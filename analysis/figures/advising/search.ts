@@ -13,11 +13,14 @@ const FIRST_LOOK_RUNS = 4
 const LOOK_GROWTH = 4
 
 export type Candidate = {
-  /** Those of one family come from the longest suspicion to the shortest, so each is wrong no less often than the one before. */
+  /**
+   * Candidates in a family are ordered by decreasing suspicion timeout, so false positives never decrease along
+   * it.
+   */
   readonly family: string
 }
 
-/** Undefined when there is nothing more to find out. `runs`: how many any of them gets at most. */
+/** The next candidate to simulate, or undefined when the search is over. `runs` is the limit per candidate. */
 export function nextTrial<T extends Candidate>(
   candidates: readonly T[],
   recordsOf: (candidate: T) => readonly RunRecord[],
@@ -51,8 +54,8 @@ export function hoursOf(records: readonly RunRecord[]): number {
 }
 
 /**
- * `unseen`: in time, and never wrong, but not for long enough to say that this is seldom. No other settings could show
- * more in the same time.
+ * A candidate's result. `unseen`: fast enough and without false positives, but simulated too briefly to bound
+ * their rate. No other candidate could do better in the same time.
  */
 export type Standing = 'good' | 'unseen' | 'slow' | 'wrong' | 'open'
 
@@ -79,7 +82,7 @@ export function triedOf<P extends { readonly records: readonly RunRecord[] }>(
   return { point, judged, standing: standingOf(judged) }
 }
 
-/** What to advise of all that was tried; undefined where nothing will do. */
+/** The recommended candidate, or undefined if none qualifies. */
 export function advised<P>(tried: readonly Tried<P>[]): Tried<P> | undefined {
   return (
     tried.find(({ standing }) => standing === 'good') ??

@@ -4,9 +4,9 @@ import { healthyDeaths } from '../repeated-runs.ts'
 import { estimateRate, type RateEstimate } from '../statistics/event-rate.ts'
 
 export type Wish = {
-  /** Crashes are to be known to all within so long. */
+  /** Target for the full detection time. */
   readonly withinS: number
-  /** Fewer healthy members are to be declared dead in a day, of the whole cluster. */
+  /** Upper limit on healthy members declared dead per day, across the cluster. */
   readonly deathsPerDay: number
 }
 
@@ -55,7 +55,7 @@ export function judge(records: readonly RunRecord[], wish: Wish): Judged {
   }
 }
 
-/** How many runs it takes to be certain enough that healthy members are seldom declared dead, if none ever is. */
+/** The number of runs without a false positive needed to show that the rate is below the target. */
 export function runsToTell(
   { deathsPerDay }: Pick<Wish, 'deathsPerDay'>,
   hoursEach: number,

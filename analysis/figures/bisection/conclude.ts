@@ -2,7 +2,7 @@
 import type { Bisection, BisectionCommit, BisectionStep } from '../../records/bisection.ts'
 import { type Position, type Standing, standing } from './search.ts'
 
-/** Which commit comes next. Only for bisections whose ends have been found to differ. */
+/** The search state, including the next commit to measure. Requires that GOOD and BAD were found to differ. */
 export function standingOf({ commits, steps }: Pick<Bisection, 'commits' | 'steps'>): Standing {
   const known = new Map<number, Position>()
   for (const { sha, verdict } of steps.slice(1)) {
@@ -14,7 +14,7 @@ export function standingOf({ commits, steps }: Pick<Bisection, 'commits' | 'step
 
 type Conclusion = Pick<Bisection, 'outcome' | 'culprit' | 'suspects' | 'confidence'>
 
-/** `interrupted` unless the steps lead to an end. */
+/** The outcome of a bisection; `interrupted` if its steps are incomplete. */
 export function conclude(bisection: Pick<Bisection, 'commits' | 'steps'>): Conclusion {
   const { commits, steps } = bisection
   const [ends] = steps

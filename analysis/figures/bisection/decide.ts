@@ -12,13 +12,13 @@ import { studentTQuantile, studentTWithin } from '../statistics/student-t.ts'
 /** Chance that any verdict of a whole bisection is wrong. */
 export const BISECTION_ALPHA = 0.05
 
-/** The moment at which a commit's blocks are judged. */
+/** An interim analysis in the sequential test of a commit. */
 export type Look = {
-  /** How many blocks there are by then. */
+  /** Blocks measured by this point. */
   readonly blocks: number
-  /** How likely a verdict at this look may be wrong. */
+  /** Significance level of this analysis. */
   readonly level: number
-  /** This look's part of the chance of error that the commit has. */
+  /** This analysis's share of the commit's error budget. */
   readonly share: number
 }
 
@@ -27,14 +27,11 @@ export type Decision = {
   /** Mean of the differences, and its interval at this look. */
   readonly estimate: number
   readonly interval: readonly [number, number]
-  /** How sure the verdict is, with all looks considered; 0 while undecided. */
+  /** Confidence in the verdict, corrected for all interim analyses; 0 while undecided. */
   readonly confidence: number
 }
 
-/**
- * How many blocks there are at each look at a commit: few at first, twice as many whenever they decide
- * nothing.
- */
+/** The block count at each interim analysis. It doubles after each inconclusive result. */
 export function lookSchedule(first: number, most: number): number[] {
   const looks: number[] = []
   for (let blocks = first; blocks < most; blocks *= 2) looks.push(blocks)
@@ -42,9 +39,9 @@ export function lookSchedule(first: number, most: number): number[] {
 }
 
 /**
- * The looks at each commit in a bisection of `commits`, with their shares of the chance of error. One commit
- * is measured for each halving; BAD counts as two, since it may differ from GOOD in either direction. Later
- * looks get more, because they have to decide what is hard to see.
+ * Divides the error budget of a bisection among its interim analyses. Each halving measures one commit; BAD
+ * counts twice because its test is two-sided. Later analyses get a larger share because they decide the hard
+ * cases.
  */
 export function planLooks(commits: number, schedule: readonly number[]): Look[] {
   const tests = 2 + Math.ceil(Math.log2(Math.max(1, commits)))
@@ -56,9 +53,8 @@ export function planLooks(commits: number, schedule: readonly number[]): Look[] 
 }
 
 /**
- * Whether BAD differs from GOOD by `margin` (a difference of logarithms) or more. Commits between them will
- * be judged by the middle of the way from GOOD to BAD. So `moved` also demands that BAD itself surely lies
- * beyond that middle; otherwise no commit could be told from it.
+ * Tests whether BAD differs from GOOD by at least `margin` (a log ratio). Other commits are compared with the
+ * midpoint of the two, so `moved` also requires BAD to be significantly beyond that midpoint.
  */
 export function decideEnds(differences: readonly number[], margin: number, look: Look): Decision {
   const { estimate, interval, errorOf } = spreadOf(differences, look)
@@ -75,10 +71,7 @@ export function decideEnds(differences: readonly number[], margin: number, look:
   return { verdict: 'undecided', estimate, interval, confidence: 0 }
 }
 
-/**
- * Whether a commit lies beyond the middle of the way from GOOD to BAD; `distance` is that way, as a
- * difference of logarithms.
- */
+/** Tests whether a commit is beyond the midpoint between GOOD and BAD. `distance` is their log ratio. */
 export function decideCommit(
   differences: readonly number[],
   distance: number,

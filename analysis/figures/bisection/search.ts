@@ -7,12 +7,12 @@
 export type Position = 'good' | 'bad' | 'unknown'
 
 export type Standing = {
-  /** The last position known to be good, and the first behind it known to be bad. */
+  /** The last position known to be good, and the first later position known to be bad. */
   readonly good: number
   readonly bad: number
   /** Undefined when nothing between them is left to measure. */
   readonly next: number | undefined
-  /** How many more have to be measured at most, if all of them can be decided. */
+  /** Maximum number of commits left to measure, if none is inconclusive. */
   readonly stepsLeft: number
 }
 

@@ -4,15 +4,14 @@ import type { Circumstances } from '../../records/comparison.ts'
 export type Difference = {
   /** As in `Circumstances`. */
   readonly key: string
-  /** Null where one of them does not say. */
+  /** Null if the run did not record the value. */
   readonly here: Circumstances[string] | null
   readonly there: Circumstances[string] | null
 }
 
 /**
- * Groups of runs under the same circumstances, each in the order of `runs`. An older run may say nothing of a
- * setting that came later: it joins the group that it does not contradict. Where it could join several, it
- * stays among runs that say as little.
+ * Groups runs by their conditions, preserving order. An older run that lacks a newer setting joins the group it
+ * does not contradict. If several groups fit, it stays with the runs that also lack the setting.
  */
 export function groupComparable<R extends { readonly circumstances: Circumstances }>(
   runs: readonly R[],
@@ -38,14 +37,14 @@ export function groupComparable<R extends { readonly circumstances: Circumstance
   return groups.map((group) => group.runs.sort((a, b) => placeOf(a) - placeOf(b)))
 }
 
-/** What is different over there. */
+/** The conditions that differ between two runs. */
 export function differences(here: Circumstances, there: Circumstances): Difference[] {
   return Object.keys({ ...here, ...there })
     .map((key) => ({ key, here: here[key] ?? null, there: there[key] ?? null }))
     .filter((difference) => difference.here !== difference.there)
 }
 
-/** The differences that count: what only one of them tells is none. */
+/** Like `differences`, but ignores values that only one run recorded. */
 export function contradictions(here: Circumstances, there: Circumstances): Difference[] {
   return differences(here, there).filter((each) => each.here !== null && each.there !== null)
 }

@@ -15,9 +15,7 @@ import type { Verdict } from '../../records/comparison.ts'
 import type { Effect } from '../statistics/effect.ts'
 import { leastSignFlipP } from '../statistics/sign-flip.ts'
 
-/**
- * With fewer, even blocks that all point the same way may be chance: the sign-flip test cannot get below 5 %.
- */
+/** Minimum number of blocks for a verdict. With fewer, the sign-flip test cannot reach p < 0.05. */
 export const BLOCKS_MIN = 6
 
 /** The smallest relative change that matters, unless `--margin` sets another. */

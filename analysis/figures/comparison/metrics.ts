@@ -12,7 +12,7 @@ export type MeasuredFigures = Pick<
 >
 
 export type Metric = Quantity & {
-  /** Null where it was not measured; undefined where the implementation does not tell it. */
+  /** Null if not measured; undefined if the implementation does not report it. */
   readonly of: (record: MeasuredFigures) => number | null | undefined
 }
 
@@ -32,7 +32,7 @@ const RARE_EVENT = 0.5
 /** One lost probe in a thousand matters. */
 const LOST_SHARE = 0.001
 
-/** What runs are about unless somebody names other metrics: where members crashed, that. */
+/** The default metrics. Runs with crashes use detection metrics. */
 export function usualMetrics(hasCrashes: boolean): readonly string[] {
   return hasCrashes ? ['detection.first', 'detection.all'] : ['rtt.p50', 'rtt.p99']
 }
@@ -93,10 +93,7 @@ export const METRICS: readonly Metric[] = [
   cost('bareRtt.p50', 'baseline RTT p50', 'seconds', bareRttP50S),
 ]
 
-/**
- * The median bare round trip of a run: the mean of the one before it and the one after it, or the one that
- * there is.
- */
+/** A run's baseline RTT: the mean of the medians measured before and after it, or whichever exists. */
 export function bareRttP50S({ bareRtt }: Pick<RunRecord, 'bareRtt'>): number | null {
   const medians = [bareRtt?.before?.p50, bareRtt?.after?.p50].filter(
     (p50) => typeof p50 === 'number',

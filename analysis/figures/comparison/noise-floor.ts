@@ -8,9 +8,8 @@ import { METRICS } from './metrics.ts'
 const PRIMARY_MAX = 3
 
 /**
- * The noise floor of each metric: how far the interval of a change that is none still reaches, as a share.
- * With a smaller margin, identical builds would not have been found equivalent. Only metrics that are
- * compared by ratio have one, and only where there were enough blocks for a verdict.
+ * Each metric's noise floor from an A/A comparison: the smallest relative margin at which the identical builds
+ * count as equivalent. Covers only ratio metrics with enough blocks for a verdict.
  */
 export function noiseFloors(aa: Comparison): ReadonlyMap<string, number> {
   return new Map(
@@ -29,7 +28,7 @@ function noiseFloorOf(metric: MetricComparison): number | undefined {
   return Math.expm1(reach)
 }
 
-/** Why a comparison with these options cannot be answered; undefined if it can. */
+/** An error message if the options are invalid, otherwise undefined. */
 export function optionsProblem(options: CompareOptions): string | undefined {
   const { margin, primary, noiseFloor, metrics = METRICS } = options
   if (!(margin > 0 && Number.isFinite(margin))) return 'the margin must be more than 0 %'

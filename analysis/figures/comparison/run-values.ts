@@ -6,7 +6,7 @@ import { circumstancesOf, settingsOf } from './circumstances.ts'
 import { methodsOf } from './measurement-methods.ts'
 import { bareRttP50S, METRICS } from './metrics.ts'
 
-/** Where a run stands in an interleaved measurement. */
+/** A run's position in an interleaved measurement. */
 export type Place = Required<Pick<RunValues, 'block' | 'order'>>
 
 export function runValues(record: RunRecord, place?: Place): RunValues {

@@ -19,7 +19,10 @@ import { BLOCKS_MIN } from './judge.ts'
 export type RunHistogram = {
   /** HDR, V2 base64, of nanoseconds: as in `rtt.hdr`. */
   readonly encoded: string
-  /** Of an interleaved measurement. Where both sides have the same blocks, the bootstrap draws blocks. */
+  /**
+   * Block number in an interleaved measurement. If both sides have the same blocks, the bootstrap resamples
+   * blocks.
+   */
   readonly block?: number | undefined
 }
 
@@ -43,9 +46,9 @@ export type ShiftFunction = {
    */
   readonly points: readonly ShiftPoint[]
   readonly paired: boolean
-  /** Runs of each side. */
+  /** Number of runs per side. */
   readonly runs: { readonly base: number; readonly candidate: number }
-  /** Histograms that could not be read and have no part in it. */
+  /** Errors for unreadable histograms, which are excluded. */
   readonly problems: readonly string[]
 }
 

@@ -37,7 +37,7 @@ export function theoryOf({
   return detectionTheory({ members: nodes, probeIntervalS })
 }
 
-/** Undefined for records without crashes, or that do not tell how often members probe. */
+/** Compares measured detection times with the SWIM model. Undefined without crashes or a known probe interval. */
 export function checkDetection(
   record: Pick<RunRecord, 'config' | 'detection' | 'implementation'>,
 ): DetectionCheck | undefined {

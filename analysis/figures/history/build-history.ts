@@ -39,8 +39,8 @@ export function historyRun(record: RunRecord): HistoryRun {
 }
 
 /**
- * Undefined where nothing is left to show. Where the repository knows none of the commits, runs are ordered
- * by time.
+ * Builds metric series over commits; undefined if no run qualifies. If the repository has none of the commits,
+ * runs are ordered by time.
  */
 export function buildHistory({
   runs,
@@ -81,8 +81,8 @@ export function buildHistory({
 }
 
 /**
- * A history of plain samples. They have neither commits nor times: each run is a point, in the order given.
- * `about` says what was taken for a run.
+ * Builds a history from plain samples, one point per run in the order given. `about` describes what counts as a
+ * run.
  */
 export function sampleHistory(
   { label, runs }: Side,

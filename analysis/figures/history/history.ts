@@ -7,7 +7,7 @@ import type { Quantity } from '../../records/quantity.ts'
 import type { Warning } from '../../records/run-record.ts'
 import type { Difference } from '../comparison/comparable.ts'
 
-/** One commit of the line that a history follows. */
+/** A commit in the first-parent history. */
 export type LineCommit = {
   readonly sha: string
   readonly subject: string
@@ -38,7 +38,7 @@ export type HistoryPoint = {
   readonly runs: readonly string[]
 }
 
-/** Between two points the metric changed its level, and stayed there. */
+/** A change point: a lasting shift in a metric's level. */
 export type HistoryStep = {
   /**
    * Index of the last point before the step, and of the first one after it; points without a value are passed
@@ -55,30 +55,27 @@ export type HistoryStep = {
   /** `ratio`: after ÷ before − 1. `difference`: after − before, in the unit. */
   readonly scale: Scale
   readonly change: number
-  /** 95 %, if the step really is at this place; null beside a single point. */
+  /** 95 % interval, assuming the position is correct; null if either side has only one point. */
   readonly interval: readonly [number, number] | null
-  /** How likely two levels so different are if nothing had changed. */
+  /** p-value of the difference between the levels. */
   readonly p: number
-  /** Smaller than a change that matters, or than what a single point is off by: real perhaps, but no news. */
+  /** Whether the change is below the margin or the point-to-point noise. */
   readonly isSlight: boolean
   readonly direction: 'better' | 'worse'
-  /**
-   * How many commits may have done it: those after `from`, up to and with `to`. Null where no line of commits
-   * is known.
-   */
+  /** Number of candidate commits, after `from` and including `to`. Null if the commit order is unknown. */
   readonly commits: number | null
-  /** What else changed there, in words: Node, the kernel, the bare round trip. */
+  /** Other changes at this point, as text: Node version, kernel, baseline RTT. */
   readonly alongside: readonly string[]
 }
 
 export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> & {
-  /** One for each point; of a point whose runs lack the metric it is empty. */
+  /** One entry per point; empty if the point's runs lack the metric. */
   readonly spreads: readonly Spread[]
-  /** In how many points steps were looked for: those of clean commits that have the metric. */
+  /** Number of points searched for change points: clean commits that have the metric. */
   readonly considered: number
   /**
-   * Indexes of points that stand apart from their neighbours, one or two in a row. They have no part in steps:
-   * a level takes three points.
+   * Indexes of outliers (one or two in a row). Change point detection ignores them, since a level needs three
+   * points.
    */
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
@@ -94,15 +91,15 @@ export type OtherGroup = {
 }
 
 export type History = {
-  /** What the points are ordered by; `given`: plain samples, in the order of their file. */
+  /** The order of the points; `given` is the file order of plain samples. */
   readonly order: 'commits' | 'time' | 'given'
-  /** What all its runs have in common; nothing is known of plain samples. */
+  /** Conditions shared by all runs; unknown for plain samples. */
   readonly circumstances: Circumstances
-  /** Of plain samples: their label, and what was taken for a run. Null for recorded runs. */
+  /** For plain samples, their label and what counts as a run. Null for recorded runs. */
   readonly samples: string | null
   readonly points: readonly HistoryPoint[]
   readonly series: readonly HistorySeries[]
-  /** Those that differ least come first. */
+  /** Excluded groups of runs, most similar first. */
   readonly others: readonly OtherGroup[]
   readonly warnings: readonly Warning[]
 }

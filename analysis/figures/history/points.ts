@@ -4,7 +4,7 @@
  */
 import type { HistoryPoint, HistoryRun, LineCommit } from './history.ts'
 
-/** How much of a history is wanted: the last so many commits, or everything from a moment or a commit on. */
+/** The range of a history: the last N commits, or everything since a time or commit. */
 export type Since =
   | { readonly kind: 'last'; readonly commits: number }
   | { readonly kind: 'date'; readonly at: string }

@@ -15,7 +15,7 @@ type SampleUnit = Pick<Quantity, 'unit' | 'better'> & {
   readonly factor: number
 }
 
-/** Units as people write them: `label:ms=file`. */
+/** Units accepted in `label:ms=file`. */
 export const SAMPLE_UNITS: Readonly<Record<string, SampleUnit>> = {
   ns: { unit: 'seconds', better: 'lower', factor: 1e-9 },
   us: { unit: 'seconds', better: 'lower', factor: 1e-6 },
@@ -43,7 +43,7 @@ export type SampleRuns = {
 
 export type SampleList = { readonly name: string; readonly samples: readonly number[] }
 
-/** With `values` every number is a run; with `runs` every list is one, unless it is empty. */
+/** Converts samples to runs: one per number for `values`, one per non-empty list for `runs`. */
 export function sampleRuns(
   shape: 'values' | 'runs',
   lists: readonly SampleList[],

@@ -15,7 +15,7 @@ import { noiseAlong, strayValues } from '../statistics/outliers.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 
-/** From fewer points change points are not looked for: chance makes steps in any short series. */
+/** Minimum number of points for change point detection. Shorter series produce spurious changes. */
 export const POINTS_MIN = 20
 const ALPHA = 0.05
 /** The smallest change that matters, as in comparisons. */

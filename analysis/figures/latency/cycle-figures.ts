@@ -11,7 +11,7 @@ import { summarizeSamples } from './summarize-latency.ts'
 
 /** As many cycles are kept one by one. */
 export const WHOLE_CYCLES_MAX = 2 ** 18
-/** As many agents have figures of their own; of all others there are only those of the whole cluster. */
+/** Maximum number of agents with individual statistics. Others count only towards cluster totals. */
 export const AGENTS_MAX = 1000
 
 type AgentSamples = {
@@ -32,7 +32,7 @@ export class CycleFigures {
   #others: AgentSamples | undefined
   readonly #slowest = new SlowestCycles()
 
-  /** With `times` above 1, a cycle that stands for as many. Returns the number that `takeSplit` knows it by. */
+  /** Adds a cycle with weight `times`. Returns its number for `takeSplit`. */
   take(cycle: ProbeCycle, times = 1): number {
     const { agent, intendedAtS, sentAtS, answerS, outcome } = cycle
     const { rtt, relayed, lag } = this.#samplesOf(agent)
@@ -45,7 +45,7 @@ export class CycleFigures {
     return number
   }
 
-  /** Where the round trip of a cycle of `agent` went, in seconds, in the order of `SEGMENT_NAMES`. */
+  /** Adds the RTT segments of a cycle, in seconds and in the order of `SEGMENT_NAMES`. */
   takeSplit(number: number, agent: string, durationsS: readonly number[]): void {
     const { segments } = this.#samplesOf(agent)
     durationsS.forEach((durationS, index) => {

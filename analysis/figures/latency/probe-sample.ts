@@ -32,7 +32,7 @@ export class ProbeSample {
     this.#rows.append(cycle)
   }
 
-  /** What has been appended so far; what comes later is not in it. */
+  /** A snapshot of the rows appended so far. */
   build(): ProbeTable {
     return this.#rows.build()
   }

@@ -11,7 +11,7 @@ import {
 
 const NANOSECONDS = 1e9
 
-/** Samples in seconds; anything below a nanosecond counts as one. */
+/** Builds an HDR histogram from samples in seconds. Values below 1 ns count as 1 ns. */
 export function histogramOf(sequences: readonly Float64Array[]): Histogram {
   const histogram = emptyHistogram()
   for (const sequence of sequences) {
@@ -28,7 +28,7 @@ export type MergedHistograms = {
   readonly problems: readonly { readonly index: number; readonly reason: string }[]
 }
 
-/** Adds encoded histograms up. One that is broken is a problem, not an exception. */
+/** Merges encoded histograms. Invalid input is reported in the result, not thrown. */
 export function mergeHistograms(encodings: readonly string[]): MergedHistograms {
   const histogram = emptyHistogram()
   const problems: { index: number; reason: string }[] = []

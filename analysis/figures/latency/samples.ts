@@ -12,16 +12,16 @@ export class Samples {
   minS = Number.POSITIVE_INFINITY
   maxS = Number.NEGATIVE_INFINITY
   meanS = 0
-  /** Squared deviations from the mean, summed up as Welford does it. */
+  /** Sum of squared deviations from the mean (Welford's algorithm). */
   squares = 0
-  /** How far samples lie from the one before, summed up, and how many have one. */
+  /** Sum and count of absolute differences between successive samples. */
   stepsS = 0
   steps = 0
   #lastS = Number.NaN
   #kept = new Float64Array(ROOM_AT_FIRST)
   #bins: Bins | undefined
 
-  /** With `times` above 1, a sample that stands for as many. */
+  /** Adds a sample with weight `times`. */
   take(sampleS: number, times = 1): void {
     if (this.count > 0) {
       this.stepsS += Math.abs(sampleS - this.#lastS)
@@ -46,7 +46,7 @@ export class Samples {
     this.#kept = new Float64Array(0)
   }
 
-  /** In the order in which they came; undefined when they are not kept. */
+  /** The samples in arrival order; undefined if they are no longer stored. */
   get kept(): Float64Array | undefined {
     return this.#bins === undefined ? this.#kept.subarray(0, this.count) : undefined
   }

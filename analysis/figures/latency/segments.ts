@@ -16,7 +16,7 @@ export const SEGMENT_NAMES = [
   'handling',
 ] as const satisfies readonly SegmentName[]
 
-/** What people call them. */
+/** Display names of the segments. */
 export const SEGMENT_LABELS: Readonly<Record<SegmentName, string>> = {
   send: 'send call',
   peerWakeUp: 'peer wake-up',
@@ -53,7 +53,7 @@ export type RoundTrip = {
  */
 export const KERNEL_STAMP_ERROR_NS_MAX = 5000
 
-/** Nanoseconds in the order of `SEGMENT_NAMES`; undefined where the moments cannot belong to one round trip. */
+/** Segment durations in nanoseconds, in the order of `SEGMENT_NAMES`; undefined if the timestamps are inconsistent. */
 export function splitRoundTrip(trip: RoundTrip): number[] | undefined {
   const { sentNs, peerAwakeNs, peerSentNs, awakeNs, ackNs } = trip
   const isInOrder =

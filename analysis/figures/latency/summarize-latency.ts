@@ -10,7 +10,7 @@ export type PercentileName = keyof typeof PERCENTILES
 
 export const PERCENTILE_NAMES = Object.keys(PERCENTILES) as readonly PercentileName[]
 
-/** What a percentile is called where people read it. */
+/** Display names of the percentiles. */
 export const PERCENTILE_LABELS: Readonly<Record<PercentileName, string>> = {
   p50: 'p50',
   p90: 'p90',
@@ -24,7 +24,7 @@ export function summarizeLatency(sequences: readonly Float64Array[]): Distributi
   return summarizeSamples(sequences.map(samplesOf))
 }
 
-/** Of all agents together; only samples of the same agent are compared with the one before. */
+/** Summarizes all agents together. Successive differences are computed within each agent. */
 export function summarizeSamples(all: readonly Samples[]): Distribution {
   const some = all.filter(({ count }) => count > 0)
   const ranked = rank(some)

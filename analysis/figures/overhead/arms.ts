@@ -6,7 +6,7 @@
 import { mean } from 'simple-statistics'
 import { estimateMean } from '../statistics/student-t.ts'
 
-/** What one run of an arm showed; null where there were too few samples. */
+/** Results of one run of an arm (an instrumentation configuration). Values with too few samples are null. */
 export type ArmRun = {
   readonly round: number
   readonly rttP50S: number | null
@@ -21,10 +21,10 @@ export const OVERHEAD_METRICS = ['rttP50S', 'rttP99S', 'cpuCores'] as const
 export type OverheadMetric = (typeof OVERHEAD_METRICS)[number]
 
 export type Ratio = {
-  /** Rounds in which both arms have the figure. */
+  /** Number of rounds in which both arms measured the metric. */
   readonly rounds: number
   readonly ratio: number | null
-  /** 95 %; null where rounds are too few to conclude anything. */
+  /** 95 % interval; null with too few rounds. */
   readonly interval: readonly [number, number] | null
 }
 
@@ -33,7 +33,7 @@ export type ArmComparison = { readonly baseline: string } & Readonly<Record<Over
 export type ArmCost = {
   readonly name: string
   readonly runs: readonly ArmRun[]
-  /** Over its runs, the geometric mean of what each of them showed. */
+  /** Geometric mean over the arm's runs. */
   readonly typical: Readonly<Record<OverheadMetric, number | null>>
   readonly comparisons: readonly ArmComparison[]
 }

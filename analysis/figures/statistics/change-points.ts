@@ -19,21 +19,18 @@ import { placeOfStep } from './step-place.ts'
 import { studentTWithin } from './student-t.ts'
 
 export type ChangePoint = {
-  /** Where the first value after the change stands; never 0. */
+  /** Index of the first value after the change; never 0. */
   readonly index: number
-  /** The first and the last place where it may be, with 90 % probability. */
+  /** 90 % interval for the index. */
   readonly range: readonly [number, number]
-  /** How likely values so different are, on both sides up to the next change points, if nothing had changed. */
+  /** p-value of the difference between the two adjacent segments. */
   readonly p: number
 }
 
 export type ChangePointOptions = {
-  /** Points with a larger p are no change points. */
+  /** Significance threshold for a change point. */
   readonly pMax?: number
-  /**
-   * How many values are looked at together, at least 4. In a longer window, a change that was soon taken back
-   * is overlooked.
-   */
+  /** Window size, at least 4. A longer window can miss a change that was soon reverted. */
   readonly windowLength?: number
 }
 

@@ -14,7 +14,7 @@ export type ClusterSizes = {
 /** So many moments are looked at. */
 const STEPS = 400
 
-/** Whenever they changed, of those members who told what they thought: of a large cluster only some do. */
+/** Cluster sizes reported by members, at each change. In a large cluster only a subset of members report. */
 export function clusterSizesOf(
   changes: readonly ViewChange[],
   members: readonly string[],

@@ -10,9 +10,9 @@ export type SwimRsLog = {
   readonly samples: readonly SwimRsSample[]
   readonly states: readonly SwimRsState[]
   readonly ticks: readonly SwimRsTick[]
-  /** Lines that are none of these. */
+  /** Number of unrecognized lines. */
   readonly unrecognized: number
-  /** The first of them; `problemCount` says how many there were. */
+  /** The first few parse errors; `problemCount` is the total. */
   readonly problems: readonly LineProblem[]
   readonly problemCount: number
 }

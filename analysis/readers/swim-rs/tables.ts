@@ -6,15 +6,18 @@ import type { SwimRsLog } from './parse-log.ts'
 
 export type SwimRsTables = {
   /**
-   * Answered probes only: swim-rs does not log those that time out. It logs no intended time either,
-   * so that stands at the time of sending.
+   * Answered probes only, since swim-rs does not log timeouts. It logs no scheduled time, so the send time is
+   * used.
    */
   readonly probes: ProbeTable
   readonly changes: readonly ViewChange[]
   readonly durationS: number
 }
 
-/** Time zero is the earliest moment of all logs. `agent` is what to call the one that wrote the log. */
+/**
+ * Converts swim-rs logs to run tables. Time zero is the earliest timestamp of all logs. `agent` names a log's
+ * writer.
+ */
 export function swimRsTables(
   logs: readonly { readonly agent: string; readonly log: SwimRsLog }[],
 ): SwimRsTables {

@@ -21,11 +21,11 @@ export type ComparisonFindings = {
   readonly about: { readonly base: SideAbout; readonly candidate: SideAbout }
   /** How it was measured, in words: blocks, design, seed. */
   readonly facts: readonly string[]
-  /** Of RTTs; undefined without histograms. */
+  /** RTT histograms, if available. */
   readonly rtts: RttHistograms | undefined
   /** How their distributions differ, quantile by quantile. */
   readonly shift: ShiftFunction | undefined
-  /** Where the round trip goes, segment by segment; undefined where a side has no segments. */
+  /** Change per RTT segment; undefined if a side has no segments. */
   readonly segments: SegmentChanges | undefined
   readonly syscalls:
     | {

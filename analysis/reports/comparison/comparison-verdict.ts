@@ -19,7 +19,7 @@ export const VERDICT_TONES: Readonly<Record<Verdict, Tone>> = {
   inconclusive: 'attention',
 }
 
-/** A sentence for each primary metric, those that made the verdict first; one at least. */
+/** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
 export function verdictSentences({ metrics, verdict }: Comparison): string[] {
   const primary = metrics.filter(({ role }) => role === 'primary')
   const decisive = primary.filter((metric) => metric.verdict === verdict)

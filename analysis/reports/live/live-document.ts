@@ -29,7 +29,7 @@ const NEWS_MAX = 14
 const ROWS_MAX = 50
 const DETECTIONS_MAX = 5
 
-/** `command`: which one shows it. */
+/** The content of the live page. `command` names the command that serves it. */
 export function liveDocument(
   command: string,
   state: LiveState,

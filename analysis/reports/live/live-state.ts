@@ -7,35 +7,35 @@ import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
 export type LiveState = Standing & {
   readonly title: string
-  /** Who watches sees only some of what members think: a view that is missing says nothing. */
+  /** Whether only some state changes are observed, so that a missing view means unknown. */
   readonly isPartial: boolean
-  /** Of the time that is shown. */
+  /** Length of the displayed period. */
   readonly durationS: number
   readonly story: Story
   /** For sources with more evidence than `story` holds. Otherwise it is derived from `story`. */
   readonly diagnosis?: Diagnosis | undefined
-  /** How large members took the cluster to be; empty where they only say whom they doubt. */
+  /** Cluster sizes reported by members; empty if only suspicions are observed. */
   readonly sizes: readonly ClusterSizes[]
   readonly faults: RunRecord['faults']
-  /** How crashes were noticed so far. */
+  /** Detection times of the crashes so far. */
   readonly detection: RunRecord['detection']
   readonly thresholds: RunRecord['thresholds']
-  /** How long suspicions last, by how many accuse; empty where nobody tells. */
+  /** Suspicion timeout by number of reporters; empty if unknown. */
   readonly suspicionS: readonly number[]
   readonly rttP50S: number | null
 }
 
-/** What there is to know of one member besides. */
+/** Additional data for one member's detail view. */
 export type LiveDetails = {
   readonly unanswered: Story['unanswered']
-  /** Its figures so far, where it is measured. */
+  /** The member's metrics so far, if measured. */
   readonly agent: AgentRecord | undefined
 }
 
-/** Something that a person would want to know at once. */
+/** An entry in the live event feed. */
 export type LiveNote = { readonly atS: number; readonly text: string }
 
-/** Where a page has more to say of a member, and of why it is doubted. */
+/** URL paths of a member's details and of the evidence for its suspicion. */
 export const aboutPath = (member: string) => `about-${member}`
 export const evidencePath = (member: string) => `evidence-${member}`
 

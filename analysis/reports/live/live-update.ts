@@ -1,16 +1,16 @@
-/** What the page of a cluster that lives is sent, again and again. */
+/** The periodic update sent to the live page. */
 export type LiveUpdate = {
   readonly html: string
   /** Seconds until the planned end of the measurement, if it has one. */
   readonly remainingS?: number | undefined
   readonly charts: Readonly<Record<string, unknown>>
   readonly members: readonly { readonly address: string; readonly isRunning: boolean }[]
-  /** What was done and can be undone. */
+  /** Active faults that can be reverted. */
   readonly underWay: readonly {
     readonly id: number
-    /** What it is, and of whom: there is one of each at a time. */
+    /** Identifies the fault by kind and target; unique among active faults. */
     readonly what: string
-    /** Of loss and delay. */
+    /** The amount of loss or delay. */
     readonly amount?: number
     readonly text: string
     readonly undo: string

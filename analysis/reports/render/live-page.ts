@@ -110,7 +110,7 @@ export function renderLivePage({ title, hasHands, echarts, script }: LivePagePar
   })
 }
 
-/** What the page shows beside itself, and what is also a page by itself. */
+/** Renders a document for the live page's side panel. The result also works as a standalone page. */
 export function renderAside(document: Document): string {
   const body = documentHtml(document)
   return pageShell({ title: document.title, body, withoutScript: '', scripts: html`` })

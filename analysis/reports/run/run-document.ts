@@ -34,11 +34,11 @@ import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { answerTimeText, newsAgePart } from './witnessed.ts'
 
-/** What is known besides the record. Charts are of what is there. */
+/** Optional data beyond the record. Charts are drawn for the data provided. */
 export type RunDetails = RunTables & {
-  /** Where the run's files are, as they should be shown. */
+  /** Links to the run's files. */
   readonly links?: readonly Link[]
-  /** What a tool saw that watched the agents. */
+  /** System call trace of the agents. */
   readonly syscalls?: SyscallFindings | undefined
 }
 
