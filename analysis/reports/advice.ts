@@ -92,7 +92,7 @@ function verdictOf(
   if (best === undefined) {
     return {
       tone: 'bad',
-      text: `None of ${plural(tried, 'configuration')} was shown to meet the targets: ${inTime}, ${seldom}`,
+      text: `No configuration was shown to meet the targets (${tried} tried): ${inTime}, ${seldom}`,
     }
   }
   const { name } = best.point

@@ -63,7 +63,7 @@ describe('a survey', () => {
     const limits = ['--threshold', 'falsePositives.deaths==0', '--sweep', 'suspicion=1s,4s']
     const { code, stdout, stderr } = await cli([...crashes, ...limits, '--out', base.path])
     assert.equal(code, 0, stderr)
-    assert.match(stdout, /suspicion 1s has the shortest Full detection time/)
+    assert.match(stdout, /suspicion 1s has the shortest full detection time/)
     assert.match(stdout, /falsePositives\.deaths==0 +6 of 6 runs/)
     const [id = ''] = await readdir(join(base.path, 'results'))
     const again = await cli(['report', id, '--out', base.path])

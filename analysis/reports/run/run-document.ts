@@ -126,6 +126,6 @@ function aboutOf(record: RunRecord): string[] {
     `Node ${environment.node}`,
     ...(commit === null
       ? []
-      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with uncommitted changes' : ''}`]),
+      : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' (dirty)' : ''}`]),
   ]
 }

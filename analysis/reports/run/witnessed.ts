@@ -8,7 +8,7 @@ export function answerTimeText({ witnessed }: RunRecord): string {
   const answer = witnessed?.answerTime
   if (typeof answer?.p50 !== 'number') return ''
   const interval = answer.intervals.p50
-  const precise = interval === null ? '' : ` (95 %: ${formatInterval(interval)})`
+  const precise = interval === null ? '' : ` (95 % CI ${formatInterval(interval)})`
   return `Ping response time (from ping arrival to ack sent): ${formatDuration(answer.p50)} at the median${precise}; at most ${formatDuration(answer.max)}`
 }
 

@@ -132,11 +132,14 @@ describe('answers through relays', () => {
 
   test('are drawn by themselves, and are no round trips', () => {
     const overTime = chartOf(charts, 'rtt-over-time')
-    assert.equal(pointsOf(overTime, 'through a relay').length, 1)
+    assert.equal(pointsOf(overTime, 'indirect ack').length, 1)
     assert.equal(pointsOf(overTime, 'one probe').length, 2)
     assert.match(overTime.summary, /1 probe received only an indirect ack \(diamonds\)/)
     assert.match(chartOf(charts, 'rtt-tail').summary, /The highest RTT is 2\.00 ms/)
-    assert.match(chartOf(charts, 'rtt-distribution').summary, /1 probe timed out, 1 probe got/)
+    assert.match(
+      chartOf(charts, 'rtt-distribution').summary,
+      /1 probe timed out, 1 probe .* indirect ack/,
+    )
   })
 
   test('count as probes without a direct ack', () => {

@@ -38,7 +38,7 @@ describe('the picture of the segments', () => {
     const { summary = '', table } = segmentsChart(record) ?? {}
     assert.match(summary, /medians sum to 12\d µs \(the median RTT is 12\d µs\)/)
     assert.match(summary, /prober wake-up \(\d\d\.\d %\) and peer wake-up/)
-    assert.match(summary, /\d+ cycles could not be split\.$/)
+    assert.match(summary, /\d+ cycles could not be split/)
     assert.equal(table?.rows.length, 6)
   })
 

@@ -14,7 +14,7 @@ describe('who knows of crashes soonest', () => {
       { side: 'b', knownAfterS: quick },
     )
     assert.equal(found?.isBetter, true)
-    assert.match(found.text, /^b has the shortest Full detection time/)
+    assert.match(found.text, /^b has the shortest full detection time/)
   })
 
   test('is no better when it is wrong more often', () => {

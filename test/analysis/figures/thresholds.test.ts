@@ -75,8 +75,8 @@ describe('a threshold', () => {
   test('without a unit is refused where it could mean anything', () => {
     assert.match(problemOf('rtt.p99<1'), /1 has no unit for rtt\.p99; write 500µs, 1ms or 2s/)
     assert.match(problemOf('memory.perAgent<80'), /write 80MiB/)
-    assert.match(problemOf('rtt.p99<1MiB'), /1MiB is no limit for rtt\.p99/)
-    assert.match(problemOf('falsePositives.deaths==0ms'), /0ms is no limit/)
+    assert.match(problemOf('rtt.p99<1MiB'), /1MiB is not a valid limit for rtt\.p99/)
+    assert.match(problemOf('falsePositives.deaths==0ms'), /0ms is not a valid limit/)
   })
 
   test('on a metric that nobody knows names those that there are', () => {

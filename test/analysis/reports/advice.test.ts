@@ -23,7 +23,7 @@ describe('the report of a search for settings', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 96 }))
     assert.match(text, /With preset lan, 95 % of crashes are fully detected within 5 s/)
     assert.match(text, /preset wan \| too slow \| 60\.0 %/)
-    assert.match(text, /preset lan \| does \| 0 % \| at most .* \| at most 0\.922 \|/)
+    assert.match(text, /preset lan \| meets targets \| 0 % \| at most .* \| at most 0\.922 \|/)
     assert.match(text, /`serf agent -profile=lan`/)
     assert.doesNotMatch(text, /-profile=wan/)
   })
@@ -31,13 +31,13 @@ describe('the report of a search for settings', () => {
   test('says what the time that was simulated cannot show, and how much can', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 24 }))
     assert.match(text, /more runs are needed to bound the false positive rate/)
-    assert.match(text, /in 24h: that is at most 3\.69 a day/)
+    assert.match(text, /in 24h: .* 3\.69 per day/)
     assert.match(text, /--runs 74/)
   })
 
   test('says how to go on where one that was wrong now and then may be good', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 2, hours: 96 }))
-    assert.match(text, /None of 2 choices was shown to meet the targets/)
+    assert.match(text, /❌ .*\(2 tried\)/)
     assert.match(text, /swimbench simulate --resume simulate-1 --runs 80/)
   })
 
@@ -50,7 +50,7 @@ describe('the report of a search for settings', () => {
 
   test('advises nothing where nothing was shown to do', () => {
     const text = textOf(slow)
-    assert.match(text, /None of 1 choice was shown to meet the targets/)
+    assert.match(text, /❌ .*\(1 tried\)/)
     assert.doesNotMatch(text, /Recommended settings/)
   })
 })

@@ -40,7 +40,7 @@ describe('latencies in figures', () => {
   test('have answers through relays in a column of their own, where there were any', () => {
     const relayed = { ...rtt, count: 3 }
     const names = latencyTable({ rtt, relayed, lag })?.columns.map(({ name }) => name)
-    assert.deepEqual(names?.slice(3), ['through relays', 'lag'])
+    assert.deepEqual(names?.slice(3), ['indirect acks', 'lag'])
     const none = latencyTable({ rtt, relayed: summarizeLatency([]), lag })
     assert.equal(none?.columns.length, 4)
   })

@@ -49,7 +49,7 @@ describe('the document of what instruments cost', () => {
     assert.equal(cut.verdict?.tone, 'attention')
     assert.match(cut.verdict?.text ?? '', /^Interrupted/)
     const [first, ...others] = warningsIn(cut)
-    assert.equal(first, 'under strace was left out: strace is not installed')
+    assert.equal(first, 'under strace was skipped: strace is not installed')
     assert.match(others.join('\n'), /at least 3/)
     assert.ok(rowsIn(cut, 'RTT p50').flat().includes('too few runs'))
     assert.equal(document.verdict, undefined)

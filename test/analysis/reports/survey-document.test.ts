@@ -10,7 +10,7 @@ const quick = [4, 4.1, 4.2]
 describe('the report of a survey', () => {
   test('of one point lists its figures, each with its interval', () => {
     const text = renderMarkdown(documentOf({ side: 'a', knownAfterS: quick }))
-    assert.match(text, /Full detection time \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
+    assert.match(text, /full detection time \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
     assert.match(text, /healthy declared dead per 1,000 member-hours \| 0 \| at most/)
   })
 

@@ -44,7 +44,7 @@ describe('doubts about what instruments cost', () => {
 
   test('tell of probes that timed out, by arm', () => {
     assert.deepEqual(said(6, { timedOut: 2 }), [
-      'probes-timed-out: probes timed out. Such probes have no RTT (on: 12 of 2,400)',
+      'probes-timed-out: probes timed out and have no RTT (on: 12 of 2,400)',
     ])
   })
 })

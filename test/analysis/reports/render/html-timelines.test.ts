@@ -49,7 +49,7 @@ describe('timelines as HTML', () => {
     assert.match(text, /<summary id="cycle-1">one</)
     assert.match(
       text,
-      /class="span peer"[\s\S]*1\.00 s <span class="usual muted">usually 500\u00a0ms</,
+      /class="span peer"[\s\S]*1\.00 s <span class="usual muted">median 500\u00a0ms</,
     )
   })
 

@@ -30,9 +30,9 @@ describe('the table of agents', () => {
       received: '30',
       CPU: '0.30 %',
       memory: '64.0 MiB',
-      ended: '',
+      exit: '',
     })
-    assert.match(rowOf(2)['ended'] ?? '', /^died at 30\.2 s \(code 0\)$/)
+    assert.match(rowOf(2)['exit'] ?? '', /^died at 30\.2 s \(code 0\)$/)
   })
 
   test('splits the cost of a process between its agents, as the headline numbers do', () => {

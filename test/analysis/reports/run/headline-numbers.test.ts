@@ -16,7 +16,7 @@ describe('what a run is about', () => {
     )
     for (const { value, note } of numbers.slice(0, 2)) {
       assert.match(value, /^\d[\d.]* s$/)
-      assert.match(note, /^95 %: .* … .*; expected \d[\d.]* s$/)
+      assert.match(note, /^95 % CI .* … .*; expected \d[\d.]* s$/)
     }
   })
 
@@ -24,14 +24,14 @@ describe('what a run is about', () => {
     assert.equal(headlineNumbers(shownRun())[0]?.label, 'Samples (n)')
   })
 
-  test('says which crashes never came so far', () => {
+  test('says which crashes missed came so far', () => {
     const [first, ...others] = record.detection
     assert.ok(first !== undefined)
     const missed = { ...first, allDeadS: null }
     const [, dead, all] = headlineNumbers({ ...record, detection: [missed, ...others] })
     assert.equal(dead?.alarming, false)
     assert.equal(all?.alarming, true)
-    assert.match(all?.note ?? '', /^1 of 4 crashes never; 95 %: /)
+    assert.match(all?.note ?? '', /^1 of 4 crashes missed; 95 % CI /)
     const none = headlineNumbers({ ...record, detection: [missed] })[2]
     assert.deepEqual([none?.value, none?.alarming], ['never', true])
   })

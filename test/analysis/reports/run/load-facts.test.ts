@@ -7,16 +7,16 @@ describe('the load of a run', () => {
   test('is what agents sent and used, and what held them up', () => {
     assert.deepEqual(loadFacts(shownRun()), [
       ['sent per agent', '19.9 messages/s, 179 B/s'],
-      ['by kind', '1,200 ping, 1 nack'],
+      ['by message type', '1,200 ping, 1 nack'],
       ['CPU per agent', '0.26 % of a core'],
       ['CPU steal', '20.0 ms, 1.23 % of demand'],
       ['memory per agent', '64.0 MiB'],
       ['telemetry', '240 spans, 240 received, 0 dropped'],
       [
         'telemetry queue delay',
-        '60 times, 12.3 ms in all, none longer than the 33.0 ms of a start',
+        '60 times, 12.3 ms in total, none longer than the 33.0 ms seen at startup',
       ],
-      ['garbage collection, protocol thread', '2 times, 800 µs in all, at most 500 µs'],
+      ['garbage collection, protocol thread', '2 times, 800 µs in total, at most 500 µs'],
       ['garbage collection, telemetry thread', 'never'],
     ])
   })
@@ -34,7 +34,7 @@ describe('the load of a run', () => {
     })
     assert.deepEqual(
       facts.map(([name]) => name),
-      ['sent per agent', 'by kind', 'malformed'],
+      ['sent per agent', 'by message type', 'malformed'],
     )
     assert.equal(facts[2]?.[1], '3 datagrams')
   })

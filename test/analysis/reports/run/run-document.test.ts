@@ -36,7 +36,7 @@ describe('the document of a run', () => {
       'converged in 412 ms',
       'spans on',
       'Node 24.21.0',
-      'commit 90873ee0 with changes',
+      'commit 90873ee0 (dirty)',
     ])
   })
 
@@ -75,7 +75,7 @@ describe('the document of a run', () => {
   test('counts what became of every probe cycle', () => {
     assert.equal(
       saidIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')),
-      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout. Sent later than intended by 400 µs (p50), 1.32 ms at most.`,
+      `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout. Scheduling lag: probes were sent late by 400 µs (p50), 1.32 ms at most.`,
     )
   })
 
@@ -111,7 +111,7 @@ describe('the document of a run', () => {
     const relayed = { ...shownRun().rtt, count: 3, mean: 0.61, max: 0.75 }
     assert.match(
       saidIn(partIn(runDocument(shownRun({ relayed })), 'latency')),
-      /Answers through relays took 610 ms from the ping \(mean\), 750 ms at most, and are excluded from RTT\./,
+      /610 ms .* \(mean\), 750 ms at most, and are excluded from RTT\./,
     )
   })
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { HeadlineNumber } from '../../../../analysis/reports/document.ts'
-import { headlineNumbers } from '../../../../analysis/reports/run/headline-numbers.ts'
+import { headlineGroups } from '../../../../analysis/reports/run/headline-numbers.ts'
 import { otherNumbers } from '../../../../analysis/reports/run/run-numbers.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import { shownRun } from '../../../support/shown-run.ts'
@@ -11,7 +11,7 @@ const linesOf = (numbers: readonly HeadlineNumber[]) =>
 
 describe('the numbers of a run', () => {
   test('besides say what became of probes, and what it cost', () => {
-    assert.deepEqual(linesOf(otherNumbers(shownRun(), headlineNumbers(shownRun()))), [
+    assert.deepEqual(linesOf(otherNumbers(shownRun(), headlineGroups(shownRun()))), [
       ['False positives', '0', 'no healthy member declared dead'],
       ['Probes', '120', '98.3 % answered'],
       ['Timed out', '2', '1 late ack'],

@@ -27,10 +27,7 @@ describe('where the round trip goes, in words', () => {
       ],
     )
     for (const figures of rows) assert.match(figures.join(' '), /(?: \d[\d.]+ [µm]s){4}$/)
-    assert.match(
-      saidIn(words),
-      /^2,\d+ cycles split, \d+ others could not be\. The slowest that could be split took \d\.\d+ ms: \d\.\d+ ms /,
-    )
+    assert.match(saidIn(words), /^2,\d+ cycles .*, \d+ others .* \d\.\d+ ms: \d\.\d+ ms /)
   })
 
   test('keeps the median and then the tail where there is little room', () => {

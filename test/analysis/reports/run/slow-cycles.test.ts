@@ -86,7 +86,7 @@ describe('the spans of a slow cycle', () => {
 
 describe('the title of a slow cycle', () => {
   test('says how long it took, between whom, and when', () => {
-    assert.equal(titleOf(timelineOf([])), '500 ms through a relay :9000 → :9001 at 3.00 s')
+    assert.equal(titleOf(timelineOf([])), '500 ms (indirect ack) :9000 → :9001 at 3.00 s')
   })
 
   test('says why it was slow, or why that is not known, where cycles could be split', () => {
@@ -130,7 +130,7 @@ test('cycles of a run without spans are not announced as spans', () => {
   }
   assert.doesNotMatch(legendOf([]) ?? '', /spans/)
   assert.match(legendOf([]) ?? '', /^1 cycle, slowest first\. A round trip is split/)
-  assert.match(legendOf([span('a', null, 0, 1)]) ?? '', /shows its spans/)
+  assert.match(legendOf([span('a', null, 0, 1)]) ?? '', /show their spans/)
 })
 
 test('a run without slow cycles has no part of them', () => {

@@ -36,8 +36,8 @@ describe('what a slow cycle is blamed on', () => {
       cycle({ wakeUp: 0.001 }, {}, 0.002),
     ],
     ['1.00 ms waking up for the ack', cycle({ wakeUp: 0.001 }, {}, 0.0001)],
-    ['as usual', cycle({ wakeUp: 0.00001 })],
-    ['as usual, and the ping was sent 1.00 ms late', cycle({}, {}, 0.001)],
+    ['close to the median', cycle({ wakeUp: 0.00001 })],
+    ['close to the median, and the ping was sent 1.00 ms late', cycle({}, {}, 0.001)],
     [
       'no breakdown: no ack received',
       cycle({}, { answerS: null, outcome: 'timed-out', blame: null }),

@@ -16,7 +16,7 @@ describe('what packets told of a run', () => {
   test('is how long members took to answer', () => {
     assert.equal(
       answerTimeText(shownRun({ witnessed })),
-      'Ping response time (from ping arrival to ack sent): 2.00 ms at the median (95 %: 1.00 ms … 9.00 ms); at most 9.00 ms',
+      'Ping response time (from ping arrival to ack sent): 2.00 ms at the median (95 % CI 1.00 ms … 9.00 ms); at most 9.00 ms',
     )
     assert.equal(answerTimeText(shownRun()), '')
   })
@@ -26,7 +26,7 @@ describe('what packets told of a run', () => {
     assert.ok(table?.kind === 'table')
     assert.deepEqual(table.rows, [
       ['suspect', '2', '–', '–', '200 ms'],
-      ['it is dead', '1', '–', '–', '100 ms'],
+      ['dead', '1', '–', '–', '100 ms'],
     ])
     assert.equal(newsAgePart(shownRun()), undefined)
   })

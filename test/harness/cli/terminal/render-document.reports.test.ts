@@ -107,7 +107,7 @@ test('a run says what came out, how far to trust it, and where the rest is', () 
     `3 agents, steady, 30 s, preset default
 ✗ 1 agent exited unexpectedly; 2 probes timed out.
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
-converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 with changes
+converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
 
   Samples (n)  120      probes acknowledged directly
   RTT min      249 µs
@@ -140,44 +140,44 @@ Round-trip time
   431 µs after it. It shows whether the machine changed during the run, and is
   not comparable with the members' RTT.
   121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1
-  acked indirectly + 2 timed out + 0 in flight. 1 ack came after the
-  time-out. Sent later than intended by 400 µs (p50), 1.32 ms at most.
+  acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout.
+  Scheduling lag: probes were sent late by 400 µs (p50), 1.32 ms at most.
 
 Other metrics
   False positives  0         no healthy member declared dead
-  Probes             120       98.3 % answered
-  Timed out          2         1 late ack
-  Converged in       412 ms    3 agents
-  Messages           19.9 /s   179 B/s per member
-  Memory             64.0 MiB  resident, per agent
+  Probes           120       98.3 % answered
+  Timed out        2         1 late ack
+  Converged in     412 ms    3 agents
+  Messages         19.9 /s   179 B/s per member
+  Memory           64.0 MiB  resident, per agent
 
 RTT breakdown
-                           p50      p90      max
-  send call            57.9 µs  73.6 µs   118 µs
-  peer wake-up   174 µs   221 µs   354 µs
-  peer handling  28.9 µs  36.8 µs  59.0 µs
-  reply call           57.9 µs  73.6 µs   118 µs
-  prober wake-up           232 µs   294 µs   472 µs
-  prober handling         28.9 µs  36.8 µs  59.0 µs
-  116 cycles split, 1 other could not be.
+                       p50      p90      max
+  send call        57.9 µs  73.6 µs   118 µs
+  peer wake-up      174 µs   221 µs   354 µs
+  peer handling    28.9 µs  36.8 µs  59.0 µs
+  reply call       57.9 µs  73.6 µs   118 µs
+  prober wake-up    232 µs   294 µs   472 µs
+  prober handling  28.9 µs  36.8 µs  59.0 µs
+  116 cycles split into segments, 1 other lacked timestamps.
 
 Failure detection
   No false positives were reported.
 
 Message load and resource use
   sent per agent                        19.9 messages/s, 179 B/s
-  by kind                               1,200 ping, 1 nack
+  by message type                       1,200 ping, 1 nack
   CPU per agent                         0.26 % of a core
-  CPU steal            20.0 ms, 1.23 % of demand
+  CPU steal                             20.0 ms, 1.23 % of demand
   memory per agent                      64.0 MiB
   telemetry                             240 spans, 240 received, 0 dropped
-  telemetry queue delay      60 times, 12.3 ms in all, none longer
-                                        than the 33.0 ms of a start
-  garbage collection, protocol thread   2 times, 800 µs in all, at most 500 µs
+  telemetry queue delay                 60 times, 12.3 ms in total, none longer
+                                        than the 33.0 ms seen at startup
+  garbage collection, protocol thread   2 times, 800 µs in total, at most 500 µs
   garbage collection, telemetry thread  never
 
 Agents
-                  probes  timed out     p50      max  ended
+                  probes  timed out     p50      max  exit
   127.0.0.1:9000      40          0  500 µs  1.00 ms
   127.0.0.1:9001      40          1  600 µs  2.00 ms
   127.0.0.1:9002      40          2  700 µs  3.00 ms  died at 30.2 s (code 0)
@@ -210,10 +210,9 @@ Exploratory metrics
   metrics; q is the false discovery rate across the others.
 
 RTT breakdown
-  The largest change is in “peer handling”: +16.0 µs (mean of each run’s
-  p50).
-                          base  candidate  difference
-  send call            15.0 µs    15.1 µs     +100 ns
+  The largest change is in “peer handling”: +16.0 µs (mean of each run’s p50).
+                    base  candidate  difference
+  send call      15.0 µs    15.1 µs     +100 ns
   peer handling  8.00 µs    24.0 µs    +16.0 µs
 
 Files

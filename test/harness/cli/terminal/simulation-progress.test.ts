@@ -35,7 +35,7 @@ describe('the progress of simulated runs', () => {
     const [first, second] = records as [(typeof records)[0], (typeof records)[0]]
     display.had?.(0, first)
     display.ran({ point: 0, name: 'b', seed: 2 }, second, 2, 3)
-    const verdict = () => screen().find((line) => line.includes('Full detection time')) ?? ''
+    const verdict = () => screen().find((line) => line.includes('full detection time')) ?? ''
     assert.match(verdict(), / 4\.00 s/)
     mock.timers.tick(2000)
     assert.match(verdict(), / 5\.00 s/)
