@@ -1,6 +1,7 @@
 /** A run in one sentence: whether it can be used, and the first thing a reader should know of it. */
 import { healingsOf } from '../../figures/detection/healings.ts'
 import { interruptionsOf } from '../../figures/detection/interruptions.ts'
+import { hasMisconfiguration } from '../../figures/detection/misconfigurations.ts'
 import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatDurationShort, plural } from '../../figures/format.ts'
 import { hasNotConverged, NOT_FORMED } from '../../figures/record-warnings.ts'
@@ -43,6 +44,7 @@ export function verdictOf(record: RunRecord): Verdict {
   }
 
   const care: string[] = []
+  if (hasMisconfiguration(record.faults)) care.push('a misconfiguration was injected')
   if (!reported.membership) {
     care.push('failure detection is unknown: the implementation reported no member states')
   } else if (!reported.failures && record.faults.length > 0) {

@@ -30,12 +30,12 @@ export abstract class JobCommand extends ReportCommand {
 }
 
 async function runReport({ result, flags }: RunOutcome): Promise<Report> {
-  const { runDocument } = await import('../../../analysis/reports/run/run-document.ts')
+  const { runSummary } = await import('../../inspect/explain/run-summary.ts')
   const { recordedFiles } = await import('../terminal/recorded-files.ts')
   const { resultsDir, tracesDir } = foldersOf(flags.out)
   const results = join(resultsDir, result.id)
   return {
-    document: runDocument(result),
+    document: await runSummary(result, resultsDir),
     files: recordedFiles({ results, traces: join(tracesDir, result.id) }),
     page: join(results, 'report.html'),
     output: undefined,
