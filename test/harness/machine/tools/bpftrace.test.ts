@@ -36,7 +36,7 @@ describe('bpftrace', () => {
     assert.match(await reasonOf({ ...whole, files: TRACEPOINT }), /^there is no .*BTF\.$/)
     assert.equal(
       await reasonOf({ ...whole, files: BTF }),
-      'there are no tracepoints of system calls in /sys/kernel/tracing: mount -t tracefs nodev /sys/kernel/tracing',
+      '/sys/kernel/tracing has no system call tracepoints: mount -t tracefs nodev /sys/kernel/tracing',
     )
   })
 

@@ -24,7 +24,7 @@ describe('perf as a tracer', () => {
     assert.equal(await reasonOf({ programs, files, isRoot: true }), '6.1.187')
     assert.match(await reasonOf({ files, isRoot: true }), /^perf is not installed/)
     assert.match(await reasonOf({ programs, files }), /^perf needs root/)
-    assert.match(await reasonOf({ programs, isRoot: true }), /^there are no tracepoints/)
+    assert.match(await reasonOf({ programs, isRoot: true }), /tracepoints/)
   })
 
   test('writes down calls with their times and sockets, and lets go', { skip }, async () => {

@@ -77,7 +77,7 @@ describe('strace', () => {
     })
     globalThis.process.kill(attached.pid, 'SIGSTOP')
     const [problem = ''] = await attached.stop()
-    assert.match(problem, /strace did not end when it was told to/)
+    assert.match(problem, /strace did not stop/)
     assert.equal(tracersOf(process.pid), 0)
     await chat()
   })
