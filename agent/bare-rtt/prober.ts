@@ -47,7 +47,7 @@ function probe(prober: Prober, gapMs: number, count: number): number[] {
   const warmMs = prober.nowMs() + WARM_UP_MS_MAX
   for (let round = 0; round < WARM_UP_ROUNDS && prober.nowMs() < warmMs; round++) {
     prober.pause(WARM_UP_GAP_MS)
-    if (Number.isNaN(prober.roundTripMs())) throw new Error('no answer from the echo')
+    if (Number.isNaN(prober.roundTripMs())) throw new Error('no reply from the echo process')
   }
   const rttMs = new Float64Array(count)
   for (let round = 0; round < count; round++) {

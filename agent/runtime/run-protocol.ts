@@ -68,7 +68,7 @@ function failureOf(
 ): { readonly code: string; readonly message: string } {
   if (isRefused) return { code: 'realtime-refused', message: `no real-time priority (${reason})` }
   const advice = isRealtime
-    ? '--realtime needs it'
+    ? '--realtime requires the fast transport'
     : 'with --transport auto the agent uses node:dgram instead'
   const message = `the fast transport does not work here (${reason}); ${advice}`
   return { code: 'transport-unavailable', message }

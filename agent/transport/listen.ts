@@ -48,10 +48,10 @@ async function bound<T>(
   } catch (error) {
     const code = codeOf(error)
     if (code === 'EADDRINUSE') {
-      const advice = 'stop the program that holds it, or bind to another port (0 takes a free one)'
+      const advice = 'stop the program that uses it, or bind to another port (0 picks a free port)'
       throw new BindError(
         'port-taken',
-        `${protocol} port ${port} on ${host} is taken: ${advice}`,
+        `${protocol} port ${port} on ${host} is in use: ${advice}`,
         error,
       )
     }

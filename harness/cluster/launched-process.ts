@@ -192,11 +192,14 @@ export class LaunchedProcess {
       await this.#observer.line(this, heard.text, isEvent)
       if (parsed === undefined) continue
       if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
-      else this.#distrust(parsed.ok ? `an event of ${parsed.event.agent}` : parsed.problem)
+      else
+        this.#distrust(
+          parsed.ok ? `an event for an unknown agent: ${parsed.event.agent}` : parsed.problem,
+        )
     }
     await this.#command.exited
     this.#condition = this.#ending ?? 'died'
-    this.#becameReady.reject(this.#failure(`agent ${this.name} ended while starting`))
+    this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
     this.#observer.ended(this)
   }
 
@@ -253,17 +256,17 @@ export class LaunchedProcess {
     if (this.program.isOurs) {
       // That agent asked for real-time priority; one started by hand would not, and would show nothing.
       if (this.#lastError?.code === 'realtime-refused') return undefined
-      return 'Run one by hand to see more: swimbench agent --bind 127.0.0.1:0'
+      return 'Start an agent manually to see its output: swimbench agent --bind 127.0.0.1:0'
     }
     if (this.exit?.code === 0) {
       return 'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
     }
     if (!this.isRunning || this.program.translate !== undefined) return undefined
     if (this.stderrTail.includes('"event"')) {
-      return 'It has to write its events to stdout, and wrote them to stderr.'
+      return 'The member wrote its events to stderr. Write them to stdout instead.'
     }
     return this.#hasSpoken
       ? undefined
-      : 'Nothing came from its stdout. If it has written there, it must flush after each line.'
+      : 'The member printed nothing on stdout. Check that it flushes after each line.'
   }
 }

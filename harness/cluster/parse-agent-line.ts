@@ -82,7 +82,7 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     event: z.literal('members'),
     ...common,
     peers: z.array(agent),
-    rows: z.custom<readonly MemberRow[]>(areMemberRows, 'not rows of members'),
+    rows: z.custom<readonly MemberRow[]>(areMemberRows, 'invalid member rows'),
   }),
   z.object({
     event: z.literal('suspicion'),

@@ -199,7 +199,7 @@ export class ProcessCluster implements Cluster {
 
   async restart(member: string, overrides?: MemberOverrides): Promise<void> {
     const slot = this.#slot(member)
-    if (isRunning(slot)) throw new UserError(`${member} is running`, { exitCode: 2 })
+    if (isRunning(slot)) throw new UserError(`${member} is already running`, { exitCode: 2 })
     slot.process = await this.#launch([member], undefined, overrides)
     slot.hasLeft = false
     await slot.process.ready(READY_DEADLINE_MS)

@@ -203,7 +203,7 @@ export class RunningCommand implements AsyncDisposable {
       this.#child.once('message', (_, server) => resolve(server as Server))
     })
     const ended = this.exited.then(() => {
-      throw new Error(`it has opened no socket: ${this.stderrTail}`)
+      throw new Error(`the process did not open a socket: ${this.stderrTail}`)
     })
     return Promise.race([handedOver, ended])
   }
@@ -267,7 +267,7 @@ async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
 function startFailure(file: string, error: Error, install: string | undefined): UserError {
   const code = systemCode(error)
   if (code === 'ENOENT' || code === 'EACCES') {
-    const reason = code === 'ENOENT' ? 'is not installed' : 'may not be run'
+    const reason = code === 'ENOENT' ? 'is not installed' : 'cannot be executed (permission denied)'
     const suggestion = install ?? `Check that ${file} is installed and on the PATH.`
     return new ToolUnavailableError(`${file} ${reason}`, { suggestion, cause: error })
   }

@@ -38,6 +38,6 @@ export function namespaceAdvice(read: (path: string) => string | undefined): str
     ({ name, forbids }) => read(`/proc/sys/${name.replaceAll('.', '/')}`)?.trim() === forbids,
   )
   return found === undefined
-    ? 'Root may make them; in a container, if that was started with --privileged.'
+    ? 'Run as root to create network namespaces. A container must be started with --privileged.'
     : `sudo sysctl ${found.name}=${found.allows}`
 }

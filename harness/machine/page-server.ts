@@ -43,7 +43,7 @@ export class PageServer implements AsyncDisposable {
     try {
       await once(server.#server, 'listening')
     } catch (error) {
-      throw new UserError(`no page can be served there: ${messageOf(error)}`, { cause: error })
+      throw new UserError(`cannot start the HTTP server: ${messageOf(error)}`, { cause: error })
     }
     return server
   }
@@ -101,12 +101,12 @@ export class PageServer implements AsyncDisposable {
     const { host, origin } = new URL(this.address)
     // A name of somebody else's that leads here, and pages of others, are no business of ours.
     const isOurs = headers.host === host && (headers.origin ?? origin) === origin
-    if (!isOurs || token !== this.#token) return refuse(response, 404, 'there is nothing here')
+    if (!isOurs || token !== this.#token) return refuse(response, 404, 'not found')
     if (method === 'POST') return this.#hear(request, response)
     if (method !== 'GET') return refuse(response, 405, 'GET and POST only')
     if (path === 'events') return this.#listen(response)
     const file = this.#content.file(decoded(path))
-    if (file === undefined) return refuse(response, 404, 'there is nothing here')
+    if (file === undefined) return refuse(response, 404, 'not found')
     response.writeHead(200, {
       'content-type': `${file.type}; charset=utf-8`,
       'cache-control': 'no-store',
@@ -128,13 +128,13 @@ export class PageServer implements AsyncDisposable {
     try {
       for await (const piece of request.setEncoding('utf8') as AsyncIterable<string>) {
         text += piece
-        if (text.length > MESSAGE_BYTES_MAX) return refuse(response, 413, 'that is too long')
+        if (text.length > MESSAGE_BYTES_MAX) return refuse(response, 413, 'request body too large')
       }
       const problem = await this.#content.heard(JSON.parse(text))
       if (problem !== undefined) return refuse(response, 409, problem)
       response.writeHead(204).end()
     } catch {
-      refuse(response, 400, 'that is no message')
+      refuse(response, 400, 'invalid request body')
     }
   }
 }

@@ -33,7 +33,7 @@ export async function takePorts(
   const last = basePort + count - 1
   if (last > PORT_MAX) {
     throw new UserError(`ports ${basePort} to ${last} do not exist; the highest is ${PORT_MAX}`, {
-      suggestion: `Use --base-port ${PORT_MAX + 1 - count} or lower, or --base-port 0 for free ones.`,
+      suggestion: `Use --base-port ${PORT_MAX + 1 - count} or lower, or --base-port 0 for free ports.`,
       exitCode: 2,
     })
   }
@@ -54,7 +54,7 @@ async function freePorts(host: string, count: number): Promise<number[]> {
     if (!ports.has(port) && (await bindProblem(host, port)) === undefined) ports.add(port)
   }
   if (ports.size < count) {
-    throw new UserError(`no ${count} free ports on ${host}`, {
+    throw new UserError(`cannot find ${count} free ports on ${host}`, {
       suggestion: 'Start fewer agents, or name a range with --base-port.',
     })
   }
@@ -91,15 +91,15 @@ async function portError(host: string, port: number, code: string): Promise<User
     const owner = await portOwner(port)
     const by =
       owner === undefined
-        ? 'in use by a process that this user may not see'
+        ? 'in use by a process that you lack permission to inspect'
         : `in use (${owner.protocol}) by pid ${owner.pid}: ${owner.command}`
     return new UserError(`port ${port} is ${by}`, {
-      suggestion: 'Use --base-port 0 for free ports, or end that process.',
+      suggestion: 'Use --base-port 0 for free ports, or stop that process.',
     })
   }
   const suggestion =
     code === 'EACCES'
       ? 'Ports below 1024 need privileges; use --base-port 0 or a higher one.'
-      : `See that ${host} is an address of this machine.`
+      : `Check that ${host} is an address of this machine.`
   return new UserError(`port ${port} on ${host} cannot be bound (${code})`, { suggestion })
 }

@@ -139,7 +139,7 @@ export class JoinedPackets<Packet extends SentPacket> {
 
   #teller(wire: number): Teller<Packet> {
     const teller = this.#tellers[wire]
-    if (teller === undefined) throw new Error(`there is no wire ${wire}`)
+    if (teller === undefined) throw new Error(`unknown virtual switch ${wire}`)
     return teller
   }
 }

@@ -66,7 +66,7 @@ export class PacketReader {
       const type = bytes.readUInt32LE(start)
       const sizeBytes = bytes.readUInt32LE(start + 4)
       if (sizeBytes < BLOCK_BYTES_MIN || BLOCK_BYTES_MAX < sizeBytes) {
-        throw new Error('these are no packets of a virtual network')
+        throw new Error('this capture was not recorded on a swimbench virtual network')
       }
       if (bytes.length < start + sizeBytes) break
       const block = bytes.subarray(start, start + sizeBytes)

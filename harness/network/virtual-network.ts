@@ -79,15 +79,16 @@ export class VirtualNetwork implements AsyncDisposable {
    * packets wait for two to three milliseconds.
    */
   async addHost(address = this.#nextAddress()): Promise<VirtualHost> {
-    if (!isIPv4(address)) throw new UserError(`${address} is no IPv4 address for a host`)
-    if (this.#hosts.has(address)) throw new UserError(`there is a host ${address} already`)
+    if (!isIPv4(address)) throw new UserError(`${address} is not a valid IPv4 host address`)
+    if (this.#hosts.has(address)) throw new UserError(`host ${address} already exists`)
     const number = this.#hosts.size % this.#wires.length
     this.#hosts.set(address, number)
     const [made] = await this.#ofAll(async (wire, other) => {
       if (other !== number) return await wire.ask({ ask: 'neighbour', address, wire: number })
       return virtualHost(address, await wire.ask({ ask: 'host', address, isAside: false }), number)
     })
-    if (made === undefined) throw new UserError(`the machine for host ${address} is lost`)
+    if (made === undefined)
+      throw new UserError(`lost the connection to the machine that runs host ${address}`)
     return made
   }
 
@@ -151,7 +152,7 @@ export class VirtualNetwork implements AsyncDisposable {
     })
     const answers = (await Promise.all(asked)).flat() as NonNullable<T>[]
     if (this.#wires.some(({ isLost }) => !isLost)) return answers
-    throw new UserError('all machines that the virtual network lay across are lost')
+    throw new UserError('lost the connection to every machine in the virtual network')
   }
 
   #nextAddress(): string {

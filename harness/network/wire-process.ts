@@ -44,7 +44,7 @@ export class WireProcess implements Wire {
     try {
       await wire.ask({ ask: 'usage' })
     } catch (error) {
-      throw new UserError(`no virtual network can be made here (${wire.#lastWords})`, {
+      throw new UserError(`cannot create a virtual network (${wire.#lastWords})`, {
         suggestion: namespaceAdvice(thisMachine().read),
         cause: error,
       })
@@ -99,7 +99,7 @@ export class WireProcess implements Wire {
       const reply = JSON.parse(line) as Reply<never>
       const waiting = this.#waiting.shift()
       if (reply.ok) waiting?.resolve(reply.value)
-      else waiting?.reject(new Error(`the virtual network: ${reply.problem}`))
+      else waiting?.reject(new Error(`virtual network error: ${reply.problem}`))
     }
     await this.#command.exited
     for (const { reject } of this.#waiting.splice(0)) reject(this.#ended())
@@ -110,10 +110,10 @@ export class WireProcess implements Wire {
   get #lastWords(): string {
     const written = this.#command.stderrTail.trim()
     const [, reason] = /^\w*Error: (.+)$/m.exec(written) ?? []
-    return reason ?? (written.split('\n').at(-1) || 'without a word')
+    return reason ?? (written.split('\n').at(-1) || 'no error output')
   }
 
   #ended(): UserError {
-    return new UserError(`the virtual network has ended: ${this.#lastWords}`)
+    return new UserError(`the virtual switch exited: ${this.#lastWords}`)
   }
 }

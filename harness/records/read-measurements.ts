@@ -49,7 +49,7 @@ async function ofRun(name: string, resultsDir: string): Promise<Measurements> {
   const { id, folder, record } = await resolveRun(name, resultsDir)
   const { probes, views, problems } = await readRunData(folder)
   if (probes === undefined) {
-    throw new UserError(`run ${id} cannot be drawn: ${problems.join('; ')}`)
+    throw new UserError(`cannot plot run ${id}: ${problems.join('; ')}`)
   }
   const { probeTimeoutS } = record.implementation.settings
   return {
@@ -72,9 +72,8 @@ async function readLog(path: string): Promise<NamedLog> {
   }
   const log = parseSwimRsLog(text)
   if (log.samples.length + log.states.length + log.ticks.length > 0) return { path, log }
-  throw new UserError(`${path} is neither a run record nor a log of swim-rs`, {
-    suggestion:
-      'Logs need the level info: RUST_LOG=info swim-rs 127.0.0.1:9000 2>&1 | tee node.log',
+  throw new UserError(`${path} is neither a run record nor a swim-rs log`, {
+    suggestion: 'Log at info level: RUST_LOG=info swim-rs 127.0.0.1:9000 2>&1 | tee node.log',
   })
 }
 
@@ -93,7 +92,7 @@ function ofLogs(logs: readonly NamedLog[]): Measurements {
     probeTimeoutS: undefined,
     faults: [],
     notes: [
-      'swim-rs logs answered probes only.',
+      'swim-rs logs only the probes that were acked.',
       ...logs.flatMap(({ path, log }) => doubts(path, log)),
     ],
   }

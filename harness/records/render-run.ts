@@ -24,19 +24,19 @@ const DATA_FILES = [
   ['record.json', 'Run record'],
   ['rtt.hdr', 'RTT histogram (HdrHistogram V2, base64)'],
   ['probes.csv.gz', 'Every probe cycle'],
-  ['views.csv', 'Who thought what of whom'],
-  ['unanswered.jsonl', 'Pings without an answer, and where their packets went'],
-  ['accusers.jsonl', 'How members were doing when they accused others'],
+  ['views.csv', 'Membership state changes seen by each member'],
+  ['unanswered.jsonl', 'Unanswered pings, with packet evidence'],
+  ['accusers.jsonl', 'Health of each reporter when it raised a suspicion'],
   ['report.md', 'This report as Markdown'],
 ] as const
 
 const CAPTURE_FILES = [
   ['spans.jsonl', 'Spans (OTLP JSON lines)'],
   ['metrics.jsonl', 'Metrics (OTLP JSON lines)'],
-  ['events.jsonl', 'What the agents wrote'],
-  ['strace.txt', 'System calls as strace saw them'],
-  ['bpftrace.txt', 'System calls as bpftrace saw them'],
-  ['perf-trace.txt', 'System calls as perf saw them'],
+  ['events.jsonl', 'Raw agent output'],
+  ['strace.txt', 'System calls (strace)'],
+  ['bpftrace.txt', 'System calls (bpftrace)'],
+  ['perf-trace.txt', 'System calls (perf)'],
 ] as const
 
 /** Renders a recorded run again, from what is on disk. Returns what could not be read. */

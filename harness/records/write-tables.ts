@@ -11,7 +11,8 @@ import type { StoredRun } from './store/store.ts'
 import type { TableFormat } from './table-formats.ts'
 
 const ONLY_RECORDS =
-  'of several simulated runs only the records are kept, so most tables are empty; `simulate --runs 1 --seed N` keeps all of one'
+  'a simulation with several runs saves only their summaries, so most tables are empty; use ' +
+  '`simulate --runs 1 --seed N` for full data'
 const PARQUET_TYPES = { text: 'STRING', number: 'DOUBLE', count: 'INT64' } as const
 
 export type WrittenTable = { readonly path: string; readonly about: string; readonly rows: number }
@@ -26,7 +27,7 @@ export async function writeTables(
     const text = openMetrics(record)
     await writeWhole(to, 'metrics.txt', text)
     const rows = text.split('\n').filter((line) => line !== '' && !line.startsWith('#')).length
-    const about = 'the figures of the run'
+    const about = 'summary metrics of the run'
     return { written: [{ path: join(to, 'metrics.txt'), about, rows }], problems: [] }
   }
   const { probes, views, problems } = await readRunData(folder)

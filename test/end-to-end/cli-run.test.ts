@@ -63,7 +63,7 @@ describe('swimbench run', () => {
     assert.equal(recordIn(text).outcome, 'complete')
     const again = await cli(args)
     assert.equal(again.code, 2)
-    assert.match(again.stderr, /there is a run unheard already/)
+    assert.match(again.stderr, /run unheard already exists/)
   })
 
   test('with --json prints exactly the record, and is silent with --quiet', async () => {

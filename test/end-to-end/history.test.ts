@@ -52,7 +52,7 @@ describe('swimbench history', () => {
     )
     assert.match(stdout, /1 run of 1 commit: agents 7 instead of 3/)
     assert.match(stderr, /1 run excluded: interrupted or failed/)
-    assert.match(stderr, /cut-off: it has no record/)
+    assert.match(stderr, /cut-off: no record/)
   })
 
   test('tells a program the same', async () => {

@@ -162,7 +162,7 @@ describe('on other hosts', { skip }, () => {
     const args = ['run', '--hosts', 'h1,h2', '--launcher', withoutRights, '--loss', '5%']
     const { code, stderr } = await cli(args)
     assert.equal(code, 1)
-    assert.match(stderr, /h1: no virtual network can be made here \(unshare failed \(EPERM\)\)/)
+    assert.match(stderr, /h1: cannot create a virtual network \(unshare failed \(EPERM\)\)/)
     await nothingRuns()
   })
 })

@@ -128,7 +128,7 @@ describe('a run that cannot be', () => {
     const protocol = configFrom('default', { probeIntervalMs: 10, probeTimeoutMs: 20 })
     await assert.rejects(runShort(shortRun(base.path, { protocol })), (error) => {
       assert.ok(error instanceof UserError)
-      assert.match(error.message, /ended while starting \(exit code \d+: .*[Pp]robe.?[Tt]imeout/s)
+      assert.match(error.message, /during startup \(exit code \d+: .*[Pp]robe.?[Tt]imeout/s)
       return true
     })
     assert.deepEqual(await readdir(join(base.path, 'results')), [])

@@ -39,7 +39,8 @@ export function bindUdp(
     if (isIPv6(host)) option(IPPROTO_IPV6, IPV6_V6ONLY)
     option(SOL_SOCKET, SO_TIMESTAMPNS)
     const place = socketAddresses.of(formatAddress(host, port))
-    if (place === undefined) throw Object.assign(new Error(`${host} is no address`), NO_ADDRESS)
+    if (place === undefined)
+      throw Object.assign(new Error(`${host} is not a valid IP address`), NO_ADDRESS)
     if (libc.bind(fd, place.memory.address, place.sizeBytes) !== 0) throw failure(libc, 'bind')
     scratch.setU32(SOCKET_ADDRESS_BYTES, SOCKET_ADDRESS_BYTES)
     const sizeAt = scratch.address + SOCKET_ADDRESS_BYTES

@@ -45,7 +45,7 @@ export async function openLinuxThread(
     const nowMs = libcClock(libc, addressOf)
     const libuvEpoll = await findLibuvEpoll(libc, scratch)
     if (libuvEpoll === undefined) {
-      return { ok: false, reason: 'the epoll instance of Node is not in /proc/self/fdinfo' }
+      return { ok: false, reason: "cannot find Node's epoll instance in /proc/self/fdinfo" }
     }
     const kernelTime = new KernelTime(libc, scratch, nowMs)
     kernelTime.refresh()

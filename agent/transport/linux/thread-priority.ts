@@ -26,7 +26,7 @@ const BACKGROUND_SLICE_NS = LONGEST_SLICE_NS
 const REALTIME_PRIORITY = 1
 const THIS_THREAD = 0
 const REALTIME_ADVICE =
-  'run as root, grant CAP_SYS_NICE, or raise the limit (ulimit -r 1, LimitRTPRIO=1 of a systemd unit)'
+  'run as root, grant CAP_SYS_NICE, or raise the limit (ulimit -r 1, or LimitRTPRIO=1 in a systemd unit)'
 
 export type Priority = {
   /** The id of the thread whose priority is lowered; undefined when there is none. */

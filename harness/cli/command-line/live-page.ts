@@ -19,7 +19,7 @@ export async function openLivePage(
   if (!ui) return undefined
   const { LivePage } = await import('../../run/live/live-page.ts')
   const page = await LivePage.open({ ...options, at }, note)
-  note(`Watch it${options.hasHands ? ', and take part' : ''}: ${page.address}`)
+  note(`Live page${options.hasHands ? ' with fault injection' : ''}: ${page.address}`)
   return page
 }
 

@@ -21,8 +21,8 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   trace: ['trace-syscalls'],
 }
 
-const START = 'swimbench run measures a cluster; swimbench cluster starts one to play with.'
-const PROMPT = 'The prompt that swimbench cluster opens knows it.'
+const START = 'swimbench run measures a cluster; swimbench cluster starts an interactive one.'
+const PROMPT = 'Run swimbench cluster, then type this command at its prompt.'
 
 /** Names that could mean more than one thing here, or none, and where to go instead. */
 const MEANT: Readonly<Record<string, string>> = {
@@ -30,14 +30,14 @@ const MEANT: Readonly<Record<string, string>> = {
   up: START,
   test: START,
   init: 'There is nothing to set up: swimbench run measures a cluster.',
-  install: 'swimbench doctor says what is missing here, and how to get it.',
+  install: 'swimbench doctor lists missing tools and how to install them.',
   crash: 'swimbench run --scenario crash measures how crashes are detected.',
   kill: PROMPT,
   pause: PROMPT,
   status: PROMPT,
-  stop: 'Ctrl-C ends what runs.',
+  stop: 'Press Ctrl-C to stop a running command.',
   join: 'swimbench agent --join ADDRESS runs a member that joins a cluster.',
-  open: 'swimbench report latest --open opens the page of the last run.',
+  open: "swimbench report latest --open opens the last run's report.",
 }
 
 export const OTHER_NAMES: readonly string[] = Object.keys(SAME)

@@ -31,12 +31,12 @@ export function readCall(argv: readonly string[], ids: readonly string[]): Call 
 
 function noCommand(name: string, rest: readonly string[], ids: readonly string[]): UserError {
   if (name.startsWith('-')) {
-    return new UserError(`there is no command before ${name}`, {
+    return new UserError(`missing command before ${name}`, {
       suggestion: `The command comes first, as in: swimbench run ${[name, ...rest].join(' ')}`,
       exitCode: 2,
     })
   }
-  return new UserError(`there is no command ${name}`, {
+  return new UserError(`unknown command ${name}`, {
     suggestion: adviceFor(name) ?? likeness(name, ids),
     exitCode: 2,
   })
@@ -45,6 +45,6 @@ function noCommand(name: string, rest: readonly string[], ids: readonly string[]
 function likeness(name: string, ids: readonly string[]): string {
   const names = [...ids.filter((id) => !id.includes(':')), ...OTHER_NAMES]
   const near = closest(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name))
-  if (near === undefined) return 'swimbench --help lists them.'
+  if (near === undefined) return 'swimbench --help lists all commands.'
   return `Did you mean swimbench ${ownWordsFor(near)[0]}?`
 }

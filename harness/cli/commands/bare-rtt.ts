@@ -13,18 +13,22 @@ type BareRttResult = {
 }
 
 export default class BareRtt extends ReportCommand {
-  static override summary = 'Measure the round trip of this machine without any protocol.'
+  static override summary = "Measure this machine's baseline RTT, without any protocol."
   static override description =
-    "Two processes on loopback, fifteen bytes each way, with the system calls of the fast transport (epoll_pwait2, timerfd_settime, recvmmsg, sendto) and nothing else. An agent does all of this and more, so it tells what of a run's RTT is the machine's and what the protocol's; a bare round trip that moves tells that the machine did. The longer both ends sleep in between, the colder everything is: compare with a run at the same probe interval. run measures it for 1.5 s right before and after, at a gap of 50 ms."
+    'Two processes exchange 15-byte datagrams over loopback, using only the system calls of the ' +
+    'fast transport (epoll_pwait2, timerfd_settime, recvmmsg, sendto). The result shows how much ' +
+    "of a run's RTT is due to the machine rather than the protocol. Longer gaps leave CPU caches " +
+    'colder, so set --gap to the probe interval of the run you compare with. swimbench run ' +
+    'measures the baseline for up to 1.5 s before and after each run, with a gap of 50 ms.'
   static override usage = 'bare-rtt [FLAGS]'
   static override examples = [
     '<%= config.bin %> bare-rtt',
     {
-      description: 'As cold as agents that probe once a second',
+      description: 'Match agents that probe once a second',
       command: '<%= config.bin %> bare-rtt --gap 1s --duration 1m',
     },
     {
-      description: 'Enough round trips for a p99, for a script',
+      description: 'Collect enough samples for a p99 and print it',
       command: '<%= config.bin %> bare-rtt --duration 40s --json | jq .rtt.p99',
     },
   ]
@@ -39,7 +43,7 @@ export default class BareRtt extends ReportCommand {
       '../../../analysis/figures/latency/summarize-latency.ts'
     )
     const { measureBareRtt } = await import('../../run/bare-rtt/measure-bare-rtt.ts')
-    this.logToStderr(`Measuring for ${writeDuration(flags.duration)}. Ctrl-C ends it.`)
+    this.logToStderr(`Measuring for ${writeDuration(flags.duration)}. Press Ctrl-C to stop.`)
     const { rttS, lost } = await measureBareRtt({ ...plan, signal: interruption.signal })
     const result = { gapS: plan.gapMs / 1000, rtt: summarizeLatency([rttS]), lost }
     await this.show(bareRttDocument(result))

@@ -28,7 +28,11 @@ export default class Bisect extends ReportCommand {
       required: true,
       ignoreStdin: true,
     }),
-    bad: Args.string({ description: 'A commit after it.', required: true, ignoreStdin: true }),
+    bad: Args.string({
+      description: 'A commit after the change.',
+      required: true,
+      ignoreStdin: true,
+    }),
   }
   static override flags = bisectFlags
 

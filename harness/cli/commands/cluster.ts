@@ -7,14 +7,16 @@ import { checkedProtocol, clusterFlags, seedFlag, transportFlag } from '../flags
 import { protocolFlags } from '../flags/knobs.ts'
 
 export default class ClusterCommand extends BaseCommand {
-  static override summary = 'Start a cluster and a prompt to kill, pause and add members.'
+  static override summary = 'Start an interactive cluster: kill, pause and add members.'
   static override description =
-    'State changes appear as the agents report them. The prompt completes with the tab key and knows help. Commands can also come from a pipe, one a line; wait 2s lets time pass.'
+    'State changes appear as the agents report them. Type help for a list of commands, and press ' +
+    'Tab to complete them. You can also pipe commands in, one per line; use wait 2s to pause ' +
+    'between them.'
   static override usage = 'cluster [FLAGS]'
   static override examples = [
     '<%= config.bin %> cluster',
     {
-      description: 'A script: crash a member and see who noticed',
+      description: 'Crash a member from a script and check which members detected it',
       command: "printf 'kill 1\\nwait 5s\\nstatus\\n' | <%= config.bin %> cluster --base-port 0",
     },
   ]
@@ -28,7 +30,7 @@ export default class ClusterCommand extends BaseCommand {
   override async run(): Promise<void> {
     const { flags } = await this.parse(ClusterCommand)
     const { protocol } = checkedProtocol(flags)
-    using interruption = listenForInterruption(() => this.log('\nEnding all agents.'))
+    using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption
     const { runClusterPrompt } = await import('../interactive/run-cluster-prompt.ts')
     try {

@@ -7,18 +7,22 @@ import { ReportCommand } from '../command-line/report-command.ts'
 import { overheadFlags, overheadOptionsFrom } from '../flags/overhead-flags.ts'
 
 export default class Overhead extends ReportCommand {
-  static override summary = 'Measure what spans, bpftrace and strace cost.'
+  static override summary = 'Measure the overhead of spans, bpftrace and strace.'
   static override description =
-    'Runs the same cluster again and again: without telemetry, with spans, with trace context in the messages, and with spans under each tool that works here. Each round runs every arm once, in random order, so that ratios compare runs of the same minutes; their intervals come from the spread between rounds. A ratio whose interval holds 1 is no difference that was seen. Ctrl-C ends it early and keeps the runs that were finished.'
+    'Runs the same cluster in several configurations (arms): without telemetry, with spans, with ' +
+    'trace context in messages, and with spans under each available tracer. Each round runs every ' +
+    'arm once, in random order. Confidence intervals come from the variation between rounds; an ' +
+    'interval containing 1 means no significant difference. Ctrl-C stops early and keeps the ' +
+    'finished runs.'
   static override usage = 'overhead [FLAGS]'
   static override examples = [
     '<%= config.bin %> overhead',
     {
-      description: 'Only what spans cost, more exactly',
+      description: 'Measure only the overhead of spans, with narrower intervals',
       command: '<%= config.bin %> overhead --arm spans-on --rounds 20',
     },
     {
-      description: 'The runs too, to look into',
+      description: 'Also save the individual runs',
       command: '<%= config.bin %> overhead --keep /tmp/overhead',
     },
   ]
@@ -30,7 +34,7 @@ export default class Overhead extends ReportCommand {
     const { silentProgress } = await import('../terminal/progress-display.ts')
     const display = flags.quiet ? silentProgress : overheadProgress(process.stderr)
     using interruption = listenForInterruption(() =>
-      display.note('Stopping; finished runs are kept. Ctrl-C again ends at once.'),
+      display.note('Stopping; finished runs are kept. Press Ctrl-C again to quit immediately.'),
     )
     const options = overheadOptionsFrom(flags, interruption.signal)
     const { measureOverhead } = await import('../../compare/overhead/measure-overhead.ts')

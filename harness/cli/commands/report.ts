@@ -57,7 +57,7 @@ export default class Report extends ReportCommand {
       command: '<%= config.bin %> report logs/node*.log',
     },
     {
-      description: 'Ids of the complete runs, for scripts; captures have a kind',
+      description: 'List the ids of complete runs, excluding captures',
       command:
         '<%= config.bin %> report --json | jq -r \'.[] | select(.kind == null and .outcome == "complete") | .id\'',
     },

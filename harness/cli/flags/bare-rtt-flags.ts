@@ -14,7 +14,7 @@ export const bareRttFlags = {
     defaultHelp: async () => '10s',
   }),
   gap: durationFlag({
-    summary: 'How long both processes sleep between one round trip and the next.',
+    summary: 'Idle time between round trips.',
     default: 100,
     defaultHelp: async () => '100ms',
   }),
@@ -33,8 +33,8 @@ export function bareRttPlanFrom({
   const given = `--duration ${writeDuration(durationMs)} at --gap ${writeDuration(gapMs)}`
   throw new UserError(
     count < 1
-      ? `${given} is not one round trip`
-      : `${given} is ${count} round trips; at most ${ROUNDS_MAX} are measured`,
-    { suggestion: 'There is one round trip after every gap.', exitCode: 2 },
+      ? `${given} is too short for one round trip`
+      : `${given} gives ${count} round trips; the limit is ${ROUNDS_MAX}`,
+    { suggestion: 'The number of round trips is --duration divided by --gap.', exitCode: 2 },
   )
 }

@@ -12,15 +12,15 @@ const SEED_MAX = 2 ** 32 - 1
 export const clusterFlags = {
   nodes: Flags.integer({
     char: 'n',
-    summary: 'Agents in the cluster.',
+    summary: 'Number of members in the cluster.',
     default: 4,
     min: 2,
     max: 1000,
     helpValue: '<n>',
   }),
   'base-port': Flags.integer({
-    summary: 'Port of the first agent, the others follow. 0 takes free ones.',
-    description: 'By default 9000, or free ones where that is taken.',
+    summary: 'First port of a consecutive range, one per agent. 0 picks free ports.',
+    description: 'The default is 9000, or free ports if that range is in use.',
     min: 0,
     max: 65_535,
     helpValue: '<port>',
@@ -28,20 +28,20 @@ export const clusterFlags = {
 }
 
 export const transportFlag = Flags.option({
-  summary: 'What carries datagrams.',
+  summary: 'UDP transport implementation.',
   description:
-    'ffi: system calls through FFI, for Linux. dgram: node:dgram, everywhere. auto: ffi where it works, else dgram.',
+    'ffi: direct system calls (Linux only). dgram: node:dgram (any platform). auto: ffi if available, otherwise dgram.',
   options: TRANSPORTS,
   default: 'auto' as TransportChoice,
 })()
 
 export const keyFileFlag = Flags.string({
-  summary: 'The key of the cluster to join: a file that its members share.',
+  summary: 'File containing the shared key of the cluster.',
   helpValue: '<file>',
 })
 
 export const seedFlag = Flags.integer({
-  summary: 'Seed of every random choice; a new one by default.',
+  summary: 'Random seed (default: a new seed each time).',
   min: 0,
   max: SEED_MAX,
   helpValue: '<n>',
@@ -59,7 +59,7 @@ export function checkedProtocol(
   const problems = configProblems(chosen.protocol).map(inFlagWords)
   if (problems.length === 0) return chosen
   throw new UserError(problems.join('; '), {
-    suggestion: 'swimbench run --help explains the knobs.',
+    suggestion: 'See swimbench run --help for the protocol settings.',
     exitCode: 2,
   })
 }

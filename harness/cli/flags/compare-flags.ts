@@ -79,7 +79,7 @@ export function questionFrom(
   }
   if (aa) {
     if (args.candidate === undefined) return { ...itself(args.base), measure: 'always' }
-    throw refused('--aa compares BASE with itself: there is no CANDIDATE')
+    throw refused('--aa compares BASE with itself: omit CANDIDATE')
   }
   if (args.base === undefined && resume === undefined)
     throw refused('compare needs a BASE: a commit, runs, or label=file')

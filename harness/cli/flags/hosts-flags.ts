@@ -41,7 +41,7 @@ export function hostsFrom({
   if (by === 'ssh' && typeof asked === 'object') return { by, hosts: asked }
   if (by === 'slurm' && typeof asked !== 'object') return { by, hosts: asked }
   throw new UserError(`invalid --hosts ${hosts}: expected ssh host names or a Slurm node count`, {
-    suggestion: '--hosts ssh:a,b,c, --hosts slurm:16, or --launcher for anything else',
+    suggestion: 'Use --hosts ssh:a,b,c or --hosts slurm:16. For other systems, add --launcher.',
     exitCode: 2,
   })
 }

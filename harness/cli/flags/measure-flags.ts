@@ -54,7 +54,7 @@ export const measureFlags = {
   ...hostsFlags,
   ...protocolFlags,
   'probe-interval': durationFlag({
-    summary: `${KNOBS.probeIntervalMs.summary} 100ms for our own agents unless given.`,
+    summary: `${KNOBS.probeIntervalMs.summary} Defaults to 100ms for swimbench agents.`,
     helpGroup: 'protocol',
   }),
 }

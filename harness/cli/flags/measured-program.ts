@@ -25,7 +25,7 @@ export async function measuredProgram(
   const program = await implementation.open(preset, note, turned)
   if (program.isOurs) return { preset, protocol }
   const ofOurs = flags.realtime ? '--realtime' : flags.transport !== 'auto' && '--transport'
-  if (ofOurs) throw new UserError(`${ofOurs} means nothing to ${program.name}`, { exitCode: 2 })
+  if (ofOurs) throw new UserError(`${ofOurs} does not apply to ${program.name}`, { exitCode: 2 })
   const isKnown = implementation.presets.length > 0
   const commit = program.checkout === undefined ? null : await readCommit(program.checkout)
   return { preset: isKnown ? preset : null, protocol, program: { ...program, commit } }

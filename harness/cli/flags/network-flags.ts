@@ -23,16 +23,21 @@ const delayFlag = Flags.custom<Delay>({
 
 export const networkFlags = {
   network: Flags.option({
-    summary: 'What is between the members.',
+    summary: 'Network that connects the members.',
     description:
-      'loopback: nothing, for latencies. virtual: a network that swimbench carries, each member on a host of its own; the choice where something is done to packets, and for other implementations than ours. real: what --hosts have between them, and nothing of ours.',
+      'loopback: best for measuring latency. virtual: one network namespace per member, connected ' +
+      'by a virtual switch; needed for network faults, packet captures and other implementations. ' +
+      'real: the existing network between --hosts.',
     options: ['loopback', 'virtual', 'real'] as const,
     helpGroup: GROUP,
   })(),
-  loss: shareFlag({ summary: 'Lose this share of all packets.', helpGroup: GROUP }),
-  delay: delayFlag({ summary: 'Deliver all packets later, as in 20ms±5ms.', helpGroup: GROUP }),
+  loss: shareFlag({ summary: 'Packet loss rate, such as 5%.', helpGroup: GROUP }),
+  delay: delayFlag({
+    summary: 'Delay added to every packet, with optional jitter: 20ms±5ms.',
+    helpGroup: GROUP,
+  }),
   packets: Flags.boolean({
-    summary: 'Keep every packet of a virtual network, for Wireshark.',
+    summary: 'Save a packet capture of the virtual network, for Wireshark.',
     default: false,
     helpGroup: GROUP,
   }),

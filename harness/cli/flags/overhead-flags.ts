@@ -16,12 +16,12 @@ const { 'context-on-wire': _, ...knobFlags } = protocolFlags
 export const overheadFlags = {
   duration: durationFlag({
     char: 'd',
-    summary: 'How long each run measures.',
+    summary: 'Measurement time of each run.',
     default: 10_000,
     defaultHelp: async () => '10s',
   }),
   rounds: Flags.integer({
-    summary: 'How often each arm is run; fewer than 6 give wide intervals.',
+    summary: 'Number of runs per arm. Fewer than 6 give wide confidence intervals.',
     default: 6,
     min: 1,
     max: 1000,
@@ -29,23 +29,23 @@ export const overheadFlags = {
   }),
   nodes: clusterFlags.nodes,
   arm: Flags.string({
-    summary: 'Measure only this arm and the baseline; may be given more than once.',
+    summary: 'Measure only this configuration and the baseline. Repeatable.',
     options: ARMS.map(({ name }) => name),
     multiple: true,
     multipleNonGreedy: true,
   }),
   warmup: durationFlag({
-    summary: 'How long each run goes on before it measures.',
+    summary: 'Warm-up time before each measurement.',
     default: 1000,
     defaultHelp: async () => '1s',
   }),
   seed: seedFlag,
   transport: transportFlag,
   keep: Flags.directory({
-    summary: 'Keep the runs, in results/ and traces/ of this folder.',
+    summary: 'Save the runs in results/ and traces/ under this folder.',
     helpValue: '<folder>',
   }),
-  quiet: Flags.boolean({ char: 'q', summary: 'No progress while it runs.' }),
+  quiet: Flags.boolean({ char: 'q', summary: 'Do not show progress.' }),
   ...knobFlags,
   'probe-interval': durationFlag({
     summary: KNOBS.probeIntervalMs.summary,

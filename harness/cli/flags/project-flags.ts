@@ -17,7 +17,8 @@ export const projectFlags = {
   start: Flags.string({
     summary:
       "Command that starts one member: './target/release/mine --bind {address} --join {seeds}'.",
-    description: 'As for `swimbench run`, in the checkout that was built.',
+    description:
+      'It runs in the built checkout and takes the same placeholders as in `swimbench run`.',
     helpValue: '<command>',
     helpGroup: GROUP,
   }),

@@ -33,13 +33,13 @@ export const runFlags = {
   ...clusterFlags,
   scenario: scenarioFlag,
   warmup: durationFlag({
-    summary: 'How long to run before measuring. 0: members start cold.',
+    summary: 'Warm-up time before measuring. 0 measures a cold start.',
     default: 2000,
     defaultHelp: async () => '2s',
   }),
   seed: seedFlag,
   'agents-per-process': Flags.integer({
-    summary: 'Agents that share a process; many for large clusters.',
+    summary: 'Number of agents per process. Raise it for large clusters.',
     default: 1,
     min: 1,
     max: 1000,
@@ -66,7 +66,7 @@ export const runFlags = {
     allowNo: true,
   }),
   name: Flags.string({
-    summary: 'What to call the run, instead of a name made of the time and the scenario.',
+    summary: 'Name of the run (default: derived from the time and the scenario).',
     helpValue: '<name>',
     parse: async (text) => {
       if (RUN_ID.test(text)) return text
@@ -77,22 +77,22 @@ export const runFlags = {
   }),
   threshold: thresholdFlag,
   'traces-max': sizeFlag({
-    summary: 'What raw captures may take on disk. A long run keeps a part of them, evenly.',
+    summary: 'Disk space limit for raw captures. Longer runs are sampled evenly to fit.',
     default: TRACES_BYTES_MAX,
     defaultHelp: async () => '2GiB',
   }),
   config: Flags.file({
-    summary: 'A JSON file with options and thresholds; what the command line says wins.',
+    summary: 'JSON file with options and thresholds. Command-line flags override it.',
     helpValue: '<file>',
   }),
-  open: Flags.boolean({ summary: 'Open the report in the browser when all is done.' }),
+  open: Flags.boolean({ summary: 'Open the report in the browser after the run.' }),
   ui: Flags.boolean({
-    summary: 'Show the cluster on a page while it runs, and do things to its members there.',
+    summary: 'Serve a live page for watching the cluster and injecting faults.',
     exclusive: ['quiet'],
   }),
   'ui-at': uiAtFlag,
   out: outFlag,
-  quiet: Flags.boolean({ char: 'q', summary: 'No progress while it runs.' }),
+  quiet: Flags.boolean({ char: 'q', summary: 'Do not show progress.' }),
   ...scenarioOptionFlags,
   ...networkFlags,
   ...hostsFlags,
@@ -107,7 +107,7 @@ export async function runOptionsFrom(
 ): Promise<RunOptions> {
   if (flags.duration <= 0) throw new UserError('--duration must be above zero', { exitCode: 2 })
   if (flags.realtime && flags.transport === 'dgram') {
-    throw new UserError('--realtime means nothing to --transport dgram', { exitCode: 2 })
+    throw new UserError('--realtime cannot be combined with --transport dgram', { exitCode: 2 })
   }
   return {
     name: flags.name,

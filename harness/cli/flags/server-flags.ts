@@ -7,28 +7,29 @@ import type { ServerAddress } from '../../machine/page-server.ts'
 const ANYWHERE: ReadonlySet<string> = new Set(['0.0.0.0', '::'])
 
 export const prometheusFlag = Flags.custom<ServerAddress>({
-  summary: 'Let Prometheus fetch what is seen from here; :9464 is for this host alone.',
+  summary: 'Serve Prometheus metrics on this address; :9464 listens on localhost only.',
   helpValue: '<address>',
   async parse(text) {
     const address = serverAddress(text)
     if (address !== undefined) return address
-    throw new UserError(`${JSON.stringify(text)} is no address`, {
-      suggestion: 'Write :9464 for this host alone, or 0.0.0.0:9464 for whoever can reach it.',
+    throw new UserError(`${JSON.stringify(text)} is not a valid listen address`, {
+      suggestion: 'Use :9464 for localhost only, or 0.0.0.0:9464 for all interfaces.',
       exitCode: 2,
     })
   },
 })()
 
 export const uiAtFlag = Flags.custom<ServerAddress>({
-  summary: 'Where the page of --ui is served; :8080 is for this host alone.',
+  summary: 'Listen address of the --ui page; :8080 listens on localhost only.',
   helpValue: '<address>',
   dependsOn: ['ui'],
   async parse(text) {
     const address = serverAddress(text)
     // Browsers are answered under the very address that they were given.
     if (address !== undefined && !ANYWHERE.has(address.host)) return address
-    throw new UserError(`${JSON.stringify(text)} is no address for a browser`, {
-      suggestion: 'Write :8080 for this host alone, or the address by which others reach it, too.',
+    throw new UserError(`${JSON.stringify(text)} is not an address that a browser can open`, {
+      suggestion:
+        "Use :8080 for localhost only, or this machine's IP address and a port for remote access.",
       exitCode: 2,
     })
   },

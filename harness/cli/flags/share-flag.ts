@@ -13,7 +13,9 @@ function flagFor(isFitting: (share: number) => boolean) {
       const [, amount, percent] = /^(\d+\.?\d*|\.\d+)\s*(%?)$/.exec(input.trim()) ?? []
       const share = Number(amount) / (percent === '%' ? 100 : 1)
       if (isFitting(share)) return share
-      throw new Errors.CLIError(`${JSON.stringify(input)} is not a share such as 5% or 0.05`)
+      throw new Errors.CLIError(
+        `${JSON.stringify(input)} is not a percentage or fraction, such as 5% or 0.05`,
+      )
     },
   })
 }

@@ -26,7 +26,7 @@ const ADVICE_PATIENCE = 4
 const duration = durationFlag({
   char: 'd',
   aliases: ['for'],
-  summary: 'How long each run measures, in virtual time; with --advise, 30m by default.',
+  summary: 'Measurement time of each run, in virtual time (default with --advise: 30m).',
   default: async ({ flags }) => (flags['advise'] === undefined ? 30_000 : ADVICE_RUN_MS),
   defaultHelp: async () => '30s',
 })
@@ -39,7 +39,7 @@ const { warmup, seed, loss, delay, threshold, out, open, quiet } = runFlags
 
 const nodes = Flags.integer({
   char: 'n',
-  summary: 'Members of the cluster, up to 100,000.',
+  summary: 'Number of members, up to 100,000.',
   default: 4,
   min: 2,
   max: MEMBERS_MAX,
@@ -60,11 +60,11 @@ const variableFlags = {
 
 const adviceFlags = {
   advise: durationFlag({
-    summary: 'Look for settings with which 95 of 100 crashes are known to all within so long.',
+    summary: 'Search for settings with which all members detect 95% of crashes within this time.',
     exclusive: ['sweep', 'threshold', 'ui', ...Object.keys(protocolFlags)],
   }),
   'false-deaths': Flags.integer({
-    summary: 'With --advise: fewer healthy members than this may be declared dead a day.',
+    summary: 'With --advise: upper limit on healthy members declared dead per day.',
     default: 1,
     min: 1,
     helpValue: '<n>',
@@ -74,7 +74,7 @@ const adviceFlags = {
 export const simulateFlags = {
   ...variableFlags,
   runs: Flags.integer({
-    summary: `How many runs, each with the next seed: ${RUNS} by default, with --advise as many as it takes.`,
+    summary: `Number of runs, with consecutive seeds (default: ${RUNS}; with --advise, as many as needed).`,
     min: 1,
     helpValue: '<n>',
   }),
@@ -84,12 +84,12 @@ export const simulateFlags = {
   threshold,
   resume: Flags.string({
     summary:
-      'Go on with one that was interrupted, or have more --runs of it: its id, or `latest`. It keeps its other flags.',
+      'Continue a simulation with its original flags, or extend it with --runs: its id, or `latest`.',
     helpValue: '<id>',
   }),
   open,
   ui: Flags.boolean({
-    summary: 'Show one run on a page, as fast as a real one, and do things to its members there.',
+    summary: 'Play one run in real time on a live page, where you can inject faults.',
     exclusive: ['quiet', 'runs', 'sweep', 'resume'],
   }),
   'ui-at': uiAtFlag,

@@ -64,7 +64,7 @@ export async function pointsFrom(
       } catch (error) {
         // What was asked of all has to mean something to all.
         if (!(error instanceof UserError) || args.length === 0) throw error
-        if (!told.has(error.message)) note(`${error.message}: left out.`)
+        if (!told.has(error.message)) note(`Skipped: ${error.message}.`)
         told.add(error.message)
       }
     }

@@ -9,7 +9,7 @@ const POINTS_MAX = 200
 
 export const sweepFlag = Flags.string({
   summary:
-    'Try several values of another flag, as in loss=0,1%,5%; `default` leaves it out. Given more than once, all are combined.',
+    'Try several values of another flag, as in loss=0,1%,5%; the value `default` omits that flag. Repeat to try every combination.',
   multiple: true,
   multipleNonGreedy: true,
   helpValue: '<flag=values>',
@@ -35,11 +35,11 @@ export function variationsOf(
   let variations: Variation[] = [{ settings: {}, args: [] }]
   for (const sweep of sweeps) {
     const { name, values } = sweepIn(sweep, flags)
-    if (swept.has(name)) throw refused(`--sweep ${name} is there twice`)
+    if (swept.has(name)) throw refused(`--sweep ${name} is given twice`)
     swept.add(name)
-    if (isGiven(name, flags[name], argv)) throw refused(`--${name} is given, and swept`)
+    if (isGiven(name, flags[name], argv)) throw refused(`--${name} cannot be both set and swept`)
     if (variations.length * values.length > POINTS_MAX) {
-      throw refused(`--sweep makes more than ${plural(POINTS_MAX, 'combination')}`)
+      throw refused(`--sweep produces more than ${plural(POINTS_MAX, 'combination')}`)
     }
     variations = variations.flatMap(({ settings, args }) =>
       values.map((value) => ({
@@ -67,20 +67,20 @@ export function isGiven(
 
 function sweepIn(sweep: string, flags: Readonly<Record<string, Command.Flag.Any>>) {
   const [, name = '', list = ''] = /^(?:--)?([\w-]+)=(.+)$/.exec(sweep.trim()) ?? []
-  if (name === '') throw refused(`--sweep ${sweep} names no flag and its values`)
+  if (name === '') throw refused(`invalid --sweep ${sweep}: expected FLAG=VALUE,VALUE`)
   if (!Object.hasOwn(flags, name)) {
     const near = closest(name, Object.keys(flags))
-    throw new UserError(`--sweep ${name}: there is no such flag that can be swept`, {
+    throw new UserError(`--sweep ${name}: this flag is unknown or cannot be swept`, {
       suggestion:
         near === undefined
-          ? 'Those of the cluster, its network, scenario and protocol can be.'
+          ? 'You can sweep cluster, network, scenario and protocol flags.'
           : `Did you mean ${near}?`,
       exitCode: 2,
     })
   }
   const values = list.split(',').map((value) => value.trim())
   if (values.includes('')) throw refused(`--sweep ${sweep} has an empty value`)
-  if (new Set(values).size < values.length) throw refused(`--sweep ${sweep} has a value twice`)
+  if (new Set(values).size < values.length) throw refused(`--sweep ${sweep} has a duplicate value`)
   return { name, values }
 }
 
@@ -94,7 +94,7 @@ function argsOf(name: string, value: string, flag: Command.Flag.Any | undefined)
 
 function refused(message: string): UserError {
   return new UserError(message, {
-    suggestion: 'Write it as in --sweep loss=0,1%,5%.',
+    suggestion: 'Example: --sweep loss=0,1%,5%',
     exitCode: 2,
   })
 }

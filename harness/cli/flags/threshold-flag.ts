@@ -5,8 +5,7 @@ import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 
 export const thresholdFlag = Flags.string({
-  summary:
-    'What the run must reach, as in rtt.p95<5ms; may be given more than once. Missed: exit 99.',
+  summary: "Pass/fail condition, such as 'rtt.p95<5ms'. Repeatable. Exits with 99 if one fails.",
   helpValue: '<metric><limit>',
   multiple: true,
   multipleNonGreedy: true,

@@ -2,6 +2,6 @@
 import { Flags } from '@oclif/core'
 
 export const uiFlag = Flags.boolean({
-  summary: 'Show the cluster on a page while it lives.',
+  summary: 'Show the cluster on a live page.',
   exclusive: ['quiet'],
 })

@@ -21,16 +21,16 @@ type Entry = {
 }
 
 export const PROMPT_COMMANDS: readonly Entry[] = [
-  { kind: 'status', takes: 'nothing', summary: 'who runs, and who sees whom' },
+  { kind: 'status', takes: 'nothing', summary: 'show each agent and how its peers see it' },
   { kind: 'kill', takes: 'agent', summary: 'crash an agent (SIGKILL)' },
-  { kind: 'restart', takes: 'agent', summary: 'start an agent that is gone again, on its address' },
-  { kind: 'pause', takes: 'agent', summary: 'stop an agent without ending it (SIGSTOP)' },
-  { kind: 'resume', takes: 'agent', summary: 'let a paused agent go on (SIGCONT)' },
-  { kind: 'leave', takes: 'agent', summary: 'let an agent say goodbye and end' },
+  { kind: 'restart', takes: 'agent', summary: 'restart a stopped agent on the same address' },
+  { kind: 'pause', takes: 'agent', summary: 'suspend an agent (SIGSTOP)' },
+  { kind: 'resume', takes: 'agent', summary: 'resume a paused agent (SIGCONT)' },
+  { kind: 'leave', takes: 'agent', summary: 'make an agent leave gracefully' },
   { kind: 'join', takes: 'nothing', summary: 'start one more agent' },
-  { kind: 'wait', takes: 'duration', summary: 'do nothing for a while, for scripts' },
-  { kind: 'help', takes: 'nothing', summary: 'this list' },
-  { kind: 'quit', takes: 'nothing', summary: 'end all agents and leave (or Ctrl-D)' },
+  { kind: 'wait', takes: 'duration', summary: 'wait before the next command (for scripts)' },
+  { kind: 'help', takes: 'nothing', summary: 'show this list' },
+  { kind: 'quit', takes: 'nothing', summary: 'stop all agents and exit (or Ctrl-D)' },
 ]
 
 const ARGUMENTS: Record<Entry['takes'], { readonly name: string; readonly example: string }> = {
@@ -48,7 +48,7 @@ export function parsePromptLine(line: string): ParsedPrompt {
   const { kind, takes } = entry
   const usage = `write it as ${kind}${ARGUMENTS[takes].example}`
   if (rest.length > 0 || (takes === 'nothing' && argument !== undefined)) {
-    return { ok: false, problem: `too many words: ${usage}` }
+    return { ok: false, problem: `too many arguments: ${usage}` }
   }
   switch (kind) {
     case 'status':
@@ -97,5 +97,5 @@ function unknown(word: string): string {
     word,
     PROMPT_COMMANDS.map(({ kind }) => kind),
   )
-  return `there is no ${word}; ${near === undefined ? 'help lists what there is' : `did you mean ${near}?`}`
+  return `unknown command ${word}; ${near === undefined ? 'type help for a list' : `did you mean ${near}?`}`
 }

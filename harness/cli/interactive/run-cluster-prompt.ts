@@ -27,14 +27,14 @@ export async function runClusterPrompt(
   })
   const haveMet = () => cluster.convergedAtNs !== undefined
   if (!(await cluster.until(haveMet, MEETING_MS_MAX, options.signal))) {
-    output.write('Not all of them see each other yet.\n')
+    output.write('The cluster has not converged yet.\n')
   }
   const first = cluster.addresses[0]
   output.write(
-    `Agents 0 to ${options.nodes - 1} run, the first on ${first}.\nhelp lists commands.\n`,
+    `Agents 0 to ${options.nodes - 1} are running, the first on ${first}.\nType help for a list of commands.\n`,
   )
   output.write(
-    `An agent of your own joins with\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${key.path}\n`,
+    `To join from another terminal:\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${key.path}\n`,
   )
   const prompt = new ClusterPrompt(cluster, { input, output }, options.signal)
   await prompt.run()

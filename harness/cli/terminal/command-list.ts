@@ -9,15 +9,15 @@ type Described = {
 }
 
 const GROUPS: readonly { readonly title: string; readonly ids: readonly string[] }[] = [
-  { title: 'Begin here', ids: ['run', 'compare', 'report', 'doctor', 'explain'] },
+  { title: 'Getting started', ids: ['run', 'compare', 'report', 'doctor', 'explain'] },
   {
-    title: 'Look inside a member',
+    title: 'Trace and profile',
     ids: ['trace-syscalls', 'flamegraph', 'perf-stat', 'clinic'],
   },
 ]
 /** In this order; whatever is named nowhere stands behind them. */
 const MORE = ['simulate', 'watch', 'cluster', 'agent', 'history', 'bisect', 'overhead', 'bare-rtt']
-const ABOUT = ['Measures SWIM clusters. swimbench COMMAND --help explains each, with examples.']
+const ABOUT = ['Benchmarks and debugs SWIM clusters. See swimbench COMMAND --help for examples.']
 const INDENT = '  '
 
 export function commandList(commands: readonly Described[], { columns, paint }: Layout): string {

@@ -28,7 +28,7 @@ export function hostsReport(
       const doubts = doubtsOf(group[0]?.[1] ?? [])
       const head = layout.paint('bold', names)
       return doubts.length === 0
-        ? `${head}  all is fine`
+        ? `${head}  all checks passed`
         : `${head}\n${doctorReport(doubts, layout)}`
     })
     .join('\n\n')

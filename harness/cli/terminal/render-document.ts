@@ -36,7 +36,7 @@ const INDENT = '  '
 export function forTerminal(document: Document, files: readonly Link[], isFull: boolean): string {
   const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
   if (isFull) return renderDocument(withFiles(document, files), { ...layout, isWhole: true })
-  const hint = layout.paint('dim', `${INDENT}--full prints all of it`)
+  const hint = layout.paint('dim', `${INDENT}--full prints the complete report`)
   const gap = files.length === 0 ? '\n\n' : '\n'
   return `${renderDocument(shortForm(document, files), layout)}${gap}${hint}`
 }

@@ -33,11 +33,16 @@ const MEMBER = 'harness/cluster/implementations/memberlist.go'
 const BUILD_MS_MAX = 300_000
 /** Whatever the user has set for projects of their own. */
 const MODULES = { GO111MODULE: 'on', GOFLAGS: '-mod=mod', GOWORK: 'off' }
-const GO_ADVICE = '`go env GOPROXY` says where Go fetches libraries from.'
+const GO_ADVICE = 'Check that the module proxy is reachable: `go env GOPROXY`.'
 const DEBIAN_ADVICE =
-  'Where Go cannot fetch libraries, they come from Debian packages: apt-cache search golang-github.'
+  'Without a Go module proxy, install the libraries as Debian packages: apt-cache search golang-github.'
 
-/** Returns the program. It is built once, but for a checkout that may have changed. */
+/** The version recorded for a folder that git cannot describe. */
+export function unversioned(folder: string): string {
+  return `of ${folder}`
+}
+
+/** Returns the path of the executable. Builds are cached, except for a checkout that may have changed. */
 export async function buildMember(
   { version, source }: Library,
   note: (text: string) => void,
@@ -49,9 +54,11 @@ export async function buildMember(
     .digest('hex')
   const folder = join(userCache(), 'programs')
   const path = join(folder, `memberlist-${digest.slice(0, 24)}`)
-  const mayHaveChanged = source.from === 'checkout' && /-dirty$|^of /.test(version)
+  const mayHaveChanged =
+    source.from === 'checkout' &&
+    (version.endsWith('-dirty') || version === unversioned(source.folder))
   if (existsSync(path) && !mayHaveChanged) return path
-  note(`Building a member around memberlist ${version}.`)
+  note(`Building a test member with memberlist ${version}.`)
   await makeFolder(folder)
   const unfinished = `${path}.${process.pid}`
   await compile({ version, source }, member, unfinished)
@@ -116,7 +123,7 @@ function go(
 
 function built({ exit, stderr }: CommandResult, suggestion: string): void {
   if (exit.code === 0) return
-  throw new UserError(`the member around memberlist cannot be built: ${stderr.trim()}`, {
+  throw new UserError(`cannot build the memberlist test member: ${stderr.trim()}`, {
     suggestion,
   })
 }

@@ -10,7 +10,7 @@ import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/pr
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { UserError } from '../../machine/errors.ts'
-import { buildMember, MODULE, releaseNamed, type Source } from './build-memberlist.ts'
+import { buildMember, MODULE, releaseNamed, type Source, unversioned } from './build-memberlist.ts'
 import { identityOf } from './identity.ts'
 import type { KnownImplementation, MemberOptions, Setting } from './implementation.ts'
 import { MEMBERLIST_SETTINGS } from './memberlist-settings.ts'
@@ -82,7 +82,7 @@ async function versionOfRelease(name: string): Promise<string> {
 /** As git describes it: `v0.5.1-3-g1a2b3c4`, with `-dirty` at its end where there are changes. */
 async function revisionOf(folder: string, machine: Machine): Promise<string> {
   const told = await machine.run('git', ['-C', folder, 'describe', '--tags', '--always', '--dirty'])
-  return told?.code === 0 ? told.text.trim() : `of ${folder}`
+  return told?.code === 0 ? told.text.trim() : unversioned(folder)
 }
 
 /**

@@ -138,7 +138,7 @@ export class SimulatedCluster implements Cluster {
 
   async restart(member: string): Promise<void> {
     if (this.#member(member).isRunning) {
-      throw new UserError(`${member} is running`, { exitCode: 2 })
+      throw new UserError(`${member} is already running`, { exitCode: 2 })
     }
     await this.#time.wait(START_MS, NEVER)
     this.#start(member)

@@ -37,18 +37,21 @@ export async function planAdvice(
   const { nodes, resultsDir } = options
   const { name, crashMs } = await plannedScenario(options)
   if (crashMs === undefined) {
-    throw new UserError(`scenario ${name} has no crashes that members could learn of`, {
-      suggestion: 'Leave out --scenario, or take crash-and-starve.',
+    throw new UserError(`scenario ${name} has no crashes to detect`, {
+      suggestion: 'Omit --scenario, or use crash-and-starve.',
       exitCode: 2,
     })
   }
   const candidates = candidatesFor(nodes, wish.withinS * 1000)
   const first = nextTrial(candidates, () => [], wish, rounds)
   if (first === undefined) {
-    throw new UserError(`no settings let all ${nodes} members know of a crash so soon`, {
-      suggestion: 'Give them longer, as in --advise 5s.',
-      exitCode: 2,
-    })
+    throw new UserError(
+      `no settings let all ${nodes} members detect a crash within the target time`,
+      {
+        suggestion: 'Allow more time, as in --advise 5s.',
+        exitCode: 2,
+      },
+    )
   }
   const points = [pointOf(first.candidate, first.runs)]
   return planSurvey({ command: 'simulate', ...asked, points }, resultsDir)
@@ -61,7 +64,7 @@ export async function advise(
   observer: AdviceObserver,
 ): Promise<Advice> {
   const { wish, rounds } = begun.plan
-  if (wish === undefined) throw new Error(`${begun.plan.id} looks for no settings`)
+  if (wish === undefined) throw new Error(`${begun.plan.id} was not started with --advise`)
   const candidates = candidatesFor(options.nodes, wish.withinS * 1000)
   observer.note(`${ADVICE_RULE}.`)
   let survey = begun
@@ -90,10 +93,13 @@ export async function advise(
 function settingsOf(candidates: readonly AdvisableSettings[], point: Point): AdvisableSettings {
   const found = candidates.find((candidate) => isSame(candidate, point))
   if (found !== undefined) return found
-  throw new UserError('it was begun by another version of swimbench, which tried other settings', {
-    suggestion: 'Begin anew without --resume.',
-    exitCode: 2,
-  })
+  throw new UserError(
+    'this search was started by another version of swimbench, which tried different settings',
+    {
+      suggestion: 'Start again without --resume.',
+      exitCode: 2,
+    },
+  )
 }
 
 function withSettings(options: RunOptions, { preset, protocol }: AdvisableSettings): RunOptions {

@@ -131,7 +131,7 @@ function refuseOther(
   const differences = [
     ...other.map((side) => {
       const [then, now] = [describeRevision(set[side]), describeRevision(wanted[side])]
-      return `the ${side} was ${then} and is ${now}`
+      return `the ${side} changed from ${then} to ${now}`
     }),
     ...differencesBetween(
       { blocks: set.planned, ...set.options },

@@ -76,7 +76,7 @@ export async function readSampleHistory(
 ): Promise<ReadHistory> {
   if (since !== undefined && since.kind !== 'last') {
     throw new UserError('plain samples have neither dates nor commits', {
-      suggestion: 'Write --since 30 for the last thirty.',
+      suggestion: 'Use --since 30 for the last 30 samples.',
       exitCode: 2,
     })
   }

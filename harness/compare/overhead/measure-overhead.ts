@@ -33,7 +33,7 @@ export async function measureOverhead(
 ): Promise<Overhead> {
   const { arms, skipped } = await measurable(options.arms)
   for (const { label, reason, advice } of skipped) {
-    observer.note(`Leaving out ${label}: ${reason}. ${advice}`)
+    observer.note(`Skipping ${label}: ${reason}. ${advice}`)
   }
   if (arms.length < 2) {
     throw new UserError('there is nothing to compare with the baseline', {

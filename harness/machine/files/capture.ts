@@ -69,8 +69,9 @@ export function writeFailure(path: string, error: unknown): UserError {
 }
 
 const SUGGESTIONS: Readonly<Record<string, string>> = {
-  ENOSPC: 'The disk is full: make room, or choose a folder on another one with --out.',
-  EDQUOT: 'The quota is used up: make room, or choose a folder on another disk with --out.',
+  ENOSPC: 'The disk is full: free some space, or choose a folder on another disk with --out.',
+  EDQUOT:
+    'The disk quota is exceeded: free some space, or choose a folder on another disk with --out.',
   EROFS: 'The file system is read-only: choose another folder with --out.',
   EACCES: 'Change its permissions, or choose another folder with --out.',
   ENOTDIR: 'A part of the path is a file: choose another folder with --out.',

@@ -70,7 +70,7 @@ async function makeHidden(path: string): Promise<void> {
     return
   await writeFile(
     join(first, '.gitignore'),
-    '# Of swimbench. Without this file, git sees it all.\n*\n',
+    '# Created by swimbench. Delete this file to track the folder in git.\n*\n',
   )
 }
 

@@ -1,4 +1,7 @@
-/** What the conditions did to a packet, in words that people and `underWayMs` read; empty when that is nothing. */
+/**
+ * Writes and parses the packet comments in packets.pcapng; empty if no fault affected the packet. The wording is a
+ * file format: changing it would make delivered packets in stored captures read as lost.
+ */
 import type { Fate } from './packet-fate.ts'
 
 /** Less is what the order of packets costs. */

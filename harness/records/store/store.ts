@@ -72,7 +72,7 @@ export async function resolveRun(argument: string, resultsDir: string): Promise<
   })
   if (!isRun(folder)) {
     const runs = await recordedFolders(folder, (one) => existsSync(join(one, RUN_FILE)))
-    throw new UserError(`${argument} is no run; it holds ${runs.length}`, {
+    throw new UserError(`${argument} is not a run directory; runs inside it: ${runs.length}`, {
       suggestion:
         runs.length === 0 ? 'See `swimbench report`.' : `Name one: ${join(folder, runs[0] ?? '')}`,
       exitCode: 2,
@@ -81,7 +81,7 @@ export async function resolveRun(argument: string, resultsDir: string): Promise<
   const read = await readRun(folder)
   if (!read.ok) {
     throw new UserError(`${join(folder, RUN_FILE)} is not a run record: ${read.problem}`, {
-      suggestion: 'See `swimbench report` for those that are.',
+      suggestion: 'Run `swimbench report` to list valid runs.',
     })
   }
   return { id: read.record.id, folder, record: read.record }
@@ -104,14 +104,14 @@ async function readRun(folder: string): Promise<ReadRun> {
 /** Why a record could not be read. */
 export function unreadable(error: unknown): string {
   if (systemCode(error) !== 'ENOENT') return `unreadable: ${messageOf(error)}`
-  return 'it has no record; what made it is not over, or was cut off'
+  return 'no record: the measurement is still running or was killed'
 }
 
 /** A run never writes over another. */
 async function refuseTaken(id: string, folder: string): Promise<void> {
   const names = await readdir(folder).catch(() => [])
   if (names.length === 0) return
-  throw new UserError(`there is a run ${id} already: ${folder}`, {
+  throw new UserError(`run ${id} already exists: ${folder}`, {
     suggestion: 'Give the run another --name, or remove that folder.',
     exitCode: 2,
   })

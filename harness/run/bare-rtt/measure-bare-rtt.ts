@@ -71,7 +71,7 @@ export async function measureBareRtt({
     return { rttS: Float64Array.from(rttNs, (ns) => ns / 1e9), lost }
   } catch (error) {
     if (!signal.aborted) throw error
-    throw interrupted('interrupted before the bare round trip was measured', error)
+    throw interrupted('interrupted before the baseline RTT was measured', error)
   }
 }
 
@@ -102,15 +102,15 @@ function deathOf(end: MemberProcess, name: string, { code, signal }: Exit): User
   const how = signal === undefined ? `exit code ${code}` : `killed by ${signal}`
   const [words = ''] = end.stderrTail.trim().split('\n').slice(-1)
   const said = words === '' ? '' : `: ${words}`
-  return new UserError(`the bare round trip's ${name} ended by itself (${how}${said})`)
+  return new UserError(`the baseline RTT ${name} process exited unexpectedly (${how}${said})`)
 }
 
 function answerIn<T>(line: string, schema: z.ZodType<T>): T {
   const said: unknown = JSON.parse(line)
   const refusal = unmeasurable.safeParse(said)
   if (!refusal.success) return schema.parse(said)
-  throw new UserError(`the bare round trip cannot be measured here: ${refusal.data.reason}`, {
+  throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
     suggestion:
-      'It takes Linux 5.11 or later on x64 or arm64, and the package koffi with its binary for this machine.',
+      'It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.',
   })
 }

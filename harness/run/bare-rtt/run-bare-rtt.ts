@@ -72,7 +72,7 @@ export class RunBareRtt {
       return summarizeLatency([rttS])
     } catch (error) {
       if (!(error instanceof UserError)) throw error
-      if (!signal.aborted) this.#note(`Without a bare round trip: ${error.message}`)
+      if (!signal.aborted) this.#note(`Continuing without a baseline RTT: ${error.message}`)
       return null
     }
   }

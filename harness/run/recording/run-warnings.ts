@@ -56,7 +56,7 @@ export function silentAgents(agents: readonly string[], when: 'began' | 'ended')
     {
       code: 'agents-silent',
       message: `${agents.length > NAMED_MAX ? plural(agents.length, 'agent') : agents.join(', ')} did not report when the measurement ${when}; their counts are incomplete`,
-      advice: 'They were paused or short of CPU. Check their lag.',
+      advice: 'These agents were paused or short of CPU. Check their lag in the report.',
     },
   ]
 }
@@ -71,7 +71,7 @@ export function metStrangers(strangers: readonly string[]): Warning[] {
       code: 'strangers',
       message: `agents listed ${plural(strangers.length, 'address', 'addresses')} as members that this run did not start: ${named}${more}`,
       advice:
-        'They were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
+        'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
     },
   ]
 }

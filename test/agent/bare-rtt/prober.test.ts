@@ -23,10 +23,7 @@ describe('the prober of the bare round trip', { skip: FFI_MISSING }, () => {
   test('says so when nobody answers, instead of waiting for ever', () => {
     const silent = openBareSocket(HOST)
     if (!silent.ok) assert.fail(silent.reason)
-    assert.throws(
-      () => probeBareRtt(HOST, `${HOST}:${silent.value.port}`, 1, 3),
-      /no answer from the echo/,
-    )
+    assert.throws(() => probeBareRtt(HOST, `${HOST}:${silent.value.port}`, 1, 3), /echo process/)
     silent.value.close()
   })
 })

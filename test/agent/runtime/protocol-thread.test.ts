@@ -105,7 +105,7 @@ describe('real-time priority', { skip: FAST_PATH_MISSING }, () => {
     assert.equal((await child.ended).code, 1)
     const [error] = child.of('error')
     assert.equal(error?.code, 'transport-unavailable')
-    assert.match(error?.message ?? '', /Koffi.*--realtime needs it/)
+    assert.match(error?.message ?? '', /Koffi.*--realtime/)
   })
 })
 

@@ -59,7 +59,7 @@ test('one that dies before it is ready is an error with its exit code and last w
   const agent = await LaunchedProcess.start(await options('dies'), NOBODY)
   await assert.rejects(agent.ready(20_000), (error) => {
     assert.ok(error instanceof UserError)
-    assert.match(error.message, /ended while starting \(exit code 3: the reason why\)/)
+    assert.match(error.message, /during startup \(exit code 3: the reason why\)/)
     return true
   })
   await agent.finished
@@ -93,8 +93,8 @@ test('one that never becomes ready is an error when its time is over', async () 
 
 test('one of others that says nothing on its stdout gets told why that may be', async () => {
   for (const [mode, advice] of [
-    ['silent', /flush after each line/],
-    ['whispers', /wrote them to stderr/],
+    ['silent', /flush/],
+    ['whispers', /events to stderr/],
   ] as const) {
     const text = `${process.execPath} ${ODD_AGENT} ${mode} {address} {seeds}`
     const program = await commandLine(text).open('lan', () => {})

@@ -184,7 +184,7 @@ test('a cluster that cannot start leaves no process behind', async () => {
   const program = ownAgent({ file: process.execPath, args: [oddAgent, 'dies'] })
   await assert.rejects(
     ProcessCluster.start(options({ program }), { ...NOBODY, ended: ({ pid }) => pids.push(pid) }),
-    /ended while starting \(exit code 3: the reason why\)/,
+    /during startup \(exit code 3: the reason why\)/,
   )
   assert.deepEqual(pids.filter(isGone), pids)
   assert.equal(pids.length, 1)

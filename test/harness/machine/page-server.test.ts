@@ -67,9 +67,6 @@ describe('a page', () => {
   test('for which the port is taken is one clear error', async () => {
     await using server = await PageServer.open(CONTENT)
     const port = Number(new URL(server.address).port)
-    await assert.rejects(
-      PageServer.open(CONTENT, { host: '127.0.0.1', port }),
-      /no page can be served there: .*EADDRINUSE/,
-    )
+    await assert.rejects(PageServer.open(CONTENT, { host: '127.0.0.1', port }), /EADDRINUSE/)
   })
 })

@@ -58,6 +58,6 @@ describe('the packets of a virtual network', () => {
   })
 
   test('are told from other files', () => {
-    assert.throws(() => new PacketReader().take(Buffer.alloc(100)), /no packets of a virtual/)
+    assert.throws(() => new PacketReader().take(Buffer.alloc(100)), /virtual network/)
   })
 })

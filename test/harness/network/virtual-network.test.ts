@@ -275,12 +275,9 @@ describe('a virtual network', { skip }, () => {
     const open = (...areLost: boolean[]) =>
       VirtualNetwork.open({ seed: 1 }, async () => areLost.map(wire))
     await using some = await open(true, false, false)
-    await assert.rejects(some.addHost(), /the machine for host 10\.77\.0\.1 is lost/)
+    await assert.rejects(some.addHost(), /lost .* host 10\.77\.0\.1/)
     await using none = await open(true, true)
-    await assert.rejects(
-      none.addHost(),
-      /all machines that the virtual network lay across are lost/,
-    )
+    await assert.rejects(none.addHost(), /lost .* every machine/)
   })
 
   test('keeps the order of packets between machines, whatever each of them is delayed by', async () => {
@@ -351,8 +348,8 @@ describe('a virtual network', { skip }, () => {
     const host = await network.addHost()
     const cut = await network.disturb({ cut: true })
     process.kill(wirePid(host.enter), 'SIGKILL')
-    await assert.rejects(network.failed, /the virtual network has ended/)
-    await assert.rejects(cut.end(), /the virtual network has ended/)
+    await assert.rejects(network.failed, /virtual switch exited/)
+    await assert.rejects(cut.end(), /virtual switch exited/)
   })
 
   test('is gone with everything in it when its harness is killed', async () => {

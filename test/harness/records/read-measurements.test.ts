@@ -45,10 +45,7 @@ describe('measurements', () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'notes.txt')
     await writeFile(path, 'nothing of the kind\n')
-    await assert.rejects(
-      readMeasurements([path], ''),
-      /notes\.txt is neither a run record nor a log/,
-    )
+    await assert.rejects(readMeasurements([path], ''), /notes\.txt is neither a run record/)
   })
 
   test('cannot be drawn when the probes of a run are lost', async () => {
@@ -56,9 +53,6 @@ describe('measurements', () => {
     const id = await storeSampleRun(folder.path)
     const results = join(folder.path, 'results')
     await rm(join(results, id, 'probes.csv.gz'))
-    await assert.rejects(
-      readMeasurements([id], results),
-      /cannot be drawn: .*probes\.csv\.gz is missing/,
-    )
+    await assert.rejects(readMeasurements([id], results), /probes\.csv\.gz is missing/)
   })
 })

@@ -20,7 +20,7 @@ export function template(command: string, hosts: HostsChoice['hosts']): Launcher
     typeof hosts === 'number' ? Array.from({ length: hosts }, (_, at) => `${at}`) : hosts
   if (names === undefined) {
     throw new UserError('--launcher needs --hosts with a count or a list of names', {
-      suggestion: '--hosts 3, or --hosts a,b,c',
+      suggestion: 'Use --hosts 3, or --hosts a,b,c.',
       exitCode: 2,
     })
   }

@@ -1,5 +1,5 @@
-// The smallest member that swimbench can measure. It greets whom it knows five times a second, and takes for dead who
-// has been silent for two seconds.
+// The smallest member that swimbench can measure. It sends its peers five heartbeats a second, and declares a peer
+// dead after two seconds of silence.
 //
 //	go build member.go && swimbench run './member --bind {address} --join {seeds}' --scenario crash
 package main
@@ -22,7 +22,7 @@ func tell(line event) { json.NewEncoder(os.Stdout).Encode(line) }
 
 func main() {
 	known := map[string]bool{}
-	heard := map[string]time.Time{} // when each living member was last heard
+	heard := map[string]time.Time{} // time of the last heartbeat from each live peer
 	bind := flag.String("bind", "", "")
 	flag.Func("join", "", func(seed string) error { known[seed] = true; return nil })
 	flag.Parse()
@@ -36,7 +36,7 @@ func main() {
 	}
 	tell(event{"event": "ready"})
 
-	// Ends when somebody says so, or when nobody is there any more to say anything.
+	// Exit when told to on stdin, or when stdin closes.
 	over := make(chan bool)
 	go func() {
 		for in := bufio.NewScanner(os.Stdin); in.Scan(); {

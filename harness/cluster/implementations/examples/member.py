@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The smallest member that swimbench can measure. It greets whom it knows five times a second, and takes for dead
-who has been silent for two seconds.
+"""The smallest member that swimbench can measure. It sends its peers five heartbeats a second, and declares a peer
+dead after two seconds of silence.
 
     swimbench run './member.py --bind {address} --join {seeds}' --scenario crash
 """
@@ -31,7 +31,7 @@ def send(text, address):
 
 
 def obey():
-    """Returns when somebody says so, or when nobody is there any more to say anything."""
+    """Returns when told to stop on stdin, or when stdin closes."""
     for line in sys.stdin:
         if json.loads(line)["command"] in ("leave", "shutdown"):
             break
@@ -41,7 +41,7 @@ def obey():
 
 
 known = set(options.join)
-heard = {}  # when each living member was last heard
+heard = {}  # time of the last heartbeat from each live peer
 network = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 network.bind((options.bind.rsplit(":", 1)[0], int(options.bind.rsplit(":", 1)[1])))
 network.settimeout(GREETING_S / 4)

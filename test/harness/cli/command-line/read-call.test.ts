@@ -49,11 +49,11 @@ describe('what somebody types', () => {
     lsit: 'Did you mean swimbench report?',
     comp: 'Did you mean swimbench compare?',
     perf: 'Did you mean swimbench perf-stat?',
-    start: 'swimbench run measures a cluster; swimbench cluster starts one to play with.',
+    start: 'swimbench run measures a cluster; swimbench cluster starts an interactive one.',
     crash: 'swimbench run --scenario crash measures how crashes are detected.',
-    constructor: 'swimbench --help lists them.',
+    constructor: 'swimbench --help lists all commands.',
     '--nodes 8': 'The command comes first, as in: swimbench run --nodes 8',
-    'help nonsense': 'swimbench --help lists them.',
+    'help nonsense': 'swimbench --help lists all commands.',
   }
   for (const [line, suggestion] of Object.entries(refusals)) {
     test(`"${line}" is refused with the way to go`, () => {

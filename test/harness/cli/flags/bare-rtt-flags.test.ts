@@ -21,8 +21,8 @@ describe('the flags of bare-rtt', () => {
 
   for (const [argv, message] of [
     [['--gap', '0'], /--gap must be above zero/],
-    [['--duration', '0'], /--duration 0s at --gap 100ms is not one round trip/],
-    [['--gap', '1ns'], /is 10000000000 round trips; at most 1000000 are measured/],
+    [['--duration', '0'], /--duration 0s at --gap 100ms is too short/],
+    [['--gap', '1ns'], / 10000000000 .* 1000000$/],
   ] as const) {
     test(`refuse ${argv.join(' ')} as misuse`, async () => {
       await assert.rejects(plan(...argv), (error) => {

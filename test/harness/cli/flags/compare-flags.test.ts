@@ -33,7 +33,7 @@ describe('what compare is asked', () => {
     const own = { base: 'HEAD', candidate: 'HEAD', measure: 'always' }
     assert.deepEqual(await question({}, '--aa'), own)
     assert.deepEqual(await question({ base: 'HEAD' }, '--aa'), own)
-    await assert.rejects(question({ base: 'a', candidate: 'b' }, '--aa'), /there is no CANDIDATE/)
+    await assert.rejects(question({ base: 'a', candidate: 'b' }, '--aa'), /--aa .*CANDIDATE/)
     await assert.rejects(
       question({ base: 'a' }, '--aa', '--no-measure'),
       /cannot be used with --aa/,
@@ -51,7 +51,7 @@ describe('how compare judges', () => {
     assert.equal(judgingFrom(await parsed('--margin', '2.5%')).margin, 0.025)
     assert.equal(judgingFrom(await parsed('--margin', '0.1')).margin, 0.1)
     for (const none of ['0', '100%', '-1%', '5', 'x', '5 percent']) {
-      await assert.rejects(parsed(`--margin=${none}`), /is not a share such as 5%/, none)
+      await assert.rejects(parsed(`--margin=${none}`), /such as 5%/, none)
     }
   })
 

@@ -60,7 +60,7 @@ describe('the flags of run', () => {
 
   const refused: readonly (readonly [string[], RegExp])[] = [
     [['--duration', '0'], /above zero/],
-    [['--realtime', '--transport', 'dgram'], /--realtime means nothing to --transport dgram/],
+    [['--realtime', '--transport', 'dgram'], /--realtime .* --transport dgram/],
     [['--crashes', '3'], /does not apply to scenario steady/],
     [['--scenario', 'crash', '--crashes', '0'], /--crashes takes at least 1, not 0/],
     [['--scenario', 'crahs'], /there is no scenario crahs/],

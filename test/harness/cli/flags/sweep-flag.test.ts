@@ -40,18 +40,18 @@ describe('--sweep', () => {
 
   test('refuses a flag that is given besides', () => {
     for (const given of ['--nodes', '--nodes=4', '-n']) {
-      assert.throws(() => variationsOf(['nodes=4,8'], FLAGS, [given]), /is given, and swept/)
+      assert.throws(() => variationsOf(['nodes=4,8'], FLAGS, [given]), /--nodes .*swept/)
     }
   })
 
   for (const [sweeps, problem] of [
-    [['loss'], /names no flag and its values/],
-    [['loss='], /names no flag and its values/],
+    [['loss'], /FLAG=VALUE/],
+    [['loss='], /FLAG=VALUE/],
     [['loss=1%,,2%'], /an empty value/],
-    [['loss=1%,1%'], /a value twice/],
-    [['loss=1%', 'loss=2%'], /is there twice/],
-    [['los=1%'], /no such flag/],
-    [['seed=1,2'], /no such flag/],
+    [['loss=1%,1%'], /duplicate/],
+    [['loss=1%', 'loss=2%'], /loss .*twice/],
+    [['los=1%'], /cannot be swept/],
+    [['seed=1,2'], /cannot be swept/],
     [['buddy=maybe'], /takes yes, no and default/],
     [[`nodes=${Array.from({ length: 201 }, (_, n) => n + 2)}`], /more than 200 combinations/],
   ] as const) {

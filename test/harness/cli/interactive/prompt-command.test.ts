@@ -28,13 +28,13 @@ describe('a line at the prompt', () => {
   })
 
   const refused: readonly (readonly [string, string])[] = [
-    ['kil 1', 'there is no kil; did you mean kill?'],
-    ['frobnicate', 'there is no frobnicate; help lists what there is'],
+    ['kil 1', 'unknown command kil; did you mean kill?'],
+    ['frobnicate', 'unknown command frobnicate; type help for a list'],
     ['kill', "kill takes an agent's number: write it as kill 1"],
     ['kill one', "kill takes an agent's number: write it as kill 1"],
     ['kill -1', "kill takes an agent's number: write it as kill 1"],
-    ['kill 1 2', 'too many words: write it as kill 1'],
-    ['status now', 'too many words: write it as status'],
+    ['kill 1 2', 'too many arguments: write it as kill 1'],
+    ['status now', 'too many arguments: write it as status'],
     ['wait 5', '5 has no unit: write 5s or 5ms; write it as wait 2s'],
   ]
   for (const [line, problem] of refused) {

@@ -14,9 +14,9 @@ describe('the list of commands', () => {
   test('has what most people need first, and what nobody has sorted last', () => {
     const lines = commandList(commands, { columns: 80, paint: plain }).split('\n')
     assert.deepEqual(lines.slice(1), [
-      'Begin here',
+      'Getting started',
       '  run         Measure.',
-      'Look inside a member',
+      'Trace and profile',
       '  flamegraph  Look.',
       'More',
       '  new         Something that no group has.',

@@ -132,7 +132,7 @@ describe('a measurement in blocks', () => {
       (error: Error) => {
         assert.match(
           error.message,
-          /was started with different arguments: the candidate was \w{8} and is HEAD~1 \(\w{8}\)/,
+          /was started with different arguments: the candidate changed from \w{8} to HEAD~1 \(\w{8}\)/,
         )
         assert.match(error.message, /blocks: 3, now 4; nodes: 2, now 3/)
         return true

@@ -134,7 +134,7 @@ describe('measuring overhead', () => {
     await measureOverhead(first, silent)
     await assert.rejects(
       measureOverhead({ ...first, rounds: 9 }, silent),
-      /there is a run overhead-3-1-/,
+      /run overhead-3-1-.* already exists/,
     )
   })
 

@@ -81,7 +81,7 @@ describe('the list of runs', () => {
       broken.map(({ id, problem }) => [id, problem.split(':')[0]]),
       [
         ['broken', 'not JSON'],
-        ['cut-off', 'it has no record; what made it is not over, or was cut off'],
+        ['cut-off', 'no record: the measurement is still running or was killed'],
       ],
     )
   })

@@ -60,10 +60,7 @@ describe('measuring the bare round trip', { skip: FFI_MISSING }, () => {
     const measuring = measureBareRtt({ gapMs: 60_000, count: 1, signal: controller.signal })
     await endOf('probe')
     controller.abort()
-    await assert.rejects(
-      measuring,
-      saying(/interrupted before the bare round trip was measured/, 130),
-    )
+    await assert.rejects(measuring, saying(/interrupted/, 130))
     assert.deepEqual(ends(), new Map())
     const again = measureBareRtt({ gapMs: 1, count: 1, signal: controller.signal })
     await assert.rejects(again, saying(/interrupted/, 130))
@@ -77,9 +74,7 @@ describe('measuring the bare round trip', { skip: FFI_MISSING }, () => {
       const measuring = measureBareRtt({ gapMs: 60_000, count: 1, signal })
       await endOf('probe')
       process.kill(await endOf(role), 'SIGKILL')
-      const message = new RegExp(
-        `the bare round trip's ${name} ended by itself \\(killed by SIGKILL\\)`,
-      )
+      const message = new RegExp(`${name} process .* \\(killed by SIGKILL\\)`)
       await assert.rejects(measuring, saying(message))
       assert.deepEqual(ends(), new Map())
     })

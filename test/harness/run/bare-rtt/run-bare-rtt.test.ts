@@ -55,7 +55,7 @@ describe('the bare round trip of a run', () => {
     }
     assert.equal(run.bareRtt.record, null)
     assert.equal(run.notes.length, 1)
-    assert.match(run.notes[0] ?? '', /^Without a bare round trip: .* sunos is not Linux$/)
+    assert.match(run.notes[0] ?? '', /baseline RTT: .* sunos is not Linux$/)
   })
 
   test('ends the run when it is interrupted before, and is left out after', {
