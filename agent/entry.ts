@@ -2,7 +2,7 @@
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The file to start with Node: TypeScript in a checkout, JavaScript when compiled. */
+/** The path of the agent's entry point: TypeScript in a checkout, JavaScript when compiled. */
 export function agentEntry(): string {
   return fileURLToPath(new URL(`./main${extname(import.meta.url)}`, import.meta.url))
 }

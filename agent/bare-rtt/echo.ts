@@ -1,9 +1,9 @@
-/** The answering end of the bare round trip: sends every datagram back to where it came from. */
+/** The echo server for the baseline RTT: returns every datagram to its sender. */
 import { BARE_DATAGRAM_BYTES, type Opened, openBareSocket } from './bare-socket.ts'
 
 export type BareEcho = {
   readonly port: number
-  /** Blocks until something came and was answered, or time ran out. */
+  /** Blocks until a datagram has been echoed or the timeout expires. */
   serve(timeoutMs: number): void
   close(): void
 }

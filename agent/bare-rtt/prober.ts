@@ -1,7 +1,6 @@
 /**
- * The asking end of the bare round trip: one round trip at a time, with a pause before each in which the
- * thread sleeps, as an agent's does between its probes. A few thousand quick ones come first and do not
- * count: then V8 has compiled the code at both ends.
+ * The client for the baseline RTT. It sleeps before each round trip, as an agent does between probes. A few thousand
+ * unmeasured round trips come first, so that V8 has compiled the code at both ends.
  */
 import { nanoseconds } from '../runtime/clock.ts'
 import type { SocketAddress } from '../transport/linux/socket-address.ts'
@@ -10,7 +9,7 @@ import { BARE_DATAGRAM_BYTES, type BareSocket, type Opened, openBareSocket } fro
 export type BareProbes = {
   /** From right before the send call to right after the receive call, in nanoseconds. */
   readonly rttNs: readonly number[]
-  /** Round trips whose answer never came. */
+  /** Number of datagrams that got no reply. */
   readonly lost: number
 }
 
@@ -21,9 +20,7 @@ const WARM_UP_MS_MAX = 1000
 const WARM_UP_GAP_MS = 0.01
 const ANSWER_MS_MAX = 1000
 
-/**
- * Makes `count` round trips from `host` to the echo at `to`; blocks for as long as that takes. Throws when there is no echo.
- */
+/** Synchronously times `count` round trips from `host` to the echo server at `to`. Throws if it does not respond. */
 export function probeBareRtt(
   host: string,
   to: string,

@@ -3,7 +3,7 @@
 /** Uniform in [0, 1). */
 export type Random = () => number
 
-/** Up to `count` different items, each equally likely; fewer when there are fewer. */
+/** A uniform random sample of up to `count` items, without replacement. */
 export function sample<T>(items: readonly T[], count: number, random: Random): T[] {
   const pool = items.slice()
   const size = Math.min(count, pool.length)

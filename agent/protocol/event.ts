@@ -37,7 +37,7 @@ export type Arrival = {
 export const PROBE_OUTCOMES = ['acked', 'acked-indirect', 'timed-out'] as const
 export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number]
 
-/** One protocol period's work on one target, reported when it is over. */
+/** A completed probe cycle. */
 export type ProbeCycleEvent = {
   readonly kind: 'probe-cycle'
   readonly cycle: number

@@ -88,9 +88,8 @@ export const PRESETS = {
 export type PresetName = keyof typeof PRESETS
 
 /**
- * A preset with some settings changed. Two others follow unless they are given, too: the probe timeout keeps
- * its ratio to the interval, so that `--probe-interval 10ms` is enough by itself, and the dead are remembered
- * for at least two suspicions.
+ * A preset with overrides. Unless overridden too, the probe timeout keeps its ratio to the probe interval, and dead
+ * members are retained for at least two suspicion timeouts.
  */
 export function configFrom(
   preset: PresetName,

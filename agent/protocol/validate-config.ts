@@ -35,7 +35,7 @@ const BOUNDS: Record<NumericKnob, Bounds> = {
   leaveMs: { min: 0, max: 60_000 },
 }
 
-/** What is wrong with a configuration, one sentence each, with the reason. Empty when it is valid. */
+/** Validates a configuration. Returns one message per problem, or an empty array. */
 export function configProblems(config: ProtocolConfig): readonly string[] {
   const problems: string[] = []
   for (const [knob, bounds] of Object.entries(BOUNDS) as [NumericKnob, Bounds][]) {

@@ -16,7 +16,7 @@ export function monotonicClock(): Clock {
   return { nowMs: () => performance.now() + offsetMs }
 }
 
-/** The form in which times leave the process: whole nanoseconds, exact below 2⁵³. */
+/** Converts milliseconds to the integer nanoseconds used in events. Exact below 2⁵³. */
 export function nanoseconds(ms: number): number {
   return Math.round(ms * 1e6)
 }

@@ -1,7 +1,4 @@
-/**
- * Protocol events as the lines of the agent contract. One instance per agent: probe cycles are
- * gathered into rows until somebody takes them.
- */
+/** Converts one agent's protocol events to contract events. Probe cycles are buffered until `takeProbes`. */
 import type {
   AgentEvent,
   AnswersEvent,
@@ -32,7 +29,7 @@ export class ContractLines {
     this.agent = agent
   }
 
-  /** The line to write at once, if the event makes one. */
+  /** Returns the contract event to write immediately, if any. */
   take(event: ProtocolEvent): AgentEvent | undefined {
     const { agent } = this
     switch (event.kind) {
@@ -80,7 +77,7 @@ export class ContractLines {
     }
   }
 
-  /** What this agent thinks of others now: one change as `member`, several in one line. */
+  /** Membership state changes: a `member` event for one change, a `members` event for several. */
   members(atMs: number, { peers, rows }: MemberRows): MemberLine | MembersEvent {
     const { agent } = this
     const [first, second] = rows
@@ -93,7 +90,7 @@ export class ContractLines {
     return { ...line, state, incarnation, why, ...accuser }
   }
 
-  /** A line about one cycle, for those who want to know of each at once. */
+  /** An unbuffered `probes` event for a single cycle. */
   probe(event: ProbeCycleEvent): ProbesEvent {
     const timeNs = nanoseconds(event.endedMs)
     const rows = [this.#row(event, 0)]

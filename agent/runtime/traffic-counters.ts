@@ -1,4 +1,4 @@
-/** Counts datagrams and bytes by kind of message, and what was refused by reason. Counters only grow. */
+/** Cumulative counts of datagrams and bytes by message kind, and of rejections by reason. */
 import type { AgentTotals } from '../contract.ts'
 
 /** There are only a few different reasons. Should there ever be more, they are counted as `other`. */

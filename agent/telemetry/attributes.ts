@@ -26,7 +26,7 @@ export const SPAN_NAMES = {
 export const SPAN_EVENTS = {
   /** A member reported the suspect as unresponsive. */
   accusation: 'swim.accusation',
-  /** The kernel of this host had the datagram: the ack in `swim.ping`, the ping in `swim.ack`. */
+  /** The datagram reached this host's kernel: the ack in `swim.ping`, the ping in `swim.ack`. */
   kernelReceived: 'swim.kernel_received',
   /** The thread that reads the socket was awake. */
   threadAwake: 'swim.thread_awake',

@@ -7,8 +7,8 @@ import type { Address } from '../protocol/message.ts'
 import type { SipHash } from '../wire/siphash.ts'
 
 /**
- * `ffi`: system calls through FFI, on Linux; `dgram`: node:dgram; `auto`: the first where it works, else the second.
- * Here and not beside the choice, so that whoever only names one does not load them all.
+ * `ffi`: direct system calls (Linux only). `dgram`: node:dgram. `auto`: ffi if available, otherwise dgram. Declared
+ * here so that importing the names does not load the implementations.
  */
 export const TRANSPORTS = ['auto', 'ffi', 'dgram'] as const
 export type TransportChoice = (typeof TRANSPORTS)[number]

@@ -1,4 +1,4 @@
-/** How many bytes a message takes on the wire, without writing it: for members that only exist in a simulation. */
+/** Computes a message's encoded size without encoding it, for the simulator. */
 import type { Address, Message } from '../protocol/message.ts'
 import { HEADER_BYTES } from './codec.ts'
 import { formedAddressSizeBytes, updateSizeBytes } from './update-codec.ts'

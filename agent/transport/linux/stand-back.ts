@@ -1,20 +1,19 @@
 /**
- * Has threads stand back behind those that are measured: they do not interrupt others, and others may
- * interrupt them. What they wait for stays theirs: a core that nobody else wants.
+ * Deprioritizes threads so that they do not preempt the threads being measured. They still run on idle cores.
  *
- * Only what an ordinary user may undo is done to them. A higher nice value and SCHED_IDLE are refused on the
- * way back without CAP_SYS_NICE (sched(7)); SCHED_BATCH and the time slice are not.
+ * It uses SCHED_BATCH and the time slice, which an unprivileged user can restore. Undoing a higher nice value or
+ * SCHED_IDLE would need CAP_SYS_NICE (sched(7)).
  */
 import { SCHED_BATCH } from './constants.ts'
 import { loadLibc } from './libc.ts'
 import { LONGEST_SLICE_NS, type Scheduling, schedule } from './schedule.ts'
 
-/** `nice` is the thread's own, and stays. Returns whether it was done: not everywhere, and not to everybody. */
+/** Deprioritizes a thread. Pass its current `nice` value, which is kept. Returns false if unsupported or denied. */
 export function standBack(thread: number, nice: number): boolean {
   return ask(thread, { policy: SCHED_BATCH, nice, sliceNs: LONGEST_SLICE_NS })
 }
 
-/** Undoes it: the thread is an ordinary one again. */
+/** Restores normal scheduling after `standBack`. */
 export function comeForward(thread: number, nice: number): boolean {
   return ask(thread, { nice })
 }

@@ -1,29 +1,28 @@
 /**
- * What a scenario is and what it can do: something that happens to a whole cluster while it is measured.
- * Built-in scenarios and those of users are written alike. A file of yours needs only these types:
+ * A scenario injects faults into a cluster while it is measured. Built-in and custom scenarios use the same types:
  *
  *     import type { Scenario } from 'swimbench/scenario'
  */
 
 import type { Conditions } from '../../network/conditions/conditions.ts'
 
-/** `Option` names its own options, if it has any. */
+/** `Option` is the union of the scenario's option names. */
 export interface Scenario<Option extends string = string> {
   /** One sentence, shown in --help. */
   readonly summary: string
-  /** `deafFor` is the flag --deaf-for. */
+  /** Each option becomes a flag: `deafFor` is --deaf-for. */
   readonly options?: Readonly<Record<Option, ScenarioOption>>
   /** Checked before the cluster starts. */
   readonly needs?: readonly Need[]
-  /** 2 when left out. */
+  /** Minimum cluster size. Defaults to 2. */
   readonly membersMin?: number
-  /** How long one crash takes until the next, in milliseconds, where members crash: it tells how many a run will have. */
+  /** Expected time between crashes, in milliseconds. Used to estimate the number of crashes in a run. */
   crashMs?(cluster: ClusterSettings): number
-  /** The measured part lasts until this is over, and at least as long as the run is meant to. */
+  /** Injects the faults. Measurement continues until this resolves and --duration has elapsed. */
   run(stage: Stage, options: Readonly<Record<Option, number>>): Promise<void> | void
 }
 
-/** Every value is a number: milliseconds, a share between 0 and 1, or a count. */
+/** Every value is a number: milliseconds, a fraction from 0 to 1, or a count. */
 export type ScenarioOption = {
   readonly unit: 'duration' | 'share' | 'count'
   readonly summary: string
@@ -31,9 +30,9 @@ export type ScenarioOption = {
   readonly default: number
   readonly min?: number
   readonly max?: number
-  /** It counts members of the cluster, of which one at least is left as it is. */
+  /** The value is a number of members, and must leave at least one member unaffected. */
   readonly isOfMembers?: boolean
-  /** Where it is given the run ends with the scenario, however long it was meant to last. */
+  /** If this option is given, the run ends with the scenario, regardless of --duration. */
   readonly endsRun?: boolean
 }
 
@@ -60,23 +59,23 @@ export type Member = string
 export type End = () => Promise<void>
 
 /**
- * All that a scenario has: members, time, chance, faults, and what members think. When the run is interrupted, whatever
- * is waited for here ends the scenario.
+ * The API through which a scenario controls the cluster. If the run is interrupted, any pending call ends the
+ * scenario.
  */
 export interface Stage {
-  /** Those that run at the moment, in the order of their first start. */
+  /** The running members, in the order in which they first started. */
   readonly members: readonly Member[]
 
-  /** Waits. */
+  /** Waits for the given time, which is virtual in a simulation. */
   wait(durationMs: number): Promise<void>
-  /** What is left of the time that the run is meant to last. */
+  /** The remaining part of --duration, in milliseconds. */
   leftMs(): number
   /** How often each member probes another. */
   readonly probeIntervalMs: number
 
   /** Uniform in [0, 1); the same seed makes the same choices. */
   random(): number
-  /** So many of them, chosen at random. */
+  /** Chooses `count` distinct members at random. */
   pick(from: readonly Member[], count: number): Member[]
 
   /** Kills a member with SIGKILL. The returned function restarts it. */
@@ -103,10 +102,10 @@ export interface Stage {
   note(text: string): void
 }
 
-/** What there is to know of the cluster before it is started. */
+/** Cluster settings that are known before startup. */
 export type ClusterSettings = {
   readonly nodes: number
   readonly probeIntervalMs: number
-  /** How long a suspicion lasts that nobody confirms. */
+  /** The timeout of an unconfirmed suspicion. */
   readonly suspicionMs: number
 }

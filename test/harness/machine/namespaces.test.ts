@@ -29,5 +29,5 @@ test('the setting that forbids namespaces is named', () => {
     advice({ '/proc/sys/user/max_user_namespaces': '0\n' }),
     'sudo sysctl user.max_user_namespaces=10000',
   )
-  assert.match(advice({ '/proc/sys/user/max_user_namespaces': '96352' }), /^Root may/)
+  assert.match(advice({ '/proc/sys/user/max_user_namespaces': '96352' }), /--privileged/)
 })
