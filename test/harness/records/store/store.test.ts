@@ -81,7 +81,7 @@ describe('the list of runs', () => {
       broken.map(({ id, problem }) => [id, problem.split(':')[0]]),
       [
         ['broken', 'not JSON'],
-        ['cut-off', 'no record: the measurement is still running or was killed'],
+        ['cut-off', 'no record'],
       ],
     )
   })
