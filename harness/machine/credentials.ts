@@ -5,9 +5,14 @@ export const MASK = '***'
 const USER_INFO = /(:\/\/)[^\s'"?]*@/g
 const QUERY = /(:\/\/[^\s'"?]*\?)[^\s'"]+/g
 /** `OTEL_EXPORTER_OTLP_HEADERS=…`, `--token=…`, Consul's `-encrypt …`; but not `--key-file …`. */
-const SECRET_NAME = '(?:headers?|password|secret|token|api[-_]?key|encrypt)'
+const SECRET_NAME = '(?:headers?|password|passwd|passphrase|secret|token|key|encrypt)'
+/** `{key}` and the like are filled in when a member starts. Masking them would prevent `--resume`. */
+const PLACEHOLDER = `['"]?\\{\\w+\\}['"]?(?:\\s|$)`
 const SECRET_VALUE = `(?:'[^']*'|"[^"]*"|(?:\\S*: +)?(?:\\S*(?:Bearer|Basic) +)*\\S+)`
-const SECRET_OPTION = new RegExp(`(${SECRET_NAME}=|-${SECRET_NAME} +(?!-))${SECRET_VALUE}`, 'gi')
+const SECRET_OPTION = new RegExp(
+  `(${SECRET_NAME}=|-\\w*${SECRET_NAME} +(?!-))(?!${PLACEHOLDER})${SECRET_VALUE}`,
+  'gi',
+)
 
 /** Masks the user, password and query string of URLs, and the values of options that are named like secrets. */
 export function maskCommand(command: string): string {

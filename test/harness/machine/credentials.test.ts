@@ -13,6 +13,9 @@ test('credentials in a command line are masked, and the rest is kept', () => {
     ['./a --header Authorization: Bearer k -v', './a --header *** -v'],
     ['./a --headers=authorization=Basic k -v', './a --headers=*** -v'],
     ['consul agent -encrypt k= -token=k', 'consul agent -encrypt *** -token=***'],
+    ['./a --key k --secret-key=k --gossipKey k', './a --key *** --secret-key=*** --gossipKey ***'],
+    ['env GOSSIP_KEY=k ./a --auth_token {name}k', 'env GOSSIP_KEY=*** ./a --auth_token ***'],
+    ['./a -encrypt {key} --key="{key}"', './a -encrypt {key} --key="{key}"'],
   ] as const) {
     assert.equal(maskCommand(command), masked)
   }
