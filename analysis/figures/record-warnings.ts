@@ -11,6 +11,8 @@ import { healthyDeaths, healthySuspicions } from './repeated-runs.ts'
 
 /** The code of the warning that says why a cluster failed to form. */
 export const NOT_FORMED = 'cluster-not-formed'
+/** The code of the warning that signals and resource sampling may have missed the gossiping process. */
+export const MEMBERS_UNREACHED = 'members-unreached'
 
 type Unwarned = Omit<RunRecord, 'warnings'>
 type Rule = (record: Unwarned) => readonly Warning[]

@@ -40,6 +40,7 @@ import type { RunPhases, RunState } from './run-phases.ts'
 import { perform } from './scenarios/perform.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'
 import { stageOn } from './scenarios/stage.ts'
+import { unreachedMembers } from './unreached-members.ts'
 
 export type MeasuredRunParts = {
   readonly id: string
@@ -151,6 +152,9 @@ export class MeasuredRun {
       formation.convergedAtNs === undefined || parts.scenario.world === 'simulated'
         ? null
         : (formation.convergedAtNs - cluster.startedAtNs) / 1e9
+    if (options.program?.isOurs === false && parts.hosts === undefined) {
+      this.warnings.push(...(await unreachedMembers(cluster)))
+    }
     await this.#setWeather(cluster, options)
     phases.enter('warming-up', options.warmupMs)
     collectGarbage()

@@ -4,7 +4,7 @@ import { interruptionsOf } from '../../figures/detection/interruptions.ts'
 import { hasMisconfiguration } from '../../figures/detection/misconfigurations.ts'
 import { reportedStates } from '../../figures/detection/reported-states.ts'
 import { formatDurationShort, plural } from '../../figures/format.ts'
-import { hasNotConverged, NOT_FORMED } from '../../figures/record-warnings.ts'
+import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../figures/record-warnings.ts'
 import {
   disturbedSuspicions,
   healthyDeaths,
@@ -45,7 +45,9 @@ export function verdictOf(record: RunRecord): Verdict {
 
   const care: string[] = []
   if (hasMisconfiguration(record.faults)) care.push('a misconfiguration was injected')
-  if (!reported.membership) {
+  if (record.warnings.some(({ code }) => code === MEMBERS_UNREACHED)) {
+    care.push('pauses, crashes, CPU and memory figures may have missed the gossiping process')
+  } else if (!reported.membership) {
     care.push('failure detection is unknown: the implementation reported no member states')
   } else if (!reported.failures && record.faults.length > 0) {
     care.push(
