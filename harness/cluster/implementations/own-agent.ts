@@ -16,8 +16,13 @@ export const swimbench: Implementation = {
   open: async () => ownAgent(),
 }
 
-/** `build`: what starts an agent when its flags follow; this build's when left out. */
-export function ownAgent(build?: CommandLine & { readonly cwd?: string }): MemberProgram {
+/**
+ * `build`: the entry file of a build, by default this one. All builds get the same Node options, so that they can be
+ * compared. A command line is run as given, followed by the agent's flags.
+ */
+export function ownAgent(
+  build?: string | (CommandLine & { readonly cwd?: string }),
+): MemberProgram {
   return {
     name: 'swimbench',
     isOurs: true,
@@ -27,10 +32,10 @@ export function ownAgent(build?: CommandLine & { readonly cwd?: string }): Membe
     decoder: () => swimbenchDecoder,
     start(member) {
       const nodeFlags = agentNodeFlags(member.addresses.length, member.protocol.probeIntervalMs)
-      const { args, ...rest } = build ?? {
-        file: process.execPath,
-        args: [...nodeFlags, agentEntry()],
-      }
+      const { args, ...rest } =
+        typeof build === 'object'
+          ? build
+          : { file: process.execPath, args: [...nodeFlags, build ?? agentEntry()] }
       return { ...rest, args: [...args, ...agentFlags(withOverrides(member))] }
     },
   }
