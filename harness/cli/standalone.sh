@@ -1,17 +1,16 @@
 #!/usr/bin/env bash
-# Makes one file of the whole program, its packages and its Node, for Linux hosts that have neither Node nor npm:
+# Bundles swimbench, its dependencies and Node into one executable, for Linux hosts that have neither Node nor npm:
 #
-#     npm run standalone          # writes ./swimbench-linux-x64, or whatever this machine is
+#     npm run standalone          # writes ./swimbench-linux-x64, named after this platform
 #
-# When that file is run, it unpacks itself into the user's cache, once, and starts from there. It takes a shell, tar and
-# gzip, as every container of a distribution has them.
+# On first use, the executable unpacks itself into the user's cache. It needs only sh, tar and gzip.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 to=$(realpath "${1:-swimbench-$(node -p 'process.platform + "-" + process.arch')}")
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-# The same archive as hosts get that swimbench has never been on.
+# The same archive that --hosts installs on remote hosts.
 node -e 'import(process.argv[1]).then(({ ownProgram }) => ownProgram().pack(process.argv[2]))' \
   "$root/dist/harness/cluster/hosts/own-program.js" "$scratch/all"
 
@@ -24,18 +23,18 @@ cache=\${XDG_CACHE_HOME:-\${HOME:-/nowhere}/.cache}/swimbench
 place=\$cache/standalone-$digest
 if [ ! -d "\$place" ]; then
   if ! mkdir -p "\$place.\$\$"; then
-    echo "error: \$cache cannot be written: set XDG_CACHE_HOME to a folder with 300 MB to spare" >&2
+    echo "error: \$cache cannot be written: set XDG_CACHE_HOME to a folder with 300 MB free" >&2
     exit 1
   fi
   trap 'rm -rf "\$place.\$\$"' EXIT INT TERM
   tail -c +SIZE "\$0" | gzip -d | tar -x -C "\$place.\$\$" -f -
-  # Somebody else may have been quicker.
+  # Another process may have unpacked it first.
   [ -d "\$place" ] || mv "\$place.\$\$" "\$place"
   rm -rf "\$place.\$\$"
 fi
 exec "\$place/bin/node" "\$place/dist/harness/cli/main.js" "\$@"
 HEAD
-# Where the rest begins, in as many characters as its place has.
+# Insert the archive's offset, padded to the width of the placeholder.
 sed -i "s/SIZE/$(printf '%-4d' $(($(wc -c <"$scratch/head") + 1)))/" "$scratch/head"
 cat "$scratch/head" "$scratch/all" >"$to"
 chmod +x "$to"

@@ -65,7 +65,7 @@ async function readProbes(
 }
 
 function damaged(path: string, error: unknown): string {
-  return `${path} is damaged or was cut (${messageOf(error)}): what came before that was read`
+  return `${path} is damaged or truncated (${messageOf(error)}): only the part before the damage was read`
 }
 
 function lines(

@@ -41,6 +41,6 @@ describe('swimbench overhead', () => {
   test('refuses what it does not know', async () => {
     const { code, stderr } = await cli(['overhead', '--arm', 'gdb'])
     assert.equal(code, 2)
-    assert.match(stderr, /--arm knows no "gdb"/)
+    assert.match(stderr, /--arm does not accept "gdb"/)
   })
 })

@@ -113,8 +113,8 @@ describe('a survey', () => {
   })
 
   for (const [args, problem] of [
-    [['simulate', '--sweep', 'loss=1%', '--loss', '2%'], /--loss is given, and swept/],
-    [['simulate', '--sweep', 'loss=200%'], /"200%" is not a share/],
+    [['simulate', '--sweep', 'loss=1%', '--loss', '2%'], /--loss .*swept/],
+    [['simulate', '--sweep', 'loss=200%'], /"200%" .* 5%/],
     [['simulate', '--resume', 'gone'], /no measurement gone/],
     [['simulate', '--advise', '5s', '--scenario', 'loss'], /scenario loss has no crashes/],
     [['simulate', '--advise', '1ms'], /no settings let all 4 members know/],

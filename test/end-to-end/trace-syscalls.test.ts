@@ -285,7 +285,7 @@ describe('trace-syscalls asked wrongly', () => {
       [':9000', '--filter', 'sendtoo'],
       /unknown system call "sendtoo"[\s\S]*sendto\?/,
     ],
-    ['a tool that is none', [':9000', '--tool', 'gdb'], /--tool knows no "gdb"/],
+    ['a tool that is none', [':9000', '--tool', 'gdb'], /--tool does not accept "gdb"/],
     ['no time at all', [':9000', '--duration', '0s'], /--duration must be above zero/],
     ['a process that is none', ['--pid', '4194303'], /there is no process 4194303/],
     ['a comparison with one side', ['diff', 'x'], /[Mm]issing 1 required arg/],

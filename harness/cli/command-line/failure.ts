@@ -55,7 +55,7 @@ export function describeFailure(error: unknown): Failure {
   }
   return {
     message: `swimbench failed unexpectedly: ${messageOf(error)}`,
-    suggestion: 'This is a bug. DEBUG=1 shows where it comes from; please report it.',
+    suggestion: 'This is a bug. Please report it, with the stack trace that DEBUG=1 prints.',
     exitCode: 1,
   }
 }
@@ -65,8 +65,7 @@ function unexpectedWord(word: string, error: ParserError): Failure {
   const flag = flagFor(word, error.parse?.input?.flags ?? {})
   return {
     message: `unexpected argument ${word}`,
-    suggestion:
-      flag === undefined ? '--help shows how it is used.' : `Did you mean --${flag} ${word}?`,
+    suggestion: flag === undefined ? 'See --help for usage.' : `Did you mean --${flag} ${word}?`,
     exitCode: USAGE_EXIT_CODE,
   }
 }
@@ -116,9 +115,9 @@ function readable(text: string): Pick<Failure, 'message' | 'suggestion'> {
     const near = closest(given, options.split(', '))
     const meant = near === undefined ? '' : ` Did you mean ${near}?`
     return {
-      message: `${flag} knows no ${JSON.stringify(given)}`,
+      message: `${flag} does not accept ${JSON.stringify(given)}`,
       suggestion: `Known: ${options}.${meant}`,
     }
   }
-  return { message, suggestion: SEE_HELP.test(text) ? '--help shows how it is used.' : undefined }
+  return { message, suggestion: SEE_HELP.test(text) ? 'See --help for usage.' : undefined }
 }

@@ -23,12 +23,12 @@ export default class Compare extends JobCommand {
       command: "<%= config.bin %> compare 'results/before-*' 'results/after-*'",
     },
     {
-      description: 'Two commits of a project of your own, whatever it is written in',
+      description: 'Two commits of your own project, in any language',
       command:
         "<%= config.bin %> compare main my-branch --scenario crash --build 'cargo build --release' --start './target/release/mine --bind {address} --join {seeds}'",
     },
     {
-      description: 'Who notices a crash sooner?',
+      description: 'Compare crash detection times',
       command: '<%= config.bin %> compare serf memberlist --scenario crash --duration 30s',
     },
     {

@@ -27,7 +27,7 @@ export default class Doctor extends BaseCommand {
     '<%= config.bin %> doctor',
     '<%= config.bin %> doctor --json',
     "<%= config.bin %> doctor './mine --bind {address} --join {seeds}'",
-    { description: 'Other hosts', command: '<%= config.bin %> doctor --hosts ssh:a,b,c' },
+    { description: 'Check remote hosts', command: '<%= config.bin %> doctor --hosts ssh:a,b,c' },
   ]
   static override enableJsonFlag = true
   static override flags = hostsFlags

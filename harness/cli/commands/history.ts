@@ -12,23 +12,25 @@ export default class History extends ReportCommand {
   static override examples = [
     '<%= config.bin %> history',
     {
-      description: 'The tail over the last fifty commits, with charts',
+      description: 'Tail latency over the last 50 commits, with charts',
       command: '<%= config.bin %> history --metric rtt.p99 --since 50 --html history.html',
     },
     {
-      description: 'Commits that changed something, for a script',
+      description: 'List the commits that changed a metric, for a script',
       command:
         "<%= config.bin %> history --json | jq -r '.points as $p | .series[].steps[] | $p[.to].sha'",
     },
     {
-      description: "Another tool's results, one number a line",
+      description: "Another tool's results, one number per line",
       command: '<%= config.bin %> history nightly:ms=nightly.txt',
     },
   ]
   static override args = {
     samples: Args.string({
       description:
-        "Other tools' results instead of recorded runs: label=file with one number a line, or JSON lists, in the order of their measurement. label:ms=file gives them a unit (ns, us, ms, s, B, KiB, MiB, %, /s). A pattern in quotes takes several files, each a run.",
+        'Results from another tool, as label=file. The file has one number per line, or JSON lists, ' +
+        'in measurement order. Use label:ms=file to set a unit (ns, us, ms, s, B, KiB, MiB, %, /s). A ' +
+        'quoted glob pattern reads one run per file.',
       ignoreStdin: true,
     }),
   }

@@ -24,7 +24,7 @@ export default class Run extends JobCommand {
       command: '<%= config.bin %> run --probe-interval 10ms --suspicion 100ms',
     },
     {
-      description: 'A large cluster, its record on stdout',
+      description: 'Measure a large cluster and print the record as JSON',
       command: '<%= config.bin %> run --nodes 200 --agents-per-process 50 --json',
     },
     {

@@ -31,6 +31,6 @@ export async function copyToFormerFolder(
     for (const path of [page, pictures, files].flat())
       await writeWhole(folder, basename(path), await readFile(path))
   } catch (error) {
-    process.stderr.write(`warning: no copy in ${folder}/: ${messageOf(error)}\n`)
+    process.stderr.write(`warning: could not copy the results to ${folder}/: ${messageOf(error)}\n`)
   }
 }

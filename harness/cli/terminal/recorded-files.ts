@@ -37,6 +37,6 @@ export function pageIn(files: readonly Link[], id: string): string {
   const page = files.find(({ path }) => path.endsWith('.html'))
   if (page !== undefined) return page.path
   throw new UserError(`${id} has no page to open`, {
-    suggestion: 'Its report.md and capture.json have everything.',
+    suggestion: 'See its report.md and capture.json instead.',
   })
 }

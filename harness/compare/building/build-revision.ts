@@ -25,7 +25,8 @@ export type Build = {
 export type SideSettings = Pick<RunOptions, 'protocol' | 'spans' | 'preset'>
 
 const OF_OTHERS =
-  "In a project of your own, say how it is built and how a member is started: --build 'cargo build --release' --start './target/release/mine --bind {address} --join {seeds}'"
+  "For your own project, give the build and start commands: --build 'cargo build --release' " +
+  "--start './target/release/mine --bind {address} --join {seeds}'"
 
 /** `UnmeasurableError` when that commit cannot be built. */
 export async function buildRevision(
@@ -47,7 +48,7 @@ const BY_NPM: Recipe = {
     const building = { doing: `compiling ${name}`, failure: `${name} does not build` }
     await steps.run(building, 'npm', ['run', 'build'])
     if (existsSync(join(tree, AGENT_ENTRY))) return installed
-    throw new UnmeasurableError(`${name} builds no agent: it makes no ${AGENT_ENTRY}`, {
+    throw new UnmeasurableError(`the build of ${name} did not produce ${AGENT_ENTRY}`, {
       suggestion: OF_OTHERS,
     })
   },

@@ -54,7 +54,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
   const { runs, quantities } = sampleRuns(shape, lists, unit)
   if (runs.length === 0) {
     throw new UserError(`there is no number in ${pattern}`, {
-      suggestion: problems[0] ?? 'It takes one number a line, or JSON such as [[1.2, 1.3], [1.1]].',
+      suggestion: problems[0] ?? 'Use one number per line, or JSON such as [[1.2, 1.3], [1.1]].',
     })
   }
   if (runs.length > RUNS_MAX) {
@@ -62,7 +62,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
       `${pattern} has ${aboutOf(shape, runs.length)}: at most ${RUNS_MAX} are read`,
       {
         suggestion:
-          'Samples of one run belong together: a file for each run, as label="run-*.txt", or JSON lists.',
+          'Group the samples by run: use one file per run (label="run-*.txt"), or JSON lists.',
       },
     )
   }
@@ -81,7 +81,7 @@ function parts(argument: string): {
   if (unit === undefined || Object.hasOwn(SAMPLE_UNITS, unit))
     return { label, unit, pattern: files }
   throw new UserError(`${argument}: there is no unit ${unit}`, {
-    suggestion: `Units are ${Object.keys(SAMPLE_UNITS).join(', ')}; without one, numbers are numbers.`,
+    suggestion: `Use one of ${Object.keys(SAMPLE_UNITS).join(', ')}, or omit the unit.`,
     exitCode: 2,
   })
 }
@@ -94,7 +94,7 @@ async function matching(pattern: string): Promise<string[]> {
     return paths.sort(new Intl.Collator('en', { numeric: true }).compare)
   }
   throw new UserError(`there is no file ${pattern}`, {
-    suggestion: 'Several files are named by a pattern in quotes: "main=results/main-*.txt".',
+    suggestion: 'To read several files, quote a glob pattern: "main=results/main-*.txt".',
     exitCode: 2,
   })
 }
@@ -121,6 +121,6 @@ function problemLines({ path, bad, problems, lists }: SampleFile): string[] {
 
 function aboutOf(shape: 'values' | 'runs', count: number): string {
   return shape === 'values'
-    ? `${plural(count, 'number')}, each taken for the result of a run`
-    : `${plural(count, 'list')}, each taken for the samples of a run`
+    ? `${plural(count, 'number')}, each treated as the result of one run`
+    : `${plural(count, 'list')}, each treated as the samples of one run`
 }

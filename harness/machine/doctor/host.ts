@@ -34,7 +34,7 @@ function cores(machine: Machine) {
   const detail = String(machine.cores)
   return machine.cores >= 2
     ? finding('cores', 'ok', detail)
-    : finding('cores', 'warn', detail, 'Agents will wait for each other: use two cores or more.')
+    : finding('cores', 'warn', detail, 'Agents will compete for the CPU: use two or more cores.')
 }
 
 function memory(machine: Machine) {
@@ -49,7 +49,12 @@ function load(machine: Machine) {
   const detail = `${machine.loadAverage1m.toFixed(2)} in the last minute`
   return machine.loadAverage1m <= machine.cores / 2
     ? finding('load', 'ok', detail)
-    : finding('load', 'warn', detail, 'Other work will show in the latencies: wait for it to end.')
+    : finding(
+        'load',
+        'warn',
+        detail,
+        'Other processes will inflate latencies: wait until the machine is idle.',
+      )
 }
 
 function governor(machine: Machine) {

@@ -44,11 +44,12 @@ function perfParanoia(machine: Machine) {
   if (text === undefined) return finding('perf_event_paranoid', 'ok', 'not restricted')
   const level = Number(text)
   if (level <= 1) return finding('perf_event_paranoid', 'ok', text)
-  if (machine.isRoot) return finding('perf_event_paranoid', 'ok', `${text}, but this is root`)
+  if (machine.isRoot)
+    return finding('perf_event_paranoid', 'ok', `${text}, which does not restrict root`)
   return finding(
     'perf_event_paranoid',
     'warn',
-    `${text}: perf sees no kernel`,
+    `${text}: perf cannot profile the kernel`,
     'sudo sysctl kernel.perf_event_paranoid=1',
   )
 }

@@ -57,4 +57,4 @@ export async function openRegular(path: string): Promise<FileHandle> {
   throw new Error(IRREGULAR)
 }
 
-const IRREGULAR = 'it is no regular file'
+const IRREGULAR = 'it is not a regular file'

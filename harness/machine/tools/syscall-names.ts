@@ -125,8 +125,8 @@ const BY_ARCHITECTURE: Readonly<Partial<Record<string, readonly NumberedNames[]>
 export function namesOfCalls(architecture: string = process.arch): ReadonlyMap<number, string> {
   const own = BY_ARCHITECTURE[architecture]
   if (own !== undefined) return new Map([...own, ...EVERYWHERE].flatMap(numbered))
-  throw new UserError(`the numbers of system calls on ${architecture} are not known`, {
-    suggestion: 'strace knows them: --tool strace',
+  throw new UserError(`no system call table for ${architecture}`, {
+    suggestion: 'Use --tool strace.',
   })
 }
 

@@ -14,7 +14,7 @@ const shape = z.object({
   summary: z.string(),
   options: z
     .record(
-      z.string().regex(/^[a-z][a-zA-Z0-9]*$/, 'names of options are written like deafFor'),
+      z.string().regex(/^[a-z][a-zA-Z0-9]*$/, 'option names must be camelCase, like deafFor'),
       z.object({
         unit: z.enum(['duration', 'share', 'count']),
         summary: z.string(),
@@ -62,7 +62,7 @@ export async function findScenario(nameOrFile: string): Promise<Scenario> {
     throw new UserError(`there is no scenario ${nameOrFile}`, {
       suggestion:
         near === undefined
-          ? `There are ${Object.keys(SCENARIOS).join(', ')}; one of your own is named by its file, such as ./mine.ts.`
+          ? `Use one of ${Object.keys(SCENARIOS).join(', ')}, or the path of your own scenario, such as ./mine.ts.`
           : `Did you mean ${near}?`,
       exitCode: 2,
     })

@@ -33,7 +33,7 @@ export class SimulationThread implements AsyncDisposable {
     const isWatched = watcher !== undefined
     const until = isWatched ? over.signal : AbortSignal.any([signal, over.signal])
     const ended = once(this.#worker, 'exit', { signal: until }).then(([code]) => {
-      throw new Error(`the thread that simulates has ended with ${code}`)
+      throw new Error(`the simulation thread exited with code ${code}`)
     })
     const told = this.#record(until, watcher)
     const end = () => this.#ask('end')
@@ -66,6 +66,6 @@ export class SimulationThread implements AsyncDisposable {
       if (answer.progress === undefined) return answer.record
       watcher?.progress(answer.progress)
     }
-    throw new Error('the thread that simulates has ended')
+    throw new Error('the simulation thread has exited')
   }
 }

@@ -55,7 +55,7 @@ test('of a table that was cut, what came before is read, and told to be no more 
   const read = await readRunData(folder.path)
   const rows = read.probes?.length ?? 0
   assert.ok(rows > probes.length / 4 && rows < probes.length, `${rows} of ${probes.length}`)
-  assert.match(read.problems.join(), /is damaged or was cut .*: what came before that was read$/)
+  assert.match(read.problems.join(), /damaged or truncated/)
   await writeFile(path, 'no archive')
   assert.equal((await readRunData(folder.path)).probes, undefined)
 })

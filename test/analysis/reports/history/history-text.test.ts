@@ -68,6 +68,6 @@ test('differences are told by name, the first few of them', () => {
 })
 
 test('plain samples say what was taken for a run', () => {
-  const samples = 'other: 3 numbers, each taken for the result of a run'
+  const samples = 'other: 3 numbers, each treated as the result of one run'
   assert.equal(commonText({ ...history, samples }), samples)
 })

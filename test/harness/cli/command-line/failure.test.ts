@@ -46,7 +46,7 @@ describe('a failure', () => {
 
   test('of an unknown choice lists the known ones', async () => {
     assert.deepEqual(await parseFailure('--scenario', 'crahs'), {
-      message: '--scenario knows no "crahs"',
+      message: '--scenario does not accept "crahs"',
       suggestion: 'Known: steady, crash. Did you mean crash?',
       exitCode: 2,
     })
@@ -61,7 +61,7 @@ describe('a failure', () => {
   test('of a word too many names the flag that takes such a word', async () => {
     assert.deepEqual(await parseFailure('everything'), {
       message: 'unexpected argument everything',
-      suggestion: '--help shows how it is used.',
+      suggestion: 'See --help for usage.',
       exitCode: 2,
     })
     assert.equal((await parseFailure('crash')).suggestion, 'Did you mean --scenario crash?')

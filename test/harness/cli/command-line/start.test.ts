@@ -53,7 +53,7 @@ describe('the command line', () => {
   }
 
   const misuses: readonly (readonly [string[], RegExp])[] = [
-    [['rnu'], /^error: there is no command rnu\n {2}Did you mean swimbench run\?\n$/],
+    [['rnu'], /^error: unknown command rnu\n {2}Did you mean swimbench run\?\n$/],
     [['run', '30s'], /unexpected argument 30s\n {2}Did you mean --duration 30s\?/],
     [['run', '-d', '30'], /--duration: 30 has no unit: write 30s or 30ms/],
     [['report', 'nothing'], /there is no run nothing in results\n {2}See `swimbench report`/],

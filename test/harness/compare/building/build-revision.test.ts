@@ -153,10 +153,7 @@ describe('a commit that cannot be built', () => {
   test('because its build makes no agent is told so', async () => {
     await using shop = await workshop({})
     shop.repository.write('build.js', '')
-    await assert.rejects(
-      shop.build(undefined),
-      /builds no agent: it makes no dist\/agent\/main\.js/,
-    )
+    await assert.rejects(shop.build(undefined), /did not produce dist\/agent\/main\.js/)
   })
 
   test('because somebody pressed Ctrl-C leaves nothing behind', async () => {

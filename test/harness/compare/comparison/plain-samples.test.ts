@@ -58,7 +58,7 @@ describe('plain samples', () => {
       ],
     )
     assert.equal(quantities[0]?.unit, 'seconds')
-    assert.equal(about, '2 numbers, each taken for the result of a run')
+    assert.equal(about, '2 numbers, each treated as the result of one run')
     assert.deepEqual(problems, [])
   })
 
@@ -71,7 +71,7 @@ describe('plain samples', () => {
         ['a.json[1]', 3],
       ],
     )
-    assert.equal(about, '2 lists, each taken for the samples of a run')
+    assert.equal(about, '2 lists, each treated as the samples of one run')
   })
 
   test('of a pattern are a run for each file, in the order of their numbers', async () => {

@@ -35,8 +35,8 @@ describe('a file is read', () => {
     try {
       for (const path of [pipe, socket, inner]) {
         assert.equal(isRegular(path), false)
-        await assert.rejects(readText(path), /it is no regular file/, path)
-        await assert.rejects(allLines(path), /it is no regular file/, path)
+        await assert.rejects(readText(path), /not a regular file/, path)
+        await assert.rejects(allLines(path), /not a regular file/, path)
       }
     } finally {
       server.close()
