@@ -35,7 +35,7 @@ export async function buildRevision(
   options: BuildOptions,
 ): Promise<Build & { readonly tree: string }> {
   const tree = await buildCheckout(repository, revision, BY_NPM, options)
-  const agent = ownAgent({ file: process.execPath, args: [join(tree, AGENT_ENTRY)] })
+  const agent = ownAgent(join(tree, AGENT_ENTRY))
   const program = { ...agent, build: tree, commit: revision.commit }
   return { revision, tree, program }
 }

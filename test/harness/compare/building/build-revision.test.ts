@@ -4,8 +4,10 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { agentEntry } from '../../../../agent/entry.ts'
 import { configFrom } from '../../../../agent/index.ts'
 import type { MemberOptions } from '../../../../harness/cluster/implementations/implementation.ts'
+import { ownAgent } from '../../../../harness/cluster/implementations/own-agent.ts'
 import { buildRevision } from '../../../../harness/compare/building/build-revision.ts'
 import { resolveRevision } from '../../../../harness/compare/building/revision.ts'
 import { UnmeasurableError } from '../../../../harness/compare/building/unmeasurable-error.ts'
@@ -53,8 +55,12 @@ describe('a build', () => {
     const { tree, program, revision } = await shop.build('HEAD~1')
     const settings = await readFile(join(tree, 'dist/agent/settings.json'), 'utf8')
     assert.deepEqual(JSON.parse(settings), { delayUs: 1 })
-    const { file, args } = program.start(MEMBER)
-    assert.deepEqual([file, args[0]], [process.execPath, join(tree, 'dist/agent/main.js')])
+    // It starts like the installed agent, Node options included.
+    const { file, args } = ownAgent().start(MEMBER)
+    assert.deepEqual(program.start(MEMBER), {
+      file,
+      args: args.with(args.indexOf(agentEntry()), join(tree, 'dist/agent/main.js')),
+    })
     assert.equal(program.commit, revision.commit)
     assert.match(
       shop.notes.join('\n'),
