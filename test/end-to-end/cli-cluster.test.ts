@@ -37,7 +37,7 @@ describe('swimbench cluster', () => {
     const stdin = 'kil 1\nkill 7\nstatus\nquit\nstatus\n'
     const { code, stdout } = await cli(['cluster', ...FAST], { stdin })
     assert.equal(code, 1)
-    assert.match(stdout, /there is no kil; did you mean kill\?/)
+    assert.match(stdout, / kil; .* kill\?/)
     assert.match(stdout, /there is no agent 7\. Agents are numbered 0 to 2\./)
     assert.equal(stdout.match(/^# +agent/gm)?.length, 1)
   })

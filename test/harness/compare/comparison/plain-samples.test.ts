@@ -123,7 +123,7 @@ describe('plain samples', () => {
   })
 
   test('that are not there, or are a folder, are refused with advice', async () => {
-    await assert.rejects(readFrom({}, 'main=no.txt'), refusing(/no file/, /in quotes/))
+    await assert.rejects(readFrom({}, 'main=no.txt'), refusing(/no file/, /glob/))
     await assert.rejects(readFrom({}, 'main='), refusing(/it is a folder/, /^/))
   })
 
