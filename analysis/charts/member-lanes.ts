@@ -4,7 +4,8 @@ import { durationOf } from '../diagnosis/history/episodes.ts'
 import { burstsOf, spanOf } from '../diagnosis/history/events.ts'
 import type { Span } from '../diagnosis/model/event.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
-import { baseOption, type Chart, color, fn, legend } from './chart.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, color, fn, legend } from './chart.ts'
 
 /** `paint` indexes the colours of the strip renderer; `low` and `high` are shares of the lane's height. */
 const LAYERS = [
@@ -69,21 +70,24 @@ export function memberLanesChart(
     id: 'member-lanes',
     title: 'Member states',
     summary: `Time since ${clock === 'relative' ? 'the start of the run' : timeText(originS)}. A lane shows the worst state that a peer reported. Marks below it are the symptoms attributed to that member.`,
-    heightPx: 84 + members.length * 30,
-    option: baseOption({
-      legend: { ...legend(series), selectedMode: false },
-      tooltip: { show: false },
-      xAxis: timeAxis(fromS - originS, toS + stepS - originS),
-      yAxis: {
-        type: 'category',
-        data: members,
-        inverse: true,
-        ...axisLook(),
-        splitLine: { show: false },
-        axisLabel: { color: color('muted'), interval: 0, width: 160, overflow: 'truncate' },
+    heightPx: 108 + members.length * 30,
+    option: titledOption(
+      { x: 'Time', y: 'Member' },
+      {
+        legend: { ...legend(series), selectedMode: false },
+        tooltip: { show: false },
+        xAxis: timeAxis(fromS - originS, toS + stepS - originS),
+        yAxis: {
+          type: 'category',
+          data: members,
+          inverse: true,
+          ...axisLook(),
+          splitLine: { show: false },
+          axisLabel: { color: color('muted'), interval: 0, width: 160, overflow: 'truncate' },
+        },
+        series,
       },
-      series,
-    }),
+    ),
     table: { columns: ['member', 'state', 'from', 'to'], rows: rows.slice(0, TABLE_ROWS_MAX) },
   }
 }
