@@ -63,5 +63,5 @@ export function faultSummary(faults: readonly Fault[]): string {
   const kinds = [...Map.groupBy(faults, ({ kind }) => kind)].map(
     ([kind, all]) => `${all.length} × ${kind}`,
   )
-  return ` Shaded is what was done to the cluster (${kinds.join(', ')}).`
+  return ` Shading marks injected faults (${kinds.join(', ')}).`
 }

@@ -38,7 +38,7 @@ export const RUNS_FIGURES = {
     healthySuspicions,
     (record) => lossTheory(record)?.expected,
   ),
-  falseDeaths: rate('healthy declared dead', 'declared dead', healthyDeaths),
+  falseDeaths: rate('healthy members declared dead', 'declared dead', healthyDeaths),
   newsAge: (records: readonly RunRecord[]) => {
     const ages = records.flatMap(({ witnessed }) => witnessed?.newsAge.dead.p50 ?? [])
     return meanOf(

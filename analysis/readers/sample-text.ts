@@ -4,13 +4,13 @@
  */
 
 export type ParsedSamples = {
-  /** `values`: one list of numbers; `runs`: several lists that the file tells apart. */
+  /** `values`: one list of numbers. `runs`: one list per run. */
   readonly shape: 'values' | 'runs'
   /** A single list for `values`. */
   readonly lists: readonly (readonly number[])[]
-  /** Entries that are no numbers. */
+  /** Number of non-numeric entries. */
   readonly bad: number
-  /** The first few of them and where they stand; foreign text, unescaped. */
+  /** The first few invalid entries and their positions, unescaped. */
   readonly problems: readonly string[]
 }
 

@@ -1,7 +1,6 @@
 /**
- * The capture record: what a tool found out about one process, as it stands on disk in
- * `results/<capture id>/capture.json`. This file owns the format: its type, its version, its
- * validation. What each kind of capture says beyond that is that kind's own payload.
+ * The type, version and validation of `results/<capture id>/capture.json`: a tool's findings about one process.
+ * Each kind of capture adds its own payload.
  */
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
@@ -15,17 +14,17 @@ const CAPTURE_SCHEMA_VERSION = 1
 
 const count = z.number().int().nonnegative()
 
-/** Of a moment without the tool and of one with it; null where it could not be had. */
+/** A value measured without and with the tool; null if unavailable. */
 const pair = z.object({ control: z.number().nullable(), watched: z.number().nullable() })
 
-/** What watching cost the process: an equal moment without the tool, measured right before. */
+/** Tool overhead, relative to an equally long control period just before the capture. */
 const cost = z.object({
   durationS: pair,
-  /** Of the process: 1 is one core kept busy. */
+  /** CPU use of the process, where 1 is one busy core. */
   cpuCores: pair,
   rttP50S: pair,
   rttSamples: pair,
-  /** Whose round trips these are; null when there are none. */
+  /** The source of the RTTs; null without RTTs. */
   rttSource: z.string().nullable(),
 })
 
@@ -33,7 +32,7 @@ const common = z.object({
   schemaVersion: z.literal(CAPTURE_SCHEMA_VERSION),
   id: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/),
   startedAt: z.iso.datetime(),
-  /** How long the tool watched. */
+  /** Duration of the capture. */
   durationS: z.number().nonnegative(),
   outcome: z.enum(['complete', 'interrupted', 'target-ended']),
   tool: z.object({ name: z.string(), version: z.string(), options: z.array(z.string()) }),
@@ -80,7 +79,7 @@ export type ParsedCapture =
   | { readonly ok: true; readonly record: CaptureRecord }
   | { readonly ok: false; readonly problem: string }
 
-/** Reads `capture.json`. One that is broken, or of another version, is a problem and not an exception. */
+/** Parses `capture.json`. Invalid input and unsupported versions are reported in the result, not thrown. */
 export function parseCaptureRecord(text: string): ParsedCapture {
   const stored = parseStored(text, captureRecord, CAPTURE_SCHEMA_VERSION)
   return stored.ok ? { ok: true, record: stored.value } : stored

@@ -1,4 +1,4 @@
-/** What a frame of a profile can belong to, in the order in which people ask for it. */
+/** The layers that a profile frame can belong to. */
 export const LAYER_NAMES = [
   'protocol',
   'wire',

@@ -8,28 +8,28 @@ const counter = z.object({
   /** As perf names it, without modifiers: `context-switches`. */
   event: z.string(),
   unit: z.enum(['count', 'ms']),
-  /** Null where there is none, and `status` says why. */
+  /** Null if unavailable; `status` gives the reason. */
   value: z.number().nonnegative().nullable(),
   /**
-   * `not-supported`: the machine has no such counter. `not-counted`: what was to be counted never ran, or
-   * every counter was taken. `not-permitted`: it happens in the kernel, which this user may not see.
+   * `not-supported`: the machine lacks the counter. `not-counted`: the target never ran, or no counter was free.
+   * `not-permitted`: the user may not count kernel events.
    */
   status: z.enum(['counted', 'not-supported', 'not-counted', 'not-permitted']),
-  /** Of user space only: this user may not see what the kernel does. */
+  /** Whether only user space was counted, for lack of permission. */
   isUserOnly: z.boolean(),
-  /** How much of the time it really was counted; what is below 1, perf scales up. */
+  /** Share of the time that the counter was active. Below 1, perf scales the value up. */
   countedShare: z.number().min(0).max(1),
 })
 
 export const perfStatReport = z.object({
   /** Wall time that the counters cover. */
   wallS: z.number().nonnegative(),
-  /** Of the whole process, its threads' children included. */
+  /** Totals for the process, including its threads' children. */
   counters: z.array(counter),
-  /** Those that ran, the busiest first; empty where there were too many to count one by one. */
+  /** Threads that ran, busiest first; empty if there were too many to count separately. */
   threads: z.array(z.object({ tid: count, name: z.string(), counters: z.array(counter) })),
   threadsIdle: count,
-  /** Probe cycles that ended meanwhile; null when nobody can tell. */
+  /** Probe cycles completed during the capture; null if unknown. */
   cycles: count.nullable(),
   /** Lines of perf's output that were not understood. */
   unrecognized: z.object({ count, first: z.array(z.string()) }),

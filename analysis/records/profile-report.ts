@@ -1,4 +1,4 @@
-/** What a capture record keeps of a profile: who was seen how often, and where the time went. */
+/** The profile summary in a capture record: time by thread, layer and function. */
 import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
 
@@ -9,7 +9,7 @@ const amounts = {
   samples: count,
   /** Samples that were not waiting. Missing in older records. */
   busySamples: count.optional(),
-  /** Not waiting, in the view's unit. */
+  /** Non-waiting time, in the view's unit. */
   busy: weight,
   waiting: weight,
 }
@@ -17,18 +17,18 @@ const amounts = {
 const thread = z.object({ name: z.string(), tid: count.nullable(), ...amounts })
 
 const view = z.object({
-  /** What a sample means: the clock's, on the CPU, or a time off it. */
+  /** The kind of time that samples measure. */
   kind: z.enum(['wall', 'on-cpu', 'off-cpu']),
   unit: z.enum(['seconds', 'samples']),
   durationS: weight.nullable(),
   ...amounts,
   /** The busiest first. */
   threads: z.array(thread),
-  /** The thread that layers and functions are of, by its place in `threads`; null when nothing was seen. */
+  /** Index in `threads` of the thread that `layers` and `functions` describe; null without samples. */
   shown: count.nullable(),
-  /** Shares of the busy time: in the layer itself, and with what was called from it. */
+  /** Shares of busy time per layer, without and with callees. */
   layers: z.array(z.object({ layer: z.enum(LAYER_NAMES), self: weight, total: weight })),
-  /** The hottest, by self. */
+  /** The hottest functions, by self time. */
   functions: z.array(
     z.object({
       name: z.string(),
@@ -40,7 +40,7 @@ const view = z.object({
       samples: count,
     }),
   ),
-  /** What of the capture could not be read. */
+  /** Parse errors, with counts. */
   problems: z.array(z.object({ what: z.string(), count })),
 })
 

@@ -9,20 +9,20 @@ import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 
 export type Document = {
-  /** Which command it belongs to: `run`, `compare`. */
+  /** The command that produced it: `run`, `compare`. */
   readonly command: string
-  /** What it is about, for those who see nothing else: `4 agents, steady, 30 s`. */
+  /** A self-contained title: `4 agents, steady, 30 s`. */
   readonly title: string
   /** The answer in a sentence. */
   readonly verdict?: Verdict
-  /** What one needs to find it again or to make it again: names, dates, seeds. */
+  /** Details needed to find or reproduce the result: names, dates, seeds. */
   readonly about: readonly string[]
   readonly blocks: readonly Block[]
-  /** How its figures are to be read; the last thing on a page. */
+  /** A footnote on how to read the numbers. */
   readonly note?: string
 }
 
-/** `good`: nothing to see to; `attention`: usable with care; `bad`: not what was asked for. */
+/** `good`: no action needed. `attention`: usable with care. `bad`: a failure. */
 export type Tone = 'good' | 'attention' | 'bad'
 export type Verdict = { readonly tone: Tone; readonly word?: string; readonly text: string }
 
@@ -52,9 +52,8 @@ export type Block =
   | Timelines
 
 /**
- * Several blocks under a title. An `answer` is open wherever it is read. A `detail` is folded where
- * somebody reads in passing (Markdown). A `reference` is to be looked up: folded on pages, too, and left
- * out of terminals.
+ * A titled section. An `answer` is always expanded. A `detail` is collapsed in Markdown. A `reference` is also
+ * collapsed in HTML, and omitted in the terminal.
  */
 export type Part = {
   readonly kind: 'part'
@@ -96,20 +95,20 @@ export type Cell =
   | string
   | (Styled & {
       readonly sortBy?: number | undefined
-      /** A function that a graph on the same page finds when this is clicked. */
+      /** A function to search for in the page's flame graph when the cell is clicked. */
       readonly finds?: string
       /** A file, by a path that is relative to the document. */
       readonly leadsTo?: string | undefined
     })
 export type Table = {
   readonly kind: 'table'
-  /** What it holds, for those who hear it. */
+  /** Accessible name for screen readers. */
   readonly label: string
   readonly columns: readonly Column[]
   readonly rows: readonly (readonly Cell[])[]
-  /** How many rows are enough in a terminal; the others are counted. */
+  /** Maximum number of rows in a terminal. */
   readonly rowsShort?: number
-  /** Where all rows are, if they are not all here. */
+  /** Where to find omitted rows. */
   readonly more?: string
   readonly isSortable?: boolean
 }
@@ -228,7 +227,7 @@ export function tableOf(label: string, data: Cells, look: TableLook = {}): Table
 /** What a cell holds that has nothing to say. */
 const SILENT: readonly string[] = ['', ABSENT]
 
-/** The table as it is shown: columns that say nothing in any row are left out. */
+/** Drops the columns that are empty in every row. */
 export function tellingColumns(table: Table): Table {
   const { columns, rows } = table
   const isTelling = columns.map(
@@ -247,7 +246,7 @@ export function asSentence(text: string): string {
   return /^[a-z]{2}/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text
 }
 
-/** Every chart of a document, wherever it stands. */
+/** All charts in the blocks, including nested ones. */
 export function allCharts(blocks: readonly Block[]): Chart[] {
   return blocks.flatMap((block) => {
     if (block.kind === 'part') return allCharts(block.blocks)
@@ -255,7 +254,7 @@ export function allCharts(blocks: readonly Block[]): Chart[] {
   })
 }
 
-/** The document, and where its files are. */
+/** Adds links to the document's files. */
 export function withFiles(document: Document, links: readonly Link[]): Document {
   const files = part('detail', 'files', 'Files', [
     links.length === 0 ? undefined : { kind: 'links', links },

@@ -1,7 +1,7 @@
 /** The document's answer and nothing else: what fits a terminal without scrolling away. */
 import { type Block, type Document, type Link, presentOf } from './document.ts'
 
-/** Of `links` the first stays: the page that has everything. */
+/** The summary of a document, with a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
   const { blocks, note: _, ...head } = document
   return {

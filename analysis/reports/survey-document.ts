@@ -85,8 +85,7 @@ export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] 
 function figuresOf(points: readonly MeasuredPoint[], planned: number): (Block | undefined)[] {
   const [first] = points as [MeasuredPoint, ...MeasuredPoint[]]
   if (planned === 1) return [figureTable(first)]
-  const caption =
-    'The columns “suspected” and “declared dead” count false positives per 1,000 member-hours'
+  const caption = 'False positive rates (suspected, declared dead) are per 1,000 member-hours'
   return [pointTable(points), textOf(caption)]
 }
 
@@ -140,7 +139,7 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
         return [
           { name: short, holds: 'number' as const, rank: rankOf(name) },
-          { name: '95 %', holds: 'text' as const, rank: rankOf(name) },
+          { name: '95 % CI', holds: 'text' as const, rank: rankOf(name) },
         ]
       }),
     ],

@@ -13,7 +13,7 @@ export type Outage = {
   readonly fromS: number
   /** Infinite when it lasted to the end. */
   readonly toS: number
-  /** Who had no answer from it; everybody when left out. */
+  /** Members that could not reach it; all members if omitted. */
   readonly unseenBy?: ReadonlySet<string>
 }
 
@@ -47,7 +47,7 @@ export function outagesOf(faults: readonly Fault[]): Outage[] {
     .sort((a, b) => a.fromS - b.fromS)
 }
 
-/** Whether the member ran at that moment, whoever could reach it. A simulated one may be back in no time. */
+/** Whether the member was running at that time, reachable or not. A simulated member may restart instantly. */
 export function isUp(outages: readonly Outage[], member: string, atS: number): boolean {
   return !outages.some(
     (o) =>

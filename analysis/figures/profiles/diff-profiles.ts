@@ -55,14 +55,14 @@ export type DiffTree = {
 export type ProfileDiff = {
   readonly title: string
   readonly kind: ProfileKind
-  /** Weights are shares of what did not wait, or seconds (samples) in each second watched. */
+  /** Whether weights are shares of busy time, or seconds (or samples) per second of capture. */
   readonly measure: Exposure['per']
   readonly before: DiffSide
   readonly after: DiffSide
   readonly frames: readonly Frame[]
-  /** The one to look at first comes first. */
+  /** Most relevant thread first. */
   readonly threads: readonly { readonly name: string; readonly tree: DiffTree }[]
-  /** By how much self changed, most first. */
+  /** Sorted by change in self time, largest first. */
   readonly functions: readonly FunctionChange[]
 }
 

@@ -25,7 +25,7 @@ export type HotLayer = Hot & { readonly layer: Layer }
 
 export type ProfileSummary = {
   readonly samples: number
-  /** The weight of all that was not waiting, in the profile's unit. Shares are shares of this. */
+  /** Total non-waiting weight, in the profile's unit. Shares are relative to this. */
   readonly busy: number
   readonly busySamples: number
   readonly waiting: number
@@ -36,7 +36,7 @@ export type ProfileSummary = {
 
 type Seen = Pick<ProfileThread, 'tree'>
 
-/** Of all threads, or of those given. */
+/** Summarizes the given threads, or all threads by default. */
 export function summarizeProfile(
   { frames, threads }: { readonly frames: readonly Frame[]; readonly threads: readonly Seen[] },
   some: readonly Seen[] = threads,
@@ -82,7 +82,7 @@ export function summarizeProfile(
 /** The name of the thread in our agents that sends and answers pings. */
 const PROTOCOL_THREAD = 'protocol'
 
-/** The thread a person wants to see: the one busiest with the protocol, else the busiest. */
+/** The default thread to show: the one with the most protocol time, otherwise the busiest. */
 export function mainThread({ frames, threads }: Profile): ProfileThread | undefined {
   const isAgent = (layer: Layer | undefined) =>
     layer === 'protocol' || layer === 'wire' || layer === 'transport'

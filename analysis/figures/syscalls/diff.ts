@@ -29,7 +29,7 @@ export type CallDiff = {
 }
 
 export type SyscallDiff = {
-  /** What counts are divided by. */
+  /** The denominator for counts. */
   readonly per: 'cycle' | 'second'
   /** How many cycles or seconds each capture has. */
   readonly units: { readonly a: number; readonly b: number }
@@ -41,7 +41,7 @@ export type SyscallDiff = {
   readonly rows: readonly CallDiff[]
 }
 
-/** Undefined where a capture has neither cycles nor times: then there is nothing to divide counts by. */
+/** Compares two traces. Undefined if either has neither cycles nor timestamps to normalize by. */
 export function diffSummaries(a: SyscallReport, b: SyscallReport): SyscallDiff | undefined {
   const cycles = { a: a.protocol?.cycles.pings ?? 0, b: b.protocol?.cycles.pings ?? 0 }
   const per = cycles.a > 0 && cycles.b > 0 ? 'cycle' : 'second'

@@ -14,15 +14,15 @@ export type FoldedOptions = {
   readonly kind: ProfileKind
   /** What is counted. */
   readonly counts: 'samples' | 'microseconds'
-  /** Of samples, where it is known: weights are then seconds. */
+  /** Sampling frequency. If given, weights are converted to seconds. */
   readonly frequencyHz?: number
-  /** Whether stacks begin with the name of their thread; else all are of one thread without a name. */
+  /** Whether each stack starts with a thread name. If not, all belong to one unnamed thread. */
   readonly hasThreads: boolean
 }
 
 type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
 
-/** One line for each stack; counts are samples, of time off the CPU microseconds. */
+/** Formats folded stacks, one per line. Counts are samples, or microseconds for off-CPU profiles. */
 export function foldedStacks(profile: Profile): string {
   const names = profile.frames.map(frameText)
   const lines: string[] = []

@@ -31,7 +31,7 @@ const any =
   (place: Place) =>
     rules.some((rule) => rule(place))
 
-/** The first, in the order of the names, that holds a frame has it. */
+/** A frame belongs to the first matching layer, in the order of `LAYER_NAMES`. */
 export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
   protocol: {
     label: 'Protocol',

@@ -52,7 +52,7 @@ export class PerfScriptParser {
     for (const line of this.#lines.push(text)) this.#line(line)
   }
 
-  /** What was seen: a profile of each kind there was anything of; an empty one when there was nothing. */
+  /** Returns one profile per kind that has samples, or one empty profile. */
   end(): Profile[] {
     for (const line of this.#lines.end()) this.#line(line)
     this.#finishSample()

@@ -6,8 +6,8 @@
 import type { Layer } from '../../records/layer-names.ts'
 
 /**
- * What a sample means. `wall`: the thread was looked at by the clock, running or not (V8's inspector);
- * `on-cpu`: it was running (perf); `off-cpu`: it did not run, for as long as the weight says.
+ * `wall`: sampled by wall-clock time, running or not (V8 inspector). `on-cpu`: sampled while running (perf).
+ * `off-cpu`: weighted by the time spent not running.
  */
 export type ProfileKind = 'wall' | 'on-cpu' | 'off-cpu'
 
@@ -17,13 +17,13 @@ export type Tier = 'interpreted' | 'baseline' | 'maglev' | 'turbofan'
 export type Profile = {
   readonly title: string
   readonly kind: ProfileKind
-  /** What weights count: seconds where the sampling rate is known. */
+  /** The unit of the weights; seconds if the sampling rate is known. */
   readonly unit: 'seconds' | 'samples'
   /** From the first sample to the last; undefined when the capture has no times. */
   readonly durationS: number | undefined
   readonly frames: readonly Frame[]
   readonly threads: readonly ProfileThread[]
-  /** What could not be read, and how often. */
+  /** Parse errors, with counts. */
   readonly problems: readonly ProfileProblem[]
 }
 
@@ -31,12 +31,12 @@ export type Frame = {
   readonly name: string
   /** Short: `agent/protocol/probing.ts`, `node:internal/timers`, `libc.so.6`; empty when not known. */
   readonly file: string
-  /** Of the function's first line; 0 when not known. */
+  /** The function's first line; 0 if unknown. */
   readonly line: number
   readonly layer: Layer
-  /** This frame, and whatever is called from it, is waiting for something to do. */
+  /** Whether this frame and its callees are idle time. */
   readonly isWaiting: boolean
-  /** In how many samples it was seen in which tier; empty when the capture does not say. */
+  /** Sample counts by JIT tier; empty if unknown. */
   readonly tiers: Readonly<Partial<Record<Tier, number>>>
 }
 

@@ -27,9 +27,9 @@ import { Tail } from './tail.ts'
 import { type Beginning, UnfinishedCalls } from './unfinished-calls.ts'
 
 export type StraceOptions = {
-  /** Whose lines they are that do not say: a file of a set that `-ff` wrote is about one thread. */
+  /** Thread id for lines without one, as in the per-thread files of `strace -ff`. */
   readonly tid?: number | undefined
-  /** So that the times of several files count from the same second. */
+  /** A common time origin for several files. */
   readonly originS?: number | undefined
 }
 
@@ -97,7 +97,7 @@ export class StraceParser implements CaptureParser {
     }
   }
 
-  /** What strace counted itself, when it was asked to. */
+  /** The summary table that strace printed, if any. */
   get countedByStrace(): readonly CountedCall[] {
     return this.#table.counted
   }

@@ -11,7 +11,7 @@ import { profileBlocks } from './profile-blocks.ts'
 import { shortCommand } from './short-command.ts'
 import { targetLabel } from './target-label.ts'
 
-/** `profiles`: of a capture that was just made, whose page gets a flame graph. */
+/** The report of a capture. Pass `profiles` to include a flame graph. */
 export function captureDocument(
   record: CaptureRecord,
   profiles: readonly Profile[] = [],

@@ -37,7 +37,7 @@ const TIME_WORDS: Readonly<Record<TimeVerdict, string>> = {
   waits: 'waits',
 }
 
-/** `names`: what A and B are, as the reader calls them. */
+/** The report comparing two traces. `names` are the display names of A and B. */
 export function syscallDiffDocument(
   diff: SyscallDiff,
   names: { readonly a: string; readonly b: string },

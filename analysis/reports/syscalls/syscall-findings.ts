@@ -13,9 +13,9 @@ export type SyscallFindings = {
   /** Capture, tool and time in one line. */
   readonly about: string
   readonly report: SyscallReport
-  /** What wrote the capture, `strace` as a rule; null when that is not known. */
+  /** The tool that wrote the capture; null if unknown. */
   readonly tool: string | null
-  /** What watching cost; null where it was not measured. */
+  /** Tracing overhead; null if not measured. */
   readonly cost: CaptureCost | null
   readonly warnings: readonly Warning[]
   /** Tool, options, target, machine: what else a reader needs. */

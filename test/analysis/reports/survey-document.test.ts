@@ -11,7 +11,7 @@ describe('the report of a survey', () => {
   test('of one point lists its figures, each with its interval', () => {
     const text = renderMarkdown(documentOf({ side: 'a', knownAfterS: quick }))
     assert.match(text, /full detection time \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
-    assert.match(text, /healthy declared dead per 1,000 member-hours \| 0 \| at most/)
+    assert.match(text, /declared dead per 1,000 member-hours \| 0 \| at most/)
   })
 
   test('of several has a row for each, and one picture of all', () => {
