@@ -18,7 +18,7 @@ const STORED = {
   metrics: { file: 'metrics.jsonl', field: 'resourceMetrics', item: 'data point' },
 } as const
 const CONNECTION_ADVICE =
-  "Pass the collector's base URL, such as http://127.0.0.1:4318. For gRPC (port 4317) set OTEL_EXPORTER_OTLP_PROTOCOL=grpc; for authentication set OTEL_EXPORTER_OTLP_HEADERS."
+  "Pass the collector's base URL, such as http://127.0.0.1:4318. For gRPC (port 4317) set OTEL_EXPORTER_OTLP_PROTOCOL=grpc; for authentication set OTEL_EXPORTER_OTLP_HEADERS; for a private CA set OTEL_EXPORTER_OTLP_CERTIFICATE."
 
 export type SentTelemetry = {
   /** The number of requests the collector accepted, fully or in part. */

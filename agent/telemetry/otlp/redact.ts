@@ -4,6 +4,8 @@ import type { Destination } from './destination.ts'
 
 /** Some hosted collectors put a token in the path. Shorter segments are ordinary words. */
 const PATH_TOKEN_CHARS_MIN = 12
+/** Values such as a tenant id of 1 are masked only as whole words, or status 401 would become unreadable. */
+const SHORT_WORD = /^\w{1,3}$/
 
 export function redact(text: string, destination: Destination): string {
   const spellings = secretsOf(destination)
@@ -11,7 +13,10 @@ export function redact(text: string, destination: Destination): string {
     .flatMap((secret) => [secret, encodeURIComponent(secret), JSON.stringify(secret).slice(1, -1)])
     .filter((secret) => secret !== '')
     .sort((a, b) => b.length - a.length)
-  return spellings.reduce((rest, secret) => rest.replaceAll(secret, '***'), text)
+  return spellings.reduce((rest, secret) => {
+    const pattern = SHORT_WORD.test(secret) ? new RegExp(`\\b${secret}\\b`, 'g') : secret
+    return rest.replaceAll(pattern, '***')
+  }, text)
 }
 
 function secretsOf({ url, headers }: Destination): string[] {
