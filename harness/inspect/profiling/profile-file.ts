@@ -56,11 +56,18 @@ async function parseFile(path: string, rest: AsyncGenerator<string, void>): Prom
   }
 }
 
-/** swimbench names its own folded files after the kind of time, and starts each stack with the thread. */
+/** A thread with V8's idle frame, which only a wall-clock profile has. */
+const IDLE_THREAD = /^[^;\r\n]+-\d+;\(idle\) \d+\s*$/m
+
+/**
+ * swimbench names its own folded files after the kind of time, and starts each stack with the thread.
+ * A wall-clock file is also recognized when renamed, or its waiting would count as CPU time.
+ */
 function foldedProfile(text: string, title: string): Profile {
-  const kind = (['wall', 'off-cpu', 'on-cpu'] as const).find((one) =>
-    new RegExp(`^${one}(?![a-z])`).test(title),
-  )
+  const kind =
+    (['wall', 'off-cpu', 'on-cpu'] as const).find((one) =>
+      new RegExp(`^${one}(?![a-z])`).test(title),
+    ) ?? (IDLE_THREAD.test(text) ? 'wall' : undefined)
   const counts = kind === 'off-cpu' ? 'microseconds' : 'samples'
   return parseFolded(text, {
     title,

@@ -46,6 +46,11 @@ test('reads folded stacks that are gzipped, UTF-16 or padded', async () => {
     assert.deepEqual((await draw(content)).counts, { b: 3, a: 1 })
 })
 
+test('recognizes a renamed wall-clock profile', async () => {
+  assert.equal((await draw('main-7;(idle) 90\r\nmain-7;work 10\r\n')).kind, 'wall')
+  assert.equal((await draw('main-7;work 10\n')).kind, 'on-cpu')
+})
+
 test('reads perf samples without call graphs, merges a thread pool and keeps events apart', async () => {
   const { counts, problems } = await draw(
     sample('fault', 7, 'page-faults') + sample('copy', 7) + sample('copy', 8),
