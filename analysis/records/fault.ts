@@ -1,14 +1,13 @@
 /**
- * Faults: what was done to a cluster, and members that ended by themselves. They are the truth that
- * everything members say of each other is judged by.
+ * Injected faults and unexpected member exits: the ground truth for detection times and false positives.
  */
 import { z } from 'zod'
 
 const FAULT_KINDS = [
-  /** Killed, or ended by itself; over when it was started again. */
+  /** Killed (`crash`) or exited unexpectedly (`died`); ends at the restart. */
   'crash',
   'died',
-  /** Left in order; over when it joined again. */
+  /** A graceful leave; ends when the member rejoins. */
   'leave',
   /** Stopped as by SIGSTOP. */
   'pause',
@@ -24,7 +23,7 @@ const FAULT_KINDS = [
   'jitter',
   /** The amount is the share of packets that arrive twice. */
   'duplicates',
-  /** The amount is the share of packets that others pass on the way. */
+  /** The amount is the share of packets delivered out of order. */
   'reordering',
   /** The amount is how many bytes a second get through in each direction between two members. */
   'rate',
@@ -42,11 +41,11 @@ const members = z.array(z.string()).nullable()
 
 export const fault = z.object({
   kind: z.enum(FAULT_KINDS),
-  /** Whose packets it was about; null for everybody's. */
+  /** Senders of the affected packets; null means all members. */
   from: members,
-  /** Whom it befell, or whom those packets were for; null for everybody. */
+  /** The affected members, or the packets' recipients; null means all members. */
   to: members,
-  /** Null for kinds of which there is no more or less. */
+  /** Null for kinds without a magnitude. */
   amount: z.number().nullable(),
   /** Present if only this protocol was affected. */
   protocol: z.enum(['udp', 'tcp']).exactOptional(),
@@ -58,7 +57,7 @@ export const fault = z.object({
   startedAtS: z.number(),
   /** Null: it lasted until the end. */
   endedAtS: z.number().nullable(),
-  /** When all members saw each other alive after that; null when they did not, or nobody looked. */
+  /** Time of reconvergence; null if it never happened or was not measured. */
   agreedAtS: z.number().nullable().default(null),
 })
 
