@@ -53,7 +53,7 @@ export async function bundlePackages(modules: readonly string[]): Promise<void> 
         external: [GRPC],
         banner: { js: scope === '@opentelemetry' ? REQUIRE : REQUIRE + PRIVATE_GLOBALS },
         define: { __dirname: 'import.meta.dirname' },
-        plugins: [entryModules(imports), lazyGrpc, requireBuiltins],
+        plugins: [entryModules(imports), lazyGrpc, noStdoutListener, requireBuiltins],
       }),
     ),
   ])
@@ -109,6 +109,16 @@ const lazyGrpc: Plugin = {
       contents: readFileSync(path, 'utf8')
         .replace(`import * as grpc from "${GRPC}";`, '')
         .replace(/\bgrpc\./g, `require('${GRPC}').`),
+    }))
+  },
+}
+
+/** On import, oclif adds an error listener to stdout. The command line adds its own, and the library must not. */
+const noStdoutListener: Plugin = {
+  name: 'no-stdout-listener',
+  setup({ onLoad }) {
+    onLoad({ filter: /@oclif.core.lib.command\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(/^process\.stdout\.on\('error'.*?^\}\);/ms, ''),
     }))
   },
 }

@@ -13,6 +13,13 @@ function npm(...args) {
   })
 }
 
+// For a global install from git, npm links its temporary clone into place and then deletes the clone.
+const { _PACOTE_NO_PREPARE_: gitUrl, npm_config_global, npm_config_install_links } = process.env
+if (gitUrl && npm_config_global === 'true' && npm_config_install_links !== 'true') {
+  console.error('A global install from git needs: npm install -g --install-links git+URL')
+  process.exit(1)
+}
+
 // setup.sh and `swimbench compare` run `npm ci`, then build in a step of their own.
 if (process.env.npm_command !== 'ci' && !existsSync('dist/harness/cli/main.js')) {
   if (!existsSync('node_modules/esbuild')) npm('ci', '--include=dev', '--no-audit', '--no-fund')

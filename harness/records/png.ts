@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
+import { createRequire } from 'node:module'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 
@@ -19,11 +20,12 @@ const FONT_FOLDERS = [
   '/Library/Fonts',
 ]
 
-/** Undefined when this system has no fonts to write with. */
+/** Undefined if there are no fonts, or no resvg binary for this platform. The SVG remains. */
 export async function pngOf(svg: string): Promise<Uint8Array | undefined> {
   if (!(await hasFonts())) return undefined
-  const { renderAsync } = await import('@resvg/resvg-js')
-  const image = await renderAsync(svg, {
+  const resvg = loadResvg()
+  if (resvg === undefined) return undefined
+  const image = await resvg.renderAsync(svg, {
     font: { loadSystemFonts: true, defaultFontFamily: 'DejaVu Sans' },
     fitTo: { mode: 'zoom', value: ZOOM },
   })
@@ -44,4 +46,12 @@ async function findFont(): Promise<boolean> {
     if (files.some((file) => /\.(ttf|otf|ttc)$/i.test(file))) return true
   }
   return false
+}
+
+function loadResvg(): typeof import('@resvg/resvg-js') | undefined {
+  try {
+    return createRequire(import.meta.url)('@resvg/resvg-js')
+  } catch {
+    return undefined
+  }
 }

@@ -1,6 +1,6 @@
 /**
  * Whether simulated crashes are detected as soon as real ones: the same scenario with processes and without, at several
- * sizes. `npm run build && node dist/test/benchmarks/real-and-simulated.js`, three minutes on an idle machine.
+ * sizes. `npm run build:benchmarks && node dist/test/benchmarks/real-and-simulated.js`, three minutes on an idle machine.
  */
 import { parseArgs } from 'node:util'
 import { configFrom } from '../../agent/index.ts'

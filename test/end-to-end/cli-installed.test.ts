@@ -98,7 +98,7 @@ describe('the installed package', () => {
     )
   })
 
-  test('builds itself when it is installed from a git URL', async () => {
+  test('builds itself when it is installed from a git URL', { timeout: 900_000 }, async () => {
     const { stdout: files } = await shell(
       'git ls-files -co --exclude-standard -- . :!test :!results',
       ROOT,

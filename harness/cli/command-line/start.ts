@@ -25,7 +25,10 @@ export async function start(): Promise<void> {
   switchOffMemoryReducer()
   tellWhereHomeIs()
   cacheCompiledCode()
-  // Nobody may be reading what we say; what is measured must not depend on it.
+  // A closed pipe, as in `swimbench … | head`, must not end a measurement.
+  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EPIPE') throw error
+  })
   process.stderr.on('error', () => {})
   const argv = process.argv.slice(2)
   const manifestPath = findPackageJSON(import.meta.url) ?? 'package.json'
