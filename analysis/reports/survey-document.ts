@@ -139,7 +139,8 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
         return [
           { name: short, holds: 'number' as const, rank: rankOf(name) },
-          { name: '95 % CI', holds: 'text' as const, rank: rankOf(name) },
+          // A narrow terminal drops the interval of a rate before the rate itself.
+          { name: '95 % CI', holds: 'text' as const, rank: 2 * rankOf(name) },
         ]
       }),
     ],
