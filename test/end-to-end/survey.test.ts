@@ -117,7 +117,7 @@ describe('a survey', () => {
     [['simulate', '--sweep', 'loss=200%'], /"200%" .* 5%/],
     [['simulate', '--resume', 'gone'], /no measurement gone/],
     [['simulate', '--advise', '5s', '--scenario', 'loss'], /scenario loss has no crashes/],
-    [['simulate', '--advise', '1ms'], /no settings let all 4 members know/],
+    [['simulate', '--advise', '1ms'], /no settings .* 4 members/],
     [['simulate', '--advise', '5s', '--relays', '5'], /--relays=5 cannot also be/],
     [['compare', 'serf', 'memberlist', 'swimbench', '--aa'], /--aa is for two sides/],
     [['compare', '--sweep', 'loss=1%'], /nothing to measure/],

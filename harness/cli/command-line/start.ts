@@ -62,7 +62,9 @@ function cacheCompiledCode(): void {
 
 async function answer(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {
   // oclif reads the width when it is loaded, and knows only a variable of its own.
-  process.env['OCLIF_COLUMNS'] ??= process.env['COLUMNS'] ?? ''
+  // When it prints a description below its flag, it exceeds that width by two columns.
+  const columns = Number(process.env['COLUMNS']) || process.stdout.columns || 80
+  process.env['OCLIF_COLUMNS'] ??= String(Math.max(columns, 40) - 2)
   // main.ts has checked the Node version.
   process.env['OCLIF_DISABLE_ENGINE_WARNING'] ??= 'true'
   const { Config, flush, Help, settings } = await import('@oclif/core')
