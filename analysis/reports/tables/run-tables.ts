@@ -180,5 +180,20 @@ function faultsOf({ record }: RunData): RunTable {
       'time of reconvergence, in seconds; null if it never happened or was not measured',
       ({ agreedAtS }) => agreedAtS,
     ],
+    protocol: [
+      'text',
+      '`udp` or `tcp` if only that protocol was affected, otherwise null',
+      (row) => row.protocol ?? null,
+    ],
+    larger_than_bytes: [
+      'number',
+      'only packets above this size were affected; null means all sizes',
+      (row) => row.largerThanBytes ?? null,
+    ],
+    value: [
+      'text',
+      'name or address of a misconfigured member, otherwise null',
+      (row) => row.value ?? null,
+    ],
   })
 }

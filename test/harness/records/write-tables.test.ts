@@ -74,6 +74,29 @@ describe('a run as tables', () => {
     )
   })
 
+  test('tells partial cuts and misconfigurations apart', async () => {
+    await using base = await temporaryFolder()
+    const common = { from: null, to: ['a'], amount: null, startedAtS: 1, endedAtS: 2, agreedAtS: 3 }
+    const faults: RunRecord['faults'] = [
+      { ...common, kind: 'cut', protocol: 'udp' },
+      { ...common, kind: 'cut', largerThanBytes: 256 },
+      { ...common, kind: 'wrong-name', value: 'b' },
+    ]
+    const run = { id: 'r', folder: FOLDER, record: { ...record, faults } }
+    const connection = await (await DuckDBInstance.create()).connect()
+    for (const format of ['csv', 'parquet'] as const) {
+      await writeTables(run, format, base.path)
+      const read = await connection.runAndReadAll(
+        `SELECT protocol, larger_than_bytes::INT, value FROM '${base.path}/faults.${format}'`,
+      )
+      assert.deepEqual(read.getRows(), [
+        ['udp', null, null],
+        [null, 256, null],
+        [null, null, 'b'],
+      ])
+    }
+  })
+
   test('has the columns that its page names', () => {
     const tables = runTables({ record, probes: undefined, views: [], unanswered: [] })
     for (const { name, about, columns } of tables) {
