@@ -1,5 +1,6 @@
 /** All that was measured before, the newest first: what each run, comparison and capture found, and where its report is. */
 import { formatDuration, formatDurationShort, plural } from '../figures/format.ts'
+import type { Bisection } from '../records/bisection.ts'
 import type { CaptureRecord } from '../records/capture-record.ts'
 import type { Comparison } from '../records/comparison.ts'
 import type { RunRecord } from '../records/run-record.ts'
@@ -21,6 +22,7 @@ export type Filed<Thing> = { readonly record: Thing; readonly page?: string | un
 export type Recorded = {
   readonly runs: readonly Filed<RunRecord>[]
   readonly captures: readonly Filed<CaptureRecord>[]
+  readonly bisections?: readonly Filed<Bisection>[]
   readonly surveys: readonly {
     readonly id: string
     readonly startedAt: string
@@ -39,11 +41,12 @@ export type Recorded = {
 
 /** Lists stored results. `where` is the directory that was searched. */
 export function recordedDocument(recorded: Recorded, where: string): Document {
-  const { runs, captures, comparisons, surveys } = recorded
+  const { runs, captures, comparisons, surveys, bisections = [] } = recorded
   const counts = presentOf([
     runs.length === 0 ? undefined : plural(runs.length, 'run'),
     surveys.length === 0 ? undefined : plural(surveys.length, 'sweep'),
     comparisons.length === 0 ? undefined : plural(comparisons.length, 'comparison'),
+    bisections.length === 0 ? undefined : plural(bisections.length, 'bisection'),
     captures.length === 0 ? undefined : plural(captures.length, 'capture'),
   ])
   return {
@@ -72,6 +75,13 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
           'Comparisons',
           COMPARISON_COLUMNS,
           newestFirst(comparisons, ({ startedAt }) => startedAt).map(comparisonRow),
+        ),
+      ]),
+      part('answer', 'bisections', 'Bisections', [
+        listOf(
+          'Bisections',
+          BISECTION_COLUMNS,
+          newestFirst(bisections, ofRecord).map(bisectionRow),
         ),
       ]),
       part('answer', 'captures', 'Captures', [
@@ -160,6 +170,19 @@ function comparisonRow({ id, record, page, startedAt }: Recorded['comparisons'][
     { text: VERDICT_WORDS[verdict], tone: VERDICT_TONES[verdict] },
     verdictSentences(record).join(' '),
   ]
+}
+
+const BISECTION_COLUMNS: readonly Column[] = [
+  { name: 'bisection', ...text, rank: 0 },
+  { name: 'when', ...text, rank: 2 },
+  { name: 'metric', ...text, rank: 1 },
+  { name: 'result', ...text, rank: 0 },
+]
+
+function bisectionRow({ record, page }: Filed<Bisection>): Cell[] {
+  const { id, startedAt, metric, culprit, outcome } = record
+  const result = culprit?.sha.slice(0, 8) ?? outcome.replace('-', ' ')
+  return [{ text: id, leadsTo: page }, whenText(startedAt), metric, result]
 }
 
 const CAPTURE_COLUMNS: readonly Column[] = [

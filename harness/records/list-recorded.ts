@@ -2,13 +2,20 @@
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
+import { type Bisection, parseBisection } from '../../analysis/records/bisection.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { parseComparison } from '../../analysis/records/comparison.ts'
-import type { Recorded } from '../../analysis/reports/recorded-document.ts'
+import type { Filed, Recorded } from '../../analysis/reports/recorded-document.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { listCaptures } from './store/capture-store.ts'
-import { COMPARISONS, RUN_FILE, recordedFolders, SURVEY_FILE } from './store/recorded-folders.ts'
+import {
+  BISECTION_FILE,
+  COMPARISONS,
+  RUN_FILE,
+  recordedFolders,
+  SURVEY_FILE,
+} from './store/recorded-folders.ts'
 import { type BrokenRun, listRuns, unreadable } from './store/store.ts'
 import { plannedRuns, readSurvey } from './store/survey-store.ts'
 
@@ -23,6 +30,7 @@ export async function listRecorded(
   const ofCaptures = await listCaptures(resultsDir)
   const ofSurveys = await listSurveys(resultsDir, from)
   const ofComparisons = await listComparisons(resultsDir, from)
+  const ofBisections = await listBisections(resultsDir, from)
   return {
     recorded: {
       runs: ofRuns.runs.map(({ record, folder }) => {
@@ -33,8 +41,11 @@ export async function listRecorded(
       }),
       surveys: ofSurveys.surveys,
       comparisons: ofComparisons.comparisons,
+      bisections: ofBisections.bisections,
     },
-    broken: [ofRuns, ofCaptures, ofSurveys, ofComparisons].flatMap(({ broken }) => broken),
+    broken: [ofRuns, ofCaptures, ofSurveys, ofComparisons, ofBisections].flatMap(
+      ({ broken }) => broken,
+    ),
   }
 }
 
@@ -81,6 +92,21 @@ async function listComparisons(resultsDir: string, from: string) {
     }
   }
   return { comparisons, broken }
+}
+
+async function listBisections(resultsDir: string, from: string) {
+  const bisections: Filed<Bisection>[] = []
+  const broken: BrokenRun[] = []
+  for (const folder of await foldersWith(BISECTION_FILE, resultsDir)) {
+    const read = await readText(join(folder, BISECTION_FILE)).then(
+      parseBisection,
+      (error: unknown) => ({ ok: false as const, problem: unreadable(error) }),
+    )
+    const page = pageAmong([join(folder, 'report.html')], from)
+    if (read.ok) bisections.push({ record: read.bisection, page })
+    else broken.push({ id: basename(folder), folder, problem: read.problem })
+  }
+  return { bisections, broken }
 }
 
 async function foldersWith(file: string, resultsDir: string): Promise<string[]> {

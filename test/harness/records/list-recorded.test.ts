@@ -5,6 +5,7 @@ import { test } from 'node:test'
 import { listRecorded } from '../../../harness/records/list-recorded.ts'
 import { renderRun } from '../../../harness/records/render-run.ts'
 import { resolveRun } from '../../../harness/records/store/store.ts'
+import { sampleBisection } from '../../support/sample-bisection.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 import { storeSampleRun } from '../../support/stored-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -37,4 +38,27 @@ test('runs and comparisons are found with their pages, and what is broken is tol
   )
   await rm(folders.resultsDir, { recursive: true })
   assert.deepEqual((await listRecorded(folders, '.')).recorded.runs, [])
+})
+
+test('lists bisections, and reports a damaged one', async () => {
+  await using base = await temporaryFolder()
+  for (const [id, text] of [
+    ['whole', JSON.stringify(sampleBisection())],
+    ['damaged', '{'],
+  ] as const) {
+    await mkdir(join(base.path, id))
+    await writeFile(join(base.path, id, 'bisection.json'), text)
+  }
+  const { recorded, broken } = await listRecorded(
+    { resultsDir: base.path, tracesDir: base.path },
+    base.path,
+  )
+  assert.deepEqual(
+    recorded.bisections?.map(({ record }) => record.id),
+    [sampleBisection().id],
+  )
+  assert.deepEqual(
+    broken.map(({ id }) => id),
+    ['damaged'],
+  )
 })
