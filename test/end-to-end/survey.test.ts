@@ -131,3 +131,9 @@ describe('a survey', () => {
     })
   }
 })
+
+test('a quiet simulated run has zero false positives, not an unknown number', async () => {
+  await using folder = await temporaryFolder()
+  const { stdout } = await cli(['simulate', '--runs', '1', '--json'], { cwd: folder.path })
+  assert.deepEqual(JSON.parse(stdout).falsePositives, { suspicions: 0, deaths: 0 })
+})

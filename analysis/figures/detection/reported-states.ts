@@ -13,7 +13,7 @@ export type ReportedStates = {
 export function reportedStates(
   record: Pick<
     RunRecord,
-    'implementation' | 'witnessed' | 'falsePositives' | 'detection' | 'interruptions'
+    'world' | 'implementation' | 'witnessed' | 'falsePositives' | 'detection' | 'interruptions'
   >,
 ): ReportedStates {
   const { suspicions, deaths } = record.falsePositives
@@ -26,7 +26,7 @@ export function reportedStates(
     outages.some(({ firstSuspectS }) => firstSuspectS !== null) || (suspicions ?? 0) > (deaths ?? 0)
   const hasDead = outages.some(({ firstDeadS }) => firstDeadS !== null) || (deaths ?? 0) > 0
   return {
-    membership: deaths !== null || hasSuspect || hasDead,
+    membership: record.world === 'simulated' || deaths !== null || hasSuspect || hasDead,
     suspicions: isComplete || hasSuspect,
     failures: isComplete || hasSuspect || hasDead,
   }

@@ -68,7 +68,9 @@ export function buildRecord(
     () => measurement.views.conclude(endedAtNs),
   )
   const { cycles, lag } = measurement.told
-  const members = measurement.told.members && measurement.beganAtNs !== undefined
+  // Simulated members start converged, so a quiet run has no state change to report.
+  const reportsStates = measurement.told.members || facts.scenario.world === 'simulated'
+  const members = reportsStates && measurement.beganAtNs !== undefined
   const omitsSuspicions =
     options.program?.isOurs === false &&
     facts.witnessed === undefined &&

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { subjectOf, verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { faultOf } from '../../../support/fault-of.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { untold } from '../../../support/untold-record.ts'
 
@@ -14,6 +15,11 @@ describe('the verdict', () => {
       text: 'No false positives; every probe answered.',
     })
     assert.equal(subjectOf(steady), '4 agents, steady, 30 s, preset default')
+  })
+
+  test('has no tick when UDP was blocked, although TCP answered every probe', () => {
+    const blocked = { ...faultOf('cut', '127.0.0.1:9001', 1), protocol: 'udp' }
+    assert.equal(verdictOf({ ...steady, faults: [blocked] }).tone, 'attention')
   })
 
   test('claims nothing of what nobody told', () => {
