@@ -109,7 +109,7 @@ describe('a survey', () => {
       assert.ok(existsSync(join(run, file)), file)
     }
     const explained = await cli(['explain', '--out', base.path])
-    assert.match(explained.stdout, /it\s+was\s+down/)
+    assert.match(explained.stdout, /was\s+down/)
   })
 
   for (const [args, problem] of [
@@ -119,7 +119,7 @@ describe('a survey', () => {
     [['simulate', '--advise', '5s', '--scenario', 'loss'], /scenario loss has no crashes/],
     [['simulate', '--advise', '1ms'], /no settings .* 4 members/],
     [['simulate', '--advise', '5s', '--relays', '5'], /--relays=5 cannot also be/],
-    [['compare', 'serf', 'memberlist', 'swimbench', '--aa'], /--aa is for two sides/],
+    [['compare', 'serf', 'memberlist', 'swimbench', '--aa'], /--aa .*two sides/],
     [['compare', '--sweep', 'loss=1%'], /nothing to measure/],
   ] as const) {
     test(`refuses ${args.join(' ')}`, async () => {

@@ -89,7 +89,10 @@ async function answer(argv: readonly string[], root: string, manifest: Manifest)
   } else if (call.asks === 'help') {
     // Flags stand in the order they are written: what is used most comes first.
     const options = { flagSortOrder: 'none', hideCommandSummaryInDescription: true } as const
-    await new Help(config, options).showHelp([call.id])
+    const { columnsOf } = await import('../terminal/paint.ts')
+    // oclif indents flag descriptions after wrapping them.
+    const maxWidth = Math.max(columnsOf(process.stdout), 40) - 2
+    await new Help(config, { ...options, maxWidth }).showHelp([call.id])
   } else {
     const result = await config.runCommand(call.id, [...call.argv])
     await copyToFormerFolder(call.id, argv, result)
