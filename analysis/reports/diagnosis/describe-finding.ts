@@ -1,10 +1,11 @@
 /** A finding in words. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { peersIn, spanOf } from '../../diagnosis/history/events.ts'
-import { parseAddress } from '../../diagnosis/history/labels.ts'
+import { hostOf, isGeneratedId, parseAddress } from '../../diagnosis/history/labels.ts'
 import type { Finding } from '../../diagnosis/model/finding.ts'
 import { CAUSE_TEXTS, type TextContext, VARIANT_TEXTS } from './cause-texts.ts'
-import { countsText, namesText } from './evidence-text.ts'
+import { evidenceSummary } from './evidence-summary.ts'
+import { namesText } from './evidence-text.ts'
 import { settingsOf } from './product-settings.ts'
 import { spanText } from './time-text.ts'
 
@@ -24,14 +25,10 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
     ...(variant && VARIANT_TEXTS[variant](context)),
   }
   const { fromS, toS } = spanOf(evidence)
-  const parts = [
-    countsText(evidence),
-    context.peers && `involving ${context.peers}`,
-    spanText(fromS, toS, diagnosis),
-  ]
+  const parts = [evidenceSummary(finding, diagnosis), spanText(fromS, toS, diagnosis)]
   return {
     text: `${titleOf(finding)}: ${summary}${isCertain ? '' : ` (${caveatOf(finding)})`}`,
-    evidence: parts.filter((part) => part !== '').join('; '),
+    evidence: parts.filter((part) => part !== '').join(', '),
     confirm,
     fix,
   }
@@ -50,10 +47,21 @@ function caveatOf({ member, symptoms }: Finding): string {
 /** `node-4 (10.88.0.4)`. */
 function titleOf({ member, aliases, cause }: Finding): string {
   if (member === undefined) return 'Whole cluster'
-  const other = parseAddress(member)
-    ? aliases.find((alias) => parseAddress(alias) === undefined)
-    : hostsIn(aliases).join(', ')
-  return other && cause !== 'name-conflict' ? `${member} (${other})` : member
+  const name = readableName([member, ...aliases]) ?? member
+  const other = name === member ? hostsIn(aliases).join(', ') : member
+  return other && !parseAddress(name) && cause !== 'name-conflict' ? `${name} (${other})` : name
+}
+
+function readableName(labels: readonly string[]): string | undefined {
+  return labels.find((label) => parseAddress(label) === undefined && !isGeneratedId(label))
+}
+
+/** Where to run a command. The port stays if it is all that tells members apart. */
+function placeOf({ member, aliases }: Finding, members: ReadonlySet<string>): string {
+  if (member === undefined) return 'any member'
+  const host = hostOf(member)
+  const isShared = [...members].some((other) => other !== member && hostOf(other) === host)
+  return readableName([member, ...aliases]) ?? (isShared ? member : host)
 }
 
 function hostsIn(labels: readonly string[]): string[] {
@@ -69,7 +77,7 @@ function contextOf(finding: Finding, { history }: Diagnosis): TextContext {
   const port = isConsulWan ? '8302' : known
   return {
     ...settings,
-    member: member ?? 'any member',
+    member: placeOf(finding, history.members),
     host: hostsIn(labels)[0] ?? 'HOST',
     hosts: namesText(hostsIn(labels)),
     port: port ?? 'PORT',

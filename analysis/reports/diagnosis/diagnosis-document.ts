@@ -131,7 +131,7 @@ function coverageText(diagnosis: Diagnosis): string {
   const { size } = history.writers
   const logs =
     diagnosis.clock !== 'relative' && size > 0 && size < members.length
-      ? ` The logs come from ${size} of ${plural(members.length, 'member')}.`
+      ? ` The logs come from ${size} of ${plural(members.length, 'member')}; a fault between the others may not show in them.`
       : ''
   return `${used.trimEnd()}.${logs}`
 }

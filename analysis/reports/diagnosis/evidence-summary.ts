@@ -1,0 +1,64 @@
+/** The evidence of a finding in one sentence: who saw what, and how often. */
+import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import { hasPurpose, peersIn } from '../../diagnosis/history/events.ts'
+import type { Event, Signal } from '../../diagnosis/model/event.ts'
+import type { Finding } from '../../diagnosis/model/finding.ts'
+import { plural } from '../../figures/format.ts'
+import { countsText, namesText } from './evidence-text.ts'
+
+/** What an observer experienced with `whom`. */
+const PREDICATES: Partial<Record<Signal, (whom: string) => string>> = {
+  suspicion: (whom) => `suspected ${whom}`,
+  'probe:tcp-only': (whom) => `reached ${whom} only over TCP`,
+  'probe:indirect': (whom) => `reached ${whom} only through other members`,
+  'probe:no-direct-ack': (whom) => `got no direct ack from ${whom} in time`,
+  'probe:failed': (whom) => `got no ack from ${whom} in time`,
+  'stream:refused': (whom) => `had connections refused by ${whom}`,
+  'stream:no-route': (whom) => `had no route to ${whom}`,
+  'stream:connect-timeout': (whom) => `timed out connecting to ${whom}`,
+  'stream:stalled': (whom) => `connected to ${whom} and then timed out`,
+  'rejection:key': (whom) => `had encryption errors with ${whom}`,
+}
+
+/** `3 of 3 peers reached it only over TCP, 78 times`. */
+export function evidenceSummary({ member, evidence }: Finding, diagnosis: Diagnosis): string {
+  const linked = evidence.filter(isDescribable)
+  const inbound = linked.filter(({ subject }) => subject === member)
+  const outbound = linked.filter(({ observer }) => observer === member)
+  const isInbound = inbound.length * 2 >= outbound.length
+  const bySignal = Map.groupBy(isInbound ? inbound : outbound, ({ signal }) => signal)
+  const [main = []] = [...bySignal.values()].sort((one, other) => other.length - one.length)
+  const predicate = main[0] && predicateOf(main[0])
+  if (predicate === undefined) {
+    const observers = [...new Set(evidence.map(({ observer }) => observer))].filter(Boolean).sort()
+    return countsText(evidence) + (observers.length > 0 ? ` at ${namesText(observers)}` : '')
+  }
+  const peers = peersText([...peersIn(main, member)].sort(), member, diagnosis)
+  const sentence = isInbound ? `${peers} ${predicate('it')}` : `it ${predicate(peers)}`
+  const others = evidence.filter(({ signal }) => signal !== main[0]?.signal)
+  const times = main.length === 1 ? 'once' : plural(main.length, 'time')
+  return `${sentence}, ${times}${others.length > 0 ? ` (also ${countsText(others)})` : ''}`
+}
+
+function predicateOf({ signal, traits }: Event): ((whom: string) => string) | undefined {
+  // memberlist logs "Suspect …" after each failed probe, so these lines outnumber the suspicions.
+  return PREDICATES[traits.kind === 'suspicion' && traits.isLogged ? 'probe:failed' : signal]
+}
+
+function isDescribable(event: Event): boolean {
+  const isLink = peersIn([event], undefined).size === 2 && !hasPurpose(event, 'inbound')
+  return isLink && event.signal in PREDICATES
+}
+
+/** A share would be misleading unless the input covers every peer. */
+function peersText(
+  peers: readonly string[],
+  member: string | undefined,
+  { members, history }: Diagnosis,
+): string {
+  const all = new Set([...members, ...peers].filter((one) => one !== member))
+  const isCovered = all.size === peers.length || history.writers.size >= members.length
+  return peers.length > 1 && history.hasRoster && isCovered
+    ? `${peers.length} of ${all.size} peers`
+    : namesText(peers)
+}
