@@ -1,0 +1,36 @@
+/** Lines that state the origin of the lines below them, when several logs are in one file. */
+
+/** The name of each group is the field that it supplies. */
+const HEADERS: readonly RegExp[] = [
+  // tail and head.
+  /^==> (?<filename>.+) <==$/,
+  // Ansible and parallel-ssh.
+  /^(?<host>[\w.-]+) \| (?:CHANGED|SUCCESS|FAILED) \| rc=\d+ >>$/,
+  /^\[\d+\] [\d:]{8} \[SUCCESS\] (?<host>[\w.-]+)$/,
+  // kubectl cluster-info dump.
+  /^==== START logs for container \S+ of pod [\w-]+\/(?<pod>\S+) ====$/,
+]
+const LOGS_COMMAND =
+  /^(?:.{0,80}[$#%❯] )?(kubectl|oc|docker|podman) ((?:\S+ ){0,4}logs [^|>]{1,300})/
+const FLAG_WITH_VALUE =
+  /^(?:-[ncl]|--(?:namespace|container|selector|context|kubeconfig|tail|since|since-time|until))$/
+
+export type Section = Readonly<Record<string, string>>
+
+/** Undefined if the line is not a header; empty if it is one that names no single origin. */
+export function sectionHeader(line: string): Section | undefined {
+  if (line.includes(' logs ')) {
+    const [, program, args] = LOGS_COMMAND.exec(line) ?? []
+    if (args !== undefined) return commandSection(program === 'kubectl' || program === 'oc', args)
+  }
+  return HEADERS.find((header) => header.test(line))?.exec(line)?.groups
+}
+
+function commandSection(isPod: boolean, args: string): Section {
+  const [verb, target = ''] = args
+    .split(/ +/)
+    .filter((word, at, all) => !word.startsWith('-') && !FLAG_WITH_VALUE.test(all[at - 1] ?? ''))
+  const name = /^(?:pods?\/)?([\w.-]+)$/.exec(target)?.[1]
+  if (verb !== 'logs' || name === undefined) return {}
+  return isPod ? { pod: name } : { container: name }
+}
