@@ -45,7 +45,7 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     unexplained.length > 0 && { kind: 'unexplained', events: unexplained },
     lifecycle.unclear.length > 0 && { kind: 'unclear-departures', events: lifecycle.unclear },
     findings.length === 0 &&
-      !history.events.some(showsContact) && {
+      (history.isAlone || !history.events.some(showsContact)) && {
         kind: history.events.length === 0 ? 'no-gossip' : 'no-contact',
       },
   ]

@@ -71,6 +71,11 @@ export class History {
     for (const label of ['', ...unmatched]) this.members.delete(label)
   }
 
+  /** Whether a member lists only itself. Its successful joins then reached its own address. */
+  get isAlone(): boolean {
+    return this.hasRoster && this.members.size === 1
+  }
+
   /** Events in which the member is the observer or the subject. */
   of(member: string, span?: Span): readonly Event[] {
     const events = this.#byMember.get(member) ?? []

@@ -12,6 +12,8 @@ const SUSPECTED_S = 40
 /** A member that disappears this often is not being maintained. */
 const CRASH_LOOP_MIN = 3
 const RECONNECTING_S = 300
+/** By then a member that stopped has exited, and its peers no longer probe it. */
+const FORGOTTEN_S = 300
 
 /** From the first report that a member is gone until it is back. */
 type Absence = { readonly reports: Event[]; end: Event | undefined }
@@ -58,8 +60,28 @@ export class Lifecycle {
       return
     }
     if (kind === 'unclear') this.#unclear.push(absence)
-    const span = { fromS: first.atS, toS: absence.end?.atS ?? Number.POSITIVE_INFINITY }
-    append(this.#planned, member, widened(span, SETTLE_S))
+    const endS = absence.end?.atS ?? Number.POSITIVE_INFINITY
+    const later = { fromS: first.atS + FORGOTTEN_S, toS: endS - SETTLE_S }
+    const toS = this.#isActive(member, later) ? later.fromS : endS
+    append(this.#planned, member, widened({ fromS: first.atS, toS }, SETTLE_S))
+  }
+
+  /** An excerpt can lack the lines that show a member's return. */
+  #isActive(member: string, span: Span): boolean {
+    return this.#history.of(member, span).some(({ observer, traits }) => {
+      if (traits.kind === 'self' || !traits.isLogged) return false
+      return observer === member || traits.kind === 'probe' || traits.kind === 'suspicion'
+    })
+  }
+
+  /** Serf reports a graceful leave as a failure until the leave intent arrives. */
+  #isLateLeave({ subject, traits, atS }: Event): boolean {
+    if (traits.kind !== 'membership' || traits.isRestated || traits.isTimeout) return false
+    const around = this.#history
+      .of(subject, { fromS: atS - SUSPECTED_S, toS: atS + SETTLE_S })
+      .filter((event) => event.subject === subject)
+    const hasLeft = only(around, 'membership:left').some((leave) => leave.atS >= atS)
+    return this.#history.isTimed && hasLeft && only(around, 'suspicion').length === 0
   }
 
   /** Its host stopped answering, and no new member replaced it as in a rollout. */
@@ -82,7 +104,7 @@ export class Lifecycle {
     isInLoop: boolean,
   ): 'planned' | 'failure' | 'unclear' {
     const first = reports[0] as Event
-    if (first.signal === 'membership:dead') return 'failure'
+    if (first.signal === 'membership:dead') return this.#isLateLeave(first) ? 'planned' : 'failure'
     if (first.signal === 'membership:left') return 'planned'
     const isOwn = reports.some(({ observer, atS }) => observer === member && atS < first.atS + 2)
     if (isOwn) {

@@ -60,28 +60,40 @@ export function symptomsOf(
 function hasJustStarted(member: string, atS: number, history: History): boolean {
   return history
     .of(member, { fromS: atS - STARTUP_S, toS: atS })
-    .some((event) => isRestart(event) && (event.subject || event.observer) === member)
+    .some((event) => isStart(event) && (event.subject || event.observer) === member)
+}
+
+/** A member logs its own join only when it starts. */
+function isStart(event: Event): boolean {
+  const { signal, traits, observer, subject } = event
+  return (
+    isRestart(event) || (signal === 'membership:alive' && traits.isLogged && observer === subject)
+  )
 }
 
 /** When each member was first and last in contact with another. */
 class Contacts {
   readonly #firstS = new Map<string, number>()
   readonly #lastS = new Map<string, number>()
+  readonly #lastWanS = new Map<string, number>()
   readonly #history: History
 
   constructor(history: History) {
     this.#history = history
-    for (const { signal, observer, subject, atS } of history.events) {
+    if (history.isAlone) return
+    for (const { signal, traits, observer, subject, atS } of history.events) {
       if (observer === subject || !CONTACTS.includes(signal)) continue
       for (const member of [observer, subject]) {
         if (!this.#firstS.has(member)) this.#firstS.set(member, atS)
         this.#lastS.set(member, atS)
+        if (traits.isWan) this.#lastWanS.set(member, atS)
       }
     }
   }
 
-  isInClusterAfter(member: string, atS: number): boolean {
-    return (this.#lastS.get(member) ?? Number.NEGATIVE_INFINITY) >= atS - 1
+  isInClusterAfter(member: string, atS: number, isWan = false): boolean {
+    const lastS = (isWan ? this.#lastWanS : this.#lastS).get(member)
+    return (lastS ?? Number.NEGATIVE_INFINITY) >= atS - 1
   }
 
   /** Whether a failed connection is normal: a seed that had not started yet, or a health check. */
@@ -95,6 +107,6 @@ class Contacts {
       member !== '' && atS <= (this.#firstS.get(member) ?? Number.NEGATIVE_INFINITY) + 1
     if (isEarly(subject) || isEarly(observer)) return true
     const isStaleSeed = !members.has(subject) && signal !== 'stream:connect-timeout'
-    return isStaleSeed && this.isInClusterAfter(observer, atS)
+    return isStaleSeed && this.isInClusterAfter(observer, atS, event.traits.isWan)
   }
 }

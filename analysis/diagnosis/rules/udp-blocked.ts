@@ -19,7 +19,11 @@ export const udpBlocked: Rule = {
         : undefined
     }
     // The TCP fallback prevents suspicions, unless TCP suffers too.
-    const isTcpLossy = only(symptoms, 'suspicion').length * 3 > evidence.length
+    const suspicions = only(symptoms, 'suspicion').filter(
+      // An excerpt does not show why a peer suspected its writer.
+      ({ traits }) => history.hasRoster || traits.kind !== 'refutation' || evidence.length < 3,
+    )
+    const isTcpLossy = suspicions.length * 3 > evidence.length
     if (isTcpLossy && (missRate !== 1 || evidence.length < CERTAIN_PROBES_MIN)) return undefined
     const isTotal =
       missRate === undefined

@@ -1,10 +1,12 @@
 /** A member is silent, and the evidence does not tell down, stalled and cut off apart. */
-import { burstsOf, only, spanOf, widened } from '../history/events.ts'
+import { burstsOf, hasPurpose, only, spanOf, widened } from '../history/events.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Rule } from './rule.ts'
 
 /** Fewer failed attempts to connect are normal while a peer starts or restarts. */
 const ATTEMPTS_MIN = 3
+/** Members gossip to a departed peer for this long (memberlist's GossipToTheDeadTime). */
+const GOSSIP_TO_DEAD_S = 30
 
 export const unreachable: Rule = {
   cause: 'unreachable',
@@ -26,8 +28,28 @@ export const unreachable: Rule = {
   },
 }
 
-function keepsFailing({ symptoms }: Trouble): boolean {
+/** In a rollout, members that have joined keep sending to the pod that just left. */
+function isGossipToDeparted({ symptoms, history }: Trouble): boolean {
+  const { fromS, toS } = spanOf(symptoms)
+  return (
+    toS - fromS <= GOSSIP_TO_DEAD_S &&
+    symptoms.every((event) => hasPurpose(event, 'packet')) &&
+    only(history.events, 'stream:ok').some(({ traits }) => traits.isLogged)
+  )
+}
+
+function keepsFailing(trouble: Trouble): boolean {
+  if (isGossipToDeparted(trouble)) return false
+  const { symptoms, history } = trouble
+  // A fallback ping is sent only after UDP has failed, so the whole probe failed.
+  const pings = symptoms.filter((event) => event.traits.isLogged && hasPurpose(event, 'ping'))
   const silent = only(symptoms, 'stream:connect-timeout', 'stream:no-route')
   const others = only(symptoms, 'stream:refused', 'stream:unresolved', 'probe:failed')
-  return silent.length > 1 || burstsOf(others, 0.9).length >= ATTEMPTS_MIN
+  const hasNotJoined = history.members.size === 1 && silent.some((one) => hasPurpose(one, 'join'))
+  return (
+    hasNotJoined ||
+    pings.length > 1 ||
+    silent.length > 1 ||
+    burstsOf(others, 0.9).length >= ATTEMPTS_MIN
+  )
 }

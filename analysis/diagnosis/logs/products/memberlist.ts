@@ -19,10 +19,18 @@ const sendFailure: Reading = ([target], { text }) => {
   const subject = remoteOf(text) || target || senderOf(text)
   if (/use of closed network connection|transport is shut/.test(text)) return []
   // Some transports carry packets over TCP, where an error is about the peer.
-  if (/\btcp\b|tls: |x509: |\bEOF\b/.test(text)) return streamFailure('packet', subject, text)
+  if (/\btcp\b|tls: |x509: |\bEOF\b|\bhttp[s2]?:|rpc error|context deadline/.test(text))
+    return streamFailure('packet', subject, text)
   // An ICMP error for an earlier packet.
   if (/connection refused/.test(text)) return { kind: 'probe', outcome: 'no-direct-ack', subject }
   return { kind: 'send-failure', subject }
+}
+
+/** memberlist prints IPv6 hosts without brackets, and in old versions IPv4 hosts as lists of bytes. */
+function standardAddress(address: string): string {
+  return address
+    .replace(/^\[(?:(?:0 ){10}255 255 )?(\d+) (\d+) (\d+) (\d+)\]/, '$1.$2.$3.$4')
+    .replace(/^([\da-f]*:[\da-f:]+):(\d+)$/, '[$1]:$2')
 }
 
 function identity(subject: string, address: string): Fact[] {
@@ -83,8 +91,12 @@ export const memberlist: MessageTable = {
     ],
     [/ping for unexpected node '?([^'\s]+)/, ([subject]) => ({ kind: 'misdirected', subject })],
     [
-      /Conflicting address for (\S+)\. Mine: (\S+) Theirs: (\S+)/,
-      ([subject, ...addresses]) => ({ kind: 'name-conflict', subject, addresses }),
+      /Conflicting address for (\S+)\. Mine: (\[[\d ]+\]:\d+|\S+) Theirs: (\[[\d ]+\]:\d+|\S+)/,
+      ([subject, ...addresses]) => ({
+        kind: 'name-conflict',
+        subject,
+        addresses: addresses.map(standardAddress),
+      }),
     ],
     [
       /failed to join [\d[]\S{0,60}: |^failed to resolve \S{0,300}: lookup |\* failed to (?:join|resolve) \S{0,300}: |^failed to join \S{0,300}: dial /i,

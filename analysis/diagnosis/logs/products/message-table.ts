@@ -41,12 +41,13 @@ export type MessageTable = {
 /** A known message that is not evidence of a fault. */
 export const harmless: Reading = () => []
 
-export const joined: Reading = () => ({
-  kind: 'stream',
-  purpose: 'join',
-  outcome: 'ok',
-  subject: '',
-})
+const JOIN_COUNTS = ['joined_nodes', 'reached_nodes', 'number_of_nodes', 'peers']
+
+/** Some programs report a completed join even if it reached nobody. */
+export const joined: Reading = (_, { field }) =>
+  JOIN_COUNTS.some((name) => field(name) === '0')
+    ? []
+    : { kind: 'stream', purpose: 'join', outcome: 'ok', subject: '' }
 
 /** A message about the observer itself. */
 export function own(kind: 'started' | 'stopping' | 'overload' | 'unroutable'): Reading {

@@ -11,8 +11,12 @@ import {
 
 const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } as const
 
-const memberEvent: Reading = ([event, name, address]) =>
-  membership(STATES[event as keyof typeof STATES], name, address)
+const memberEvent: Reading = ([event, name, address], { text }) => {
+  const fact = membership(STATES[event as keyof typeof STATES], name, address)
+  if (fact === undefined || !text.includes('Leave (forced)')) return fact
+  // Serf logs a forced leave only for a member that it holds failed.
+  return [{ kind: 'membership', state: 'dead', subject: name, isRestated: true }, fact]
+}
 
 export const serf: MessageTable = {
   product: 'serf',
