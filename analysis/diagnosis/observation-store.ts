@@ -23,6 +23,8 @@ export type Snapshot = {
 
 const CAPACITY = 1_200_000
 const WINDOW_CAPACITY = 200_000
+/** A larger sample of successes costs time and hardly changes any rate. */
+const SUCCESSES_MAX = 32_768
 /** Shares of the capacity. */
 const [SUCCESS_SHARE, DISTINCT_SHARE, IDENTITY_SHARE] = [1 / 8, 1 / 3, 1 / 8]
 const TABLES = ['successes', 'identities', 'others'] as const
@@ -58,13 +60,16 @@ export class ObservationStore {
   snapshot(): Snapshot {
     const tables = TABLES.map((name) => this.#tables[name])
     const oldestS = this.#newestS - this.#windowS
-    const events: Event[] = []
+    // Allocated once: growing a list of a million events leaves as much again in garbage.
+    const events = new Array<Event>(tables.reduce((sum, { length }) => sum + length, 0))
+    let count = 0
     for (const [index, table] of tables.entries()) {
       for (let row = 0; row < table.length; row++) {
         if (table.timeAt(row) < oldestS && table !== this.#tables.identities) continue
-        events.push(table.eventAt(row, row * tables.length + index))
+        events[count++] = table.eventAt(row, row * tables.length + index)
       }
     }
+    events.length = count
     const original = ({ id }: Event): Observation =>
       (tables[id % tables.length] as ObservationTable).observationAt(Math.floor(id / tables.length))
     return { events, original, successWeight: this.#successWeight, dropped: this.#dropped }
@@ -84,7 +89,7 @@ export class ObservationStore {
     if (!isSampled(observation.atS, this.#successWeight)) return
     const table = this.#tables.successes
     table.add(observation)
-    if (table.length <= this.#capacity * SUCCESS_SHARE) return
+    if (table.length <= Math.min(SUCCESSES_MAX, this.#capacity * SUCCESS_SHARE)) return
     this.#successWeight *= 2
     this.#tables.successes = table.filter((atS) => isSampled(atS, this.#successWeight))
   }
