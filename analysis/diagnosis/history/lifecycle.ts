@@ -70,7 +70,7 @@ export class Lifecycle {
   #isActive(member: string, span: Span): boolean {
     return this.#history.of(member, span).some(({ observer, traits }) => {
       if (traits.kind === 'self' || !traits.isLogged) return false
-      return observer === member || traits.kind === 'probe' || traits.kind === 'suspicion'
+      return observer === member || ['probe', 'suspicion', 'misdirected'].includes(traits.kind)
     })
   }
 

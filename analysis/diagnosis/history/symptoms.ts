@@ -18,6 +18,10 @@ const NEUTRAL_KINDS = new Set([
 const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:alive']
 /** After a start, peers may still hold the previous process's state for this long. */
 const STARTUP_S = 30
+/** That state takes one refutation in each of the LAN and WAN pools. */
+const STARTUP_REFUTATIONS_MAX = 2
+/** A longer wait for a seed is not part of a normal start. */
+const SEED_WAIT_S = 600
 
 export function isPlanned(episode: Episode, history: History, lifecycle: Lifecycle): boolean {
   const { member, fromS, suspicions, death } = episode
@@ -25,7 +29,12 @@ export function isPlanned(episode: Episode, history: History, lifecycle: Lifecyc
   if (death !== undefined) return false
   if (suspicions.every(({ observer, atS }) => lifecycle.isAway(observer, atS))) return true
   const isOnlyRefutation = suspicions.every(({ traits }) => traits.kind === 'refutation')
-  return isOnlyRefutation && hasJustStarted(member, fromS, history)
+  if (!isOnlyRefutation || !hasJustStarted(member, fromS, history)) return false
+  const refutations = history
+    .of(member, { fromS: fromS - STARTUP_S, toS: fromS + STARTUP_S })
+    .filter(({ observer, subject }) => observer === member && subject !== member)
+    .filter(({ traits }) => traits.kind === 'refutation' && traits.of === 'suspect')
+  return refutations.length <= STARTUP_REFUTATIONS_MAX
 }
 
 export function symptomsOf(
@@ -105,6 +114,7 @@ class Contacts {
     if (!hasPurpose(event, 'join') && !REFUSALS.includes(signal)) return false
     const isEarly = (member: string): boolean =>
       member !== '' && atS <= (this.#firstS.get(member) ?? Number.NEGATIVE_INFINITY) + 1
+    if ((this.#firstS.get(observer) ?? atS) > atS + SEED_WAIT_S) return false
     if (isEarly(subject) || isEarly(observer)) return true
     const isStaleSeed = !members.has(subject) && signal !== 'stream:connect-timeout'
     return isStaleSeed && this.isInClusterAfter(observer, atS, event.traits.isWan)

@@ -22,7 +22,7 @@ const ENCODED = /"MESSAGE" ?: ?\[/
 const HINT = anyOf([ENCODED, ...MESSAGE_TABLES.map(({ hint }) => hint)])
 const GOSSIP_LOGGER = anyOf(MESSAGE_TABLES.flatMap(({ gossipLogger }) => gossipLogger ?? []))
 const GOSSIP_MESSAGE = /\b(?:memberlist|serf): /
-const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB)\b/i
+const GOSSIP_TOPIC = /\b(?:memberlist|gossip|NetworkDB|unhealthy instances)\b/i
 const TROUBLE = /\b(?:fail|err\b|error|warn|unable|cannot|invalid|unexpected|drop|reject|timeout)/i
 /** What a pager or a line wrap leaves of the info messages that report a failure. */
 const CUT_OFF = /^(?:Susp|Mark|EventMemberF)/

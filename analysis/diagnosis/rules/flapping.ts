@@ -5,6 +5,8 @@ import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
 
 const RETURNS_MIN = 2
+/** More graceful restarts in a row than maintenance takes, as with a failing liveness probe. */
+const LEAVES_MIN = 5
 
 /** Longer than Kubernetes' longest restart back-off. */
 const LOOP_GAP_S = 600
@@ -17,16 +19,32 @@ function uncleanRestarts(events: readonly Event[]): Event[] {
   })
 }
 
+/** The first report of each leave, if the member keeps leaving and rejoining. */
+function repeatedLeaves(member: string, events: readonly Event[]): Event[] {
+  const changes = only(events, 'membership:left', 'membership:alive').filter(
+    ({ subject, traits }) => subject === member && traits.isLogged,
+  )
+  // Reports of different observers interleave, so only one is followed.
+  const observer = only(changes, 'membership:left')[0]?.observer
+  const leaves = changes
+    .filter((change) => change.observer === observer)
+    .filter(({ signal }, at, all) => signal === 'membership:left' && all[at - 1]?.signal !== signal)
+  return burstsOf(leaves, LOOP_GAP_S)
+    .filter(({ length }) => length >= LEAVES_MIN)
+    .flat()
+}
+
 export const flapping: Rule = {
   cause: 'flapping',
   detect({ history, episodes }) {
     const declaredDead = new Set(episodes.flatMap(({ member, death }) => (death ? member : [])))
-    return [...history.writers]
+    return [...new Set([...history.writers, ...history.members])]
       .filter((member) => !declaredDead.has(member))
       .flatMap((member) => {
-        const evidence = burstsOf(uncleanRestarts(history.of(member)), LOOP_GAP_S)
+        const crashes = burstsOf(uncleanRestarts(history.of(member)), LOOP_GAP_S)
           .filter(({ length }) => length > RETURNS_MIN)
           .flat()
+        const evidence = crashes.length > 0 ? crashes : repeatedLeaves(member, history.of(member))
         return evidence.length === 0
           ? []
           : ({ member, evidence, symptoms: [], variant: 'crash-loop', isCertain: false } as const)

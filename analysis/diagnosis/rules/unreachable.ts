@@ -33,7 +33,7 @@ function isGossipToDeparted({ symptoms, history }: Trouble): boolean {
   const { fromS, toS } = spanOf(symptoms)
   return (
     toS - fromS <= GOSSIP_TO_DEAD_S &&
-    symptoms.every((event) => hasPurpose(event, 'packet')) &&
+    symptoms.every((event) => event.signal === 'stream:refused' && hasPurpose(event, 'packet')) &&
     only(history.events, 'stream:ok').some(({ traits }) => traits.isLogged)
   )
 }

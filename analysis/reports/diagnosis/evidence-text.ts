@@ -18,6 +18,7 @@ export type EvidenceReference = Reference & {
 const NOUNS: Partial<Record<Signal, string>> = {
   suspicion: 'suspicion',
   'membership:dead': 'death',
+  'membership:left': 'leave',
   'membership:gone': 'departure',
   'membership:alive': 'restart',
   started: 'restart',

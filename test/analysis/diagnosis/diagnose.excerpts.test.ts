@@ -43,6 +43,39 @@ const CASES: readonly [name: string, lines: string[], expected: string][] = [
     'fig unreachable',
   ],
   ['a late leave intent', [...CLUSTER, at(89, 'serf: EventMemberFailed: fig'), FORCED], 'healthy'],
+  [
+    'a long wait for a seed',
+    [...repeated(0, failedJoin('i/o timeout')), at(2000, join('fig'))],
+    SEED_UNREACHABLE,
+  ],
+  [
+    'many refutations after a start',
+    [...CLUSTER, at(3, REFUTE), at(12, REFUTE.replace('fig', 'yew')), at(21, REFUTE)],
+    'oak unreachable',
+  ],
+  [
+    'a loop of graceful restarts',
+    [0, 60, 120, 180, 240].flatMap((atS) => [
+      at(atS, join('fig')),
+      at(atS + 50, 'serf: EventMemberLeave: fig'),
+    ]),
+    'fig flapping',
+  ],
+  [
+    'pings for a member that left long ago',
+    [...CLUSTER, LEAVE, at(900, "Got ping for unexpected node 'fig'")],
+    'fig wrong-address',
+  ],
+  [
+    'a failed Docker node',
+    [at(0, 'Node fig/10.0.0.9, added to failed nodes list')],
+    'fig unreachable',
+  ],
+  [
+    'an unhealthy ring',
+    [...CLUSTER, 'level=warn msg="too many unhealthy instances in the ring"'],
+    'inconclusive',
+  ],
   ['a forced leave', [...CLUSTER, FORCED], 'fig unreachable'],
   [
     'a join that reached nobody',

@@ -32,6 +32,10 @@ export const docker: MessageTable = {
       ([id, address]) => membership('alive', id, address),
     ],
     [
+      /Node ([^\s/]+)\/([\w.:]+), added to failed nodes list/,
+      ([id, address]) => membership('dead', id, address),
+    ],
+    [
       /Node ([^\s/]+)\/([\w.:]+), (?:left gossip|added to|is the new incarnation)/,
       ([subject, address]) => ({ kind: 'identity', subject, address }),
     ],

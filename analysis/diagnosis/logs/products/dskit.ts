@@ -6,7 +6,7 @@ const LOGGER = /memberlist_(?:logger|client)\.go|tcp_transport\.go|TCPTransport/
 
 export const dskit: MessageTable = {
   product: 'dskit',
-  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec/,
+  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|unhealthy instances/,
   logger: LOGGER,
   gossipLogger: LOGGER,
   rows: [
