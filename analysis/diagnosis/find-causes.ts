@@ -23,6 +23,8 @@ const SHALLOW: readonly Cause[] = ['unreachable', 'flapping', 'unknown']
 /** Below this share of all probes, scattered failures without a suspicion are normal. */
 const SCATTERED_RATE_MIN = 0.02
 const SCATTERED_MIN = 10
+/** A relay sees only some of the failed probes, so fewer requests are enough to doubt health. */
+const PING_REQS_MIN = 5
 
 export function findCauses(investigation: Investigation): Causes {
   const { history } = investigation
@@ -51,7 +53,9 @@ export function findCauses(investigation: Investigation): Causes {
   const frequent = new Set(
     unclassified
       .flatMap((events) => burstsOf(events, AFTERMATH_S))
-      .filter(({ length }) => length >= SCATTERED_MIN)
+      .filter(
+        (burst) => burst.length >= SCATTERED_MIN || only(burst, 'ping-req').length >= PING_REQS_MIN,
+      )
       .flat(),
   )
   const rest = unclassified.flat().concat(investigation.open())

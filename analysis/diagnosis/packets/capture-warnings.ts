@@ -10,6 +10,8 @@ type Totals = {
   readonly skipped: Readonly<Record<string, number>>
   readonly hasKeys: boolean
   readonly isOneSided: boolean
+  readonly missedPings: number
+  readonly datagrams: number
   readonly saturatedS: number
   readonly unsynced: number
 }
@@ -25,7 +27,7 @@ export function captureWarnings(
   captures: readonly NamedSummary[],
   totals: Totals,
 ): CoverageWarning[] {
-  const { understood, skipped, hasKeys, isOneSided, saturatedS, unsynced } = totals
+  const { understood, skipped, hasKeys, isOneSided, saturatedS } = totals
   const {
     truncated = 0,
     encrypted = 0,
@@ -79,7 +81,24 @@ export function captureWarnings(
   }
   if (understood + truncated + encrypted + tls === 0)
     warn('no gossip packets (memberlist or swimbench) were found', CAPTURE_ADVICE)
-  if (unsynced > 0 && !warnings.some(({ isBlindSpot }) => isBlindSpot)) {
+  else if (totals.datagrams + tls + truncated === 0)
+    warn('only TCP connections were captured, so successful probes do not show', CAPTURE_ADVICE)
+  return warnings.some(({ isBlindSpot }) => isBlindSpot)
+    ? warnings
+    : [...warnings, ...caveats(totals)]
+}
+
+/** Limits of a capture that is otherwise usable. */
+function caveats({ missedPings, unsynced }: Totals): CoverageWarning[] {
+  const warnings: CoverageWarning[] = []
+  if (missedPings > 0) {
+    warnings.push({
+      message: `the capture lacks ${plural(missedPings, 'answered ping')}, so a missing ack alone was not counted as a failed probe`,
+      advice: 'If tcpdump reported dropped packets, enlarge its buffer: tcpdump -B 65536',
+      isBlindSpot: false,
+    })
+  }
+  if (unsynced > 0) {
     warnings.push({
       message: `no periodic state sync was captured for ${plural(unsynced, 'member')}, so blocked TCP or an MTU problem there would not show`,
       advice: 'Capture for longer or on those members, or add their logs.',

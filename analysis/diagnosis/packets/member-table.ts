@@ -44,6 +44,8 @@ const STALE_GOSSIP_NS = 3e9
 export class MemberTable {
   readonly #report: EvidenceSink
   readonly #members = new RecentMap<string, Member>(MEMBERS_MAX)
+  /** By address: the member that was last declared dead there. */
+  readonly #vacated = new RecentMap<string, Member>(MEMBERS_MAX)
 
   constructor(report: EvidenceSink) {
     this.#report = report
@@ -107,7 +109,9 @@ export class MemberTable {
     if (isFailure && seen.sentNs < member.staleUntilNs) return
     const ageS = (seen.sentNs - member.changedNs) / 1e9
     if (member.incarnation < 0 || decoder.supersedes(update, member, ageS)) {
-      const isRestart = status === 'alive' && incarnation < member.incarnation
+      const isRestart =
+        status === 'alive' && (incarnation < member.incarnation || this.#isSuccessor(member))
+      if (status === 'dead') this.#vacated.set(member.address, member)
       member.status = status
       member.incarnation = incarnation
       member.changedNs = seen.sentNs
@@ -123,6 +127,11 @@ export class MemberTable {
     if (member.failure && status === member.status && incarnation === member.incarnation) {
       this.#reportFailure(member.failure, update, delivery)
     }
+  }
+
+  /** Alertmanager and dskit generate a name at each start, so a restart is a new name at a dead member's address. */
+  #isSuccessor({ address, incarnation }: Member): boolean {
+    return incarnation < 0 && this.#vacated.get(address)?.status === 'dead'
   }
 
   #reportFailure(

@@ -192,7 +192,7 @@ export class PacketObserver {
   }
 
   #settle(ping: Ping): void {
-    const evidence = probeEvidence(ping, this.probes.isOneSided)
+    const evidence = probeEvidence(ping, this.probes.isOneSided || this.probes.missedPings > 0)
     if (evidence !== undefined) this.#report(evidence, ping.transit)
     this.#names.checkTarget(ping)
     this.#listener.onSettled?.(ping)
@@ -261,6 +261,8 @@ export class PacketObserver {
     const isRejected = this.#rejections.connection(connection, observer, subject)
     const isReadable = this.counts.connection(connection, this.#endpoints.has(subject))
     if (isRejected || outcome === undefined) return
+    // A SYN that was never retransmitted may have had a reply that the capture dropped.
+    if (connection.packets === 1 && this.probes.missedPings > 0) return
     // An unreadable reply may be an error. And where successes cannot be seen, failures alone would mislead.
     const { understood, unread } = this.counts.datagrams
     if (outcome === 'ok' ? !isReadable : this.probes.isOneSided || (understood === 0 && unread > 0))

@@ -90,6 +90,8 @@ export class PacketPipeline implements FrameSink {
       skipped,
       hasKeys: this.#options.hasKeys,
       isOneSided: probes.isOneSided,
+      missedPings: probes.missedPings,
+      datagrams: counts.datagrams.understood + counts.datagrams.unread,
       saturatedS: saturation.longestS,
       unsynced: counts.products.has('memberlist') ? this.observer.unsyncedMembers() : 0,
     }

@@ -10,15 +10,17 @@ type Outcome = Extract<Evidence, { kind: 'probe' }>['outcome']
 /** The longest default probe timeout: that of memberlist's WAN profile. */
 const PROBE_TIMEOUT_S_MAX = 3
 
-/** Undefined if the capture cannot show how the probe ended. */
-export function probeEvidence(ping: Ping, isOneSided: boolean): Evidence | undefined {
+/** Undefined if the capture cannot show how the probe ended. `isIncomplete`: it is known to lack packets. */
+export function probeEvidence(ping: Ping, isIncomplete: boolean): Evidence | undefined {
   const { prober: observer, target: subject, transit, ack, request } = ping
   if (ping.seenAs === 'ping-req') return { kind: 'ping-req', observer, subject }
   const nackNs = request?.answer?.kind === 'nack' ? request.answer.transit.sentNs : undefined
   const timeoutNs = ping.fallbackNs ?? nackNs
   const ackNs = ack?.arrivesNs ?? undefined
-  if (ackNs === undefined && timeoutNs === undefined && (isOneSided || ping.hasUnreadableReply))
+  if (ackNs === undefined && timeoutNs === undefined && (isIncomplete || ping.hasUnreadableReply))
     return undefined
+  // The relay forwarded an ack, so only the capture missed it.
+  if (ack === undefined && request?.answer?.kind === 'ack') return undefined
   const isAckMissed = ackNs === undefined || (timeoutNs !== undefined && ackNs < timeoutNs)
   const rttS = isAckMissed ? undefined : (ackNs - transit.sentNs) / 1e9
   const isAcked = timeoutNs === undefined && rttS !== undefined && rttS < PROBE_TIMEOUT_S_MAX

@@ -33,6 +33,8 @@ const REQUEST_NS = 2e9
 const PER_PROBER_MAX = 256
 const UNSETTLED_MAX = 100_000
 const OVERDUE_MAX = 4096
+/** Well below the miss rate that is diagnosed as packet loss. */
+const MISSED_SHARE_MAX = 0.005
 
 export class ProbeTracker {
   readonly #listener: ProbeListener
@@ -42,6 +44,7 @@ export class ProbeTracker {
   readonly #overdue = new RecentMap<string, Ping>(OVERDUE_MAX)
   #matchedAcks = 0
   #unmatchedAcks = 0
+  #missedPings = 0
 
   constructor(listener: ProbeListener) {
     this.#listener = listener
@@ -50,6 +53,11 @@ export class ProbeTracker {
   /** Most acks answer pings that were not captured, so a missing ack proves nothing either. */
   get isOneSided(): boolean {
     return this.#unmatchedAcks > 2 + 2 * this.#matchedAcks
+  }
+
+  /** Pings that were answered but not captured; 0 if negligible. Such a capture lacks as many acks. */
+  get missedPings(): number {
+    return this.#missedPings > MISSED_SHARE_MAX * this.#matchedAcks ? this.#missedPings : 0
   }
 
   ping(from: string, target: string, { sequence, name }: PingMessage, seen: Sighting): void {
@@ -91,6 +99,8 @@ export class ProbeTracker {
     const ping = this.#find(to, sequence) ?? this.#overdue.get(`${to} ${sequence}`)
     if (ping === undefined) {
       this.#unmatchedAcks += 1
+      // A lower number may be a late answer to a ping from before the capture.
+      if (sequence > (this.#probers.get(to)?.current?.sequence ?? Infinity)) this.#missedPings += 1
       return
     }
     const attempt = ping.relays.find(({ relay }) => relay === from)
