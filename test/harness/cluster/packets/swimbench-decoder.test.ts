@@ -21,6 +21,7 @@ const WAKING_NS = 20e6
 
 /** `who` probed whom. */
 type Cycle = {
+  readonly agent: string
   readonly who: string
   readonly outcome: string
   readonly sentNs: number
@@ -56,7 +57,12 @@ test('what is told of our own agents is what they tell themselves', {
   await network[Symbol.asyncDispose]()
   assert.deepEqual(toldOf(readFileSync(packetsPath)), seen, 'the same follows from the file')
   const own = cyclesOf(said)
-  const wire = cyclesOf([...seen, ...packetObserver.report(Number(process.hrtime.bigint()))])
+  const captured = cyclesOf([...seen, ...packetObserver.report(Number(process.hrtime.bigint()))])
+  const wire = [...Map.groupBy(captured, ({ agent }) => agent)].flatMap(([agent, cycles]) => {
+    const reported = own.filter((cycle) => cycle.agent === agent).length
+    // An agent that stops before it reads its last ack does not report that cycle.
+    return cycles.length === reported + 1 ? cycles.slice(0, -1) : cycles
+  })
   assert.deepEqual(packetObserver.statistics.unread, {})
   assert.ok(own.length >= 30, `${own.length} cycles`)
   const names = (cycles: readonly Cycle[]) => cycles.map(({ who }) => who)
