@@ -1,14 +1,17 @@
 /** Reads what some runs have beside their tables, as JSON lines. */
+
 import { join } from 'node:path'
 import { plural } from '../../analysis/figures/format.ts'
 import { type AccuserState, parseAccuserStates } from '../../analysis/records/accuser-state.ts'
 import type { ParsedRows } from '../../analysis/records/json-lines.ts'
+import { type PacketEvidence, parsePacketEvidence } from '../../analysis/records/packet-evidence.ts'
 import { parseUnanswered, type UnansweredPing } from '../../analysis/records/unanswered-ping.ts'
 import { messageOf, systemCode } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 
 export const UNANSWERED_FILE = 'unanswered.jsonl'
 export const ACCUSERS_FILE = 'accusers.jsonl'
+export const EVIDENCE_FILE = 'evidence.jsonl'
 
 type ReadRows<T> = {
   /** Undefined where the run has none. */
@@ -24,6 +27,10 @@ export function readUnanswered(folder: string): Promise<ReadRows<UnansweredPing>
 /** How members were doing when they accused others. */
 export function readAccusers(folder: string): Promise<ReadRows<AccuserState>> {
   return readRows(join(folder, ACCUSERS_FILE), parseAccuserStates)
+}
+
+export function readEvidence(folder: string): Promise<ReadRows<PacketEvidence>> {
+  return readRows(join(folder, EVIDENCE_FILE), parsePacketEvidence)
 }
 
 async function readRows<T>(

@@ -14,7 +14,7 @@ import { renderPage } from '../../analysis/reports/render/page.ts'
 import { runDocument } from '../../analysis/reports/run/run-document.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { readPageAssets } from './page-assets.ts'
-import { readAccusers, readUnanswered } from './read-rows.ts'
+import { readAccusers, readEvidence, readUnanswered } from './read-rows.ts'
 import { readRunData } from './read-run.ts'
 import type { StoredRun } from './store/store.ts'
 import { findingsOfRun } from './syscalls/run-capture.ts'
@@ -27,6 +27,7 @@ const DATA_FILES = [
   ['views.csv', 'Membership state changes seen by each member'],
   ['unanswered.jsonl', 'Unanswered pings, with packet evidence'],
   ['accusers.jsonl', 'Health of each reporter when it raised a suspicion'],
+  ['evidence.jsonl', 'Signs of misconfiguration in packets'],
   ['report.md', 'This report as Markdown'],
 ] as const
 
@@ -60,7 +61,8 @@ export async function writeReport(
   const syscalls = await findingsOfRun(tracesFolder, record)
   const { rows: unanswered } = await readUnanswered(folder)
   const { rows: accusers } = await readAccusers(folder)
-  const told = { probes, changes, unanswered, accusers }
+  const { rows: evidence } = await readEvidence(folder)
+  const told = { probes, changes, unanswered, accusers, evidence }
   const document = runDocument(record, { ...told, syscalls })
   await writeWhole(folder, 'report.md', renderMarkdown(document))
   const page = withFiles(document, filesBeside(folder, tracesFolder))

@@ -22,6 +22,7 @@ export function diagnoseStory(story: Story, errors: readonly Observation[] = [])
   observeViews(story, observe)
   observeProbes(story, observe)
   observeLoggedProbes(story, observe)
+  for (const row of story.evidence ?? []) observe({ ...row, ref: { source: story.label } })
   for (const error of errors) observe(error)
   const rows = story.changes.length + (story.probes?.table.length ?? 0)
   const coverage: SourceCoverage = {

@@ -1,5 +1,7 @@
 /** The tables of a stored or live run. */
+
 import type { AccuserState } from '../../records/accuser-state.ts'
+import type { PacketEvidence } from '../../records/packet-evidence.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { UnansweredPing } from '../../records/unanswered-ping.ts'
@@ -21,6 +23,8 @@ export type Story = {
     | undefined
   /** The CPU and health state of members when they reported a suspicion. */
   readonly accusers?: readonly AccuserState[] | undefined
+  /** Signs of misconfiguration in the packets. */
+  readonly evidence?: readonly PacketEvidence[] | undefined
   /** If set, times count from this moment; otherwise from 1970. */
   readonly beganAtS?: number | undefined
   /** If the changes come from logs: the members whose logs were read. */
@@ -40,12 +44,13 @@ export type RunTables = {
   readonly changes?: readonly ViewChange[]
   readonly unanswered?: readonly UnansweredPing[] | undefined
   readonly accusers?: readonly AccuserState[] | undefined
+  readonly evidence?: readonly PacketEvidence[] | undefined
 }
 
 /** Leaves out the injected faults: they must not serve as evidence. */
 export function storyOfRun(
   { id, implementation, startedAt }: RunRecord,
-  { probes, changes = [], unanswered, accusers }: RunTables,
+  { probes, changes = [], unanswered, accusers, evidence }: RunTables,
 ): Story {
   const { probeIntervalS } = implementation.settings
   const intervalS = typeof probeIntervalS === 'number' ? probeIntervalS : 1
@@ -55,6 +60,7 @@ export function storyOfRun(
     probes: probes && { table: probes, intervalS },
     unanswered: unanswered && { pings: unanswered, seesArrivals: true },
     accusers,
+    evidence,
     beganAtS: Date.parse(startedAt) / 1000,
     doubts: [],
   }

@@ -1,8 +1,10 @@
 /** A member advertises an address at which peers do not reach it, or its address has been reused. */
+
 import { byTime, only, peersIn } from '../history/events.ts'
 import { hostOf, isLoopback, isWildcard, parseAddress } from '../history/labels.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import type { Trouble } from '../locate/trouble.ts'
+import type { Event } from '../model/event.ts'
 import type { Detection, Rule } from './rule.ts'
 
 export const wrongAddress: Rule = {
@@ -11,10 +13,10 @@ export const wrongAddress: Rule = {
   classify(trouble) {
     const { member, history, inbound, symptoms } = trouble
     const suspicions = only(inbound, 'suspicion', 'probe:failed', 'membership:dead')
-    const reached = only(history.of(member), 'probe:acked', 'probe:tcp-only', 'probe:indirect')
+    const sources = only(history.of(member), 'advertises')
+    const reached = answeredProbes(history.of(member), sources)
     if (reached.some(({ subject }) => subject === member)) return undefined
     // Behind NAT the source address differs too, but then the advertised address works.
-    const sources = only(history.of(member), 'advertises')
     if (
       sources.length > 0 &&
       (suspicions.length > 0 || only(reached, 'probe:acked').length === 0)
@@ -25,6 +27,14 @@ export const wrongAddress: Rule = {
     if (advertisesLoopback(trouble)) return { isCertain: true, evidence: suspicions }
     return onlyConnectsOutward(trouble) ? { isCertain: false, evidence: symptoms } : undefined
   },
+}
+
+/** Leaves out the time before a restart with another address, if no direct ack has arrived since. */
+function answeredProbes(events: readonly Event[], [first, second]: readonly Event[]): Event[] {
+  const answered = only(events, 'probe:acked', 'probe:tcp-only', 'probe:indirect')
+  if (first === undefined || second === undefined) return answered
+  const since = answered.filter(({ atS }) => atS >= first.atS)
+  return only(since, 'probe:acked').length === 0 ? since : answered
 }
 
 /** Acks go to the advertised address, so only the member's own TCP connections work. */

@@ -1,9 +1,11 @@
 /** What a run's packets show and its members cannot report: dissemination times, ack times and traffic. */
+
 import { TrafficCounters } from '../../../agent/runtime/traffic-counters.ts'
 import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observer.ts'
 import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
 import { Samples } from '../../../analysis/figures/latency/samples.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
+import { EvidenceLog } from './evidence-log.ts'
 
 const OUTCOMES = { target: 'acked', relay: 'relayed', stream: 'byStream' } as const
 
@@ -16,6 +18,7 @@ export class PacketStatistics {
   updateAges = noAges()
   /** By member. */
   readonly refutations = new Map<string, number>()
+  evidence = new EvidenceLog()
   #unanswered = new UnansweredLog()
   readonly #traffic = new Map<string, TrafficCounters>()
 
@@ -24,6 +27,7 @@ export class PacketStatistics {
     this.answers = noSamples()
     this.updateAges = noAges()
     this.refutations.clear()
+    this.evidence = new EvidenceLog()
     this.#unanswered = new UnansweredLog()
     this.#traffic.clear()
   }

@@ -37,6 +37,7 @@ export class RunObserver {
       MEMBERS_MAX,
     )
     this.#observer = new PacketObserver([decoder], {
+      onEvidence: (evidence, { sentNs }) => statistics.evidence.add(evidence, sentNs),
       onDatagram: (datagram) => {
         statistics.addDatagram(datagram)
         this.#views.add(datagram)

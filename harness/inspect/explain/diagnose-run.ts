@@ -7,7 +7,7 @@ import { type Story, storyOfRun } from '../../../analysis/diagnosis/recorded/sto
 import type { Fault } from '../../../analysis/records/fault.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'
-import { readAccusers, readUnanswered } from '../../records/read-rows.ts'
+import { readAccusers, readEvidence, readUnanswered } from '../../records/read-rows.ts'
 import { readRunData } from '../../records/read-run.ts'
 import { resolveRun } from '../../records/store/store.ts'
 import { commandOfRun } from '../../records/store/survey-store.ts'
@@ -30,10 +30,26 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
           : problems.join('; '),
     })
   }
-  const [unanswered, accusers] = await Promise.all([readUnanswered(folder), readAccusers(folder)])
-  const tables = { probes, changes: views, unanswered: unanswered.rows, accusers: accusers.rows }
+  const [unanswered, accusers, evidence] = await Promise.all([
+    readUnanswered(folder),
+    readAccusers(folder),
+    readEvidence(folder),
+  ])
+  const tables = {
+    probes,
+    changes: views,
+    unanswered: unanswered.rows,
+    accusers: accusers.rows,
+    evidence: evidence.rows,
+  }
   const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
-  const doubts = [...failure, ...problems, ...unanswered.problems, ...accusers.problems]
+  const doubts = [
+    ...failure,
+    ...problems,
+    ...unanswered.problems,
+    ...accusers.problems,
+    ...evidence.problems,
+  ]
   const story = { ...storyOfRun(record, tables), doubts }
   const output = new MemberOutput(record)
   const events = join(folder, '..', '..', 'traces', id, 'events.jsonl')

@@ -1,4 +1,5 @@
 /** How things are in a cluster that is measured, for whoever watches it. Nothing that it works out is part of the record. */
+
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
@@ -6,6 +7,7 @@ import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
 import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
+import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { agentRecords } from '../recording/agent-records.ts'
@@ -101,6 +103,7 @@ export class LiveView {
           story: {
             ...{ label: run ?? '', changes: this.#log.table.rows, beganAtS: 0, doubts: [] },
             unanswered: unanswered(),
+            evidence: evidenceRows(packetStatistics?.evidence.entries ?? [], measurement),
             probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
           },
           sizes: clusterSizesOf(this.#log.table.rows, addresses, {

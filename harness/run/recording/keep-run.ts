@@ -4,6 +4,7 @@ import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { recordWarnings } from '../../../analysis/figures/record-warnings.ts'
 import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { writeReport } from '../../records/render-run.ts'
 import type { RunFolders } from '../../records/store/store.ts'
@@ -54,6 +55,7 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
   const tables = {
     ...{ rtts: cycles.rtts, probes: cycles.table, views: views.table.rows },
     ...{ unanswered, accusers: measurement.accusers.states(measurement) },
+    evidence: evidenceRows(facts.witnessed?.evidence ?? [], measurement),
   }
   await writeRun(folders.results, record, tables)
   if (options.report === false) return record

@@ -3,12 +3,14 @@
 import type { Ping } from '../../../analysis/diagnosis/packets/ping.ts'
 import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
 import type { AgentRecord, RunRecord } from '../../../analysis/records/run-record.ts'
+import type { TimedEvidence } from '../../cluster/packets/evidence-log.ts'
 import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
 
 export type Witnessed = {
   /** Null where no packet could be read. */
   readonly figures: RunRecord['witnessed']
   readonly unanswered: readonly Ping[]
+  readonly evidence?: readonly TimedEvidence[]
   readonly byMember: ReadonlyMap<string, Pick<AgentRecord, 'messages' | 'selfRefutations'>>
 }
 
@@ -30,6 +32,7 @@ export function witnessedBy(
   return {
     figures: answers.count === 0 ? null : { ...figures, ackedByStream: cycles.byStream },
     unanswered,
+    evidence: [...packetStatistics.evidence.entries],
     byMember: new Map(byMember),
   }
 }
