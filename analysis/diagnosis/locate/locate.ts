@@ -1,6 +1,15 @@
 /** Attributes failed probes, connections and deaths to members, before any rule names their cause. */
 import { durationOf } from '../history/episodes.ts'
-import { append, burstsOf, byTime, overlaps, peersIn, spanOf, widened } from '../history/events.ts'
+import {
+  append,
+  burstsOf,
+  byTime,
+  only,
+  overlaps,
+  peersIn,
+  spanOf,
+  widened,
+} from '../history/events.ts'
 import type { Event, Span } from '../model/event.ts'
 import { BULK, type Hub } from './hubs.ts'
 import { type Investigation, isFailure } from './investigation.ts'
@@ -37,6 +46,7 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
     // The writer of a single log takes part in every failure, so one burst cannot single it out.
     if (history.writers.size !== 1) take(hub)
   }
+  takeRepeats(investigation, symptoms)
   const rest = investigation.open().filter(isFailure)
   for (const hub of distinctHubs(hubs.find(rest), rest)) take(hub)
   const scattered = investigation.open().filter(isFailure)
@@ -48,6 +58,18 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   takeHealthWarnings(investigation, symptoms)
   const troubles = [...symptoms.keys()].map((member) => troubleOf(member, outages, history))
   return { troubles, scattered }
+}
+
+/** A TCP-only ack amid others of a faulty member is not evidence against the peer. */
+function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]>): void {
+  for (const [member, own] of symptoms) {
+    const overTcp = only(own, 'probe:tcp-only').sort(byTime)
+    if (overTcp.length === 0) continue
+    const repeats = only(investigation.failuresOf(member, spanOf(overTcp)), 'probe:tcp-only')
+    if (repeats.length >= overTcp.length) continue
+    investigation.explain(repeats)
+    for (const event of repeats) own.push(event)
+  }
 }
 
 /** Deaths without an outage go to a faulty reporter or an earlier finding. None is dropped without one. */

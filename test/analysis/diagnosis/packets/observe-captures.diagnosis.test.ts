@@ -93,3 +93,34 @@ test("a run's stored packet evidence names the cause", () => {
     'name-conflict',
   ])
 })
+
+test('blocked UDP and blocked TCP on two peers do not implicate the capturing host', async () => {
+  const { observations, coverage } = await observed([pcap(HEALTHY)])
+  const store = new ObservationStore()
+  for (const observation of observations) store.add(observation)
+  const between = (second: number, from: number, to: number) => ({
+    atS: (coverage.fromS ?? 0) + second,
+    observer: addressOf(from),
+    subject: addressOf(to),
+    ref: { source: '0.pcap', packet: 1 },
+  })
+  for (const second of [10, 12, 14, 16, 100, 102, 104, 106]) {
+    store.add({ ...between(second, 1, 5), kind: 'probe', outcome: 'tcp-only' })
+    for (const peer of [2, 3]) store.add({ ...between(second, peer, 5), kind: 'ping-req' })
+  }
+  store.add({ ...between(60, 5, 1), kind: 'probe', outcome: 'tcp-only' })
+  for (const second of [30, 61])
+    store.add({
+      ...between(second, 1, 4),
+      kind: 'stream',
+      purpose: 'unknown',
+      outcome: 'connect-timeout',
+    })
+  assert.deepEqual(
+    diagnose(store, [coverage]).findings.map(({ member, cause }) => [member, cause]),
+    [
+      [addressOf(5), 'udp-blocked'],
+      [addressOf(4), 'tcp-blocked'],
+    ],
+  )
+})
