@@ -1,12 +1,17 @@
 /** Running members cannot reach each other: two groups, one isolated member, or one link. */
+
 import { durationOf } from '../history/episodes.ts'
 import { byTime, during, MISSED_PINGS, only, peersIn, REFUSALS } from '../history/events.ts'
+import type { History } from '../history/history.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Trouble } from '../locate/trouble.ts'
+import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 import type { Rule } from './rule.ts'
 
 const LINK_PROBES_MIN = 4
+/** How long before a death its suspicions are looked for. */
+const SUSPECTED_S = 30
 
 export const partition: Rule = {
   cause: 'partition',
@@ -16,11 +21,29 @@ export const partition: Rule = {
         const evidence = investigation.failuresOf(member, span)
         // Each side declares the other dead.
         const deaths = index > 0 ? [] : investigation.open('membership:dead', 'membership:gone')
-        const symptoms = during(deaths, span)
+        const symptoms = during(deaths, span).filter(
+          (death) => !isIndependent(death, group, investigation.history),
+        )
         return evidence.length === 0 ? [] : { member, group, isCertain, evidence, symptoms }
       }),
     ),
   classify: (trouble) => isolated(trouble) ?? brokenLink(trouble),
+}
+
+/** Peers on the dead member's own side failed to probe it, which the split does not explain. */
+function isIndependent(
+  { subject, atS }: Event,
+  group: readonly string[],
+  history: History,
+): boolean {
+  const before = history.of(subject, { fromS: atS - SUSPECTED_S, toS: atS })
+  const sameSide = only(before, 'suspicion').filter(
+    (event) =>
+      event.subject === subject &&
+      history.isFirstHand(event) &&
+      group.includes(event.observer) === group.includes(subject),
+  )
+  return peersIn(sameSide, subject).size >= 2
 }
 
 /** While its peers got no answer from it, it kept probing them and got no answer either. */
