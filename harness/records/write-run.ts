@@ -4,6 +4,7 @@ import { encodeHistogram, type histogramOf } from '../../analysis/figures/latenc
 import type { AccuserState } from '../../analysis/records/accuser-state.ts'
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { formatJsonLines } from '../../analysis/records/json-lines.ts'
+import type { PacketEvidence } from '../../analysis/records/packet-evidence.ts'
 import { formatProbeTable } from '../../analysis/records/probe-csv.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -11,7 +12,7 @@ import type { UnansweredPing } from '../../analysis/records/unanswered-ping.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { formatViewChanges, VIEW_CSV_HEADER } from '../../analysis/records/view-csv.ts'
 import { writeWhole } from '../machine/files/write.ts'
-import { ACCUSERS_FILE, UNANSWERED_FILE } from './read-rows.ts'
+import { ACCUSERS_FILE, EVIDENCE_FILE, UNANSWERED_FILE } from './read-rows.ts'
 
 export type RunTables = {
   /** Round trips in nanoseconds. */
@@ -22,12 +23,13 @@ export type RunTables = {
   readonly unanswered?: readonly UnansweredPing[]
   /** None where nobody accused anybody. */
   readonly accusers?: readonly AccuserState[]
+  readonly evidence?: readonly PacketEvidence[]
 }
 
 export async function writeRun(
   folder: string,
   record: RunRecord,
-  { rtts, probes, views, unanswered = [], accusers = [] }: RunTables,
+  { rtts, probes, views, unanswered = [], accusers = [], evidence = [] }: RunTables,
 ): Promise<void> {
   await writeWhole(folder, 'rtt.hdr', `${encodeHistogram(rtts)}\n`)
   await writeWhole(folder, 'probes.csv.gz', formatProbeTable(probes))
@@ -35,6 +37,7 @@ export async function writeRun(
   for (const [name, rows] of [
     [UNANSWERED_FILE, unanswered],
     [ACCUSERS_FILE, accusers],
+    [EVIDENCE_FILE, evidence],
   ] as const) {
     if (rows.length > 0) await writeWhole(folder, name, formatJsonLines(rows))
   }
