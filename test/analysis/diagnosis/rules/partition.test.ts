@@ -14,7 +14,7 @@ test('a partition does not absorb the deaths of a member that flaps on one side'
   const { findings } = diagnosed([
     ...formed(names),
     ...minority.flatMap((member) => outage(member, majority, 60)),
-    ...majority.flatMap((member) => outage(member, minority, 61)),
+    ...majority.slice(0, -1).flatMap((member) => outage(member, minority, 61)),
     ...PLANTERS.flapping('node-8', majority.slice(0, -1)),
   ])
   assert.deepEqual(findings.map(({ member, cause }) => `${member} ${cause}`).sort(), [
@@ -22,4 +22,9 @@ test('a partition does not absorb the deaths of a member that flaps on one side'
     'node-2 partition',
     'node-8 flapping',
   ])
+  const deaths = findings.find(({ cause }) => cause === 'flapping')?.evidence
+  assert.deepEqual(
+    deaths?.map(({ atS }) => atS),
+    [105, 135, 195],
+  )
 })
