@@ -163,6 +163,6 @@ describe('contract lines', () => {
     const line = new ContractLines('a').take({ kind: 'limit-reached', atMs: 1, limit: 'strangers' })
     assert.ok(line?.event === 'error' && !line.fatal)
     assert.equal(line.code, 'limit-strangers')
-    assert.match(line.message, /do not answer/)
+    assert.match(line.message, /do not respond/)
   })
 })

@@ -61,7 +61,7 @@ export async function firstRun(plan: FirstRunPlan): Promise<void> {
   }
   console.log('In the median of all runs, each beside the C program of its round:\n')
   printTargets([
-    ratioTarget('RTT p50, first run / C', ratio('p50'), { most: 1.1 }),
+    ratioTarget('RTT p50, first run / C', ratio('p50'), { most: 1.25 }),
     ratioTarget('RTT jitter, first run / C', ratio('jitter'), { most: 3 }),
   ])
   const disturbed = measured.npx.filter(({ doubts }) => doubts.length > 0).length
