@@ -55,15 +55,12 @@ export class ObservationTable {
   eventAt(row: number, id: number): Event {
     const { signal, traits } = this.#shapes[this.#id(row, SHAPE)] as Shape
     const value = this.#number(row, 1)
-    return {
-      signal,
-      atS: this.timeAt(row),
-      observer: this.#string(row, OBSERVER),
-      subject: this.#string(row, SUBJECT),
-      traits,
-      value: Number.isNaN(value) ? undefined : value,
-      id,
-    }
+    const atS = this.timeAt(row)
+    const [observer, subject] = [this.#string(row, OBSERVER), this.#string(row, SUBJECT)]
+    // Log events have no value, and an unused field would cost 8 MB per million.
+    return Number.isNaN(value)
+      ? { signal, atS, observer, subject, traits, id }
+      : { signal, atS, observer, subject, traits, id, value }
   }
 
   observationAt(row: number): Observation {

@@ -92,5 +92,7 @@ export function byMember(events: readonly Event[]): Map<string, Event[]> {
     if (event.subject !== '' && event.subject !== event.observer)
       append(lists, event.subject, event)
   }
+  // A copy has none of the spare capacity that a growing array reserves.
+  for (const [member, list] of lists) lists.set(member, list.slice())
   return lists
 }

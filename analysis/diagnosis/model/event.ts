@@ -29,7 +29,7 @@ export type Event = {
   readonly subject: string
   readonly traits: Traits
   /** The RTT of a probe in seconds, or the incarnation of a membership update. */
-  readonly value: number | undefined
+  readonly value?: number | undefined
   /** Locates the original observation in the store. */
   readonly id: number
 }
