@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs the npm packages (including a pinned Node) and the missing Debian packages, then builds.
 #   ./setup.sh           everything that swimbench uses
-#   ./setup.sh --tests   also the programs that only the tests use
+#   ./setup.sh --tests   also the packages that only the tests use
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
@@ -29,10 +29,16 @@ TEST_TOOLS=(
   "/usr/sbin/slurmctld slurm-wlm multi-host tests"
   "munge munge multi-host tests"
 )
+# Debian starts and enables a service when it installs one of these.
+SERVICE_PACKAGES=(serf openssh-server prometheus slurm-wlm munge)
+# The other devDependencies are needed to build, pack or profile.
+TEST_NPM_PACKAGES=(@biomejs/biome @duckdb/node-api fast-check knip playwright-core)
+scope=product
 case "$*" in
   "") next="npx swimbench run --duration 30s" ;;
   --tests)
     TOOLS+=("${TEST_TOOLS[@]}")
+    scope=tests
     next="npm test"
     ;;
   *)
@@ -56,14 +62,31 @@ require_npm() {
   exit 1
 }
 
+# Errors only: npm would warn about every package that wants a newer Node than the one npm runs on,
+# although swimbench runs on the pinned one.
+npm_ci() { npm ci --include=dev --no-audit --no-fund --loglevel=error; }
+
+# npm cannot omit individual packages, so this installs from a reduced copy of the manifest.
+# Versions still come from the lockfile.
+npm_ci_without_tests() (
+  staging=$(mktemp -d "$PWD/.setup-XXXXXX") || exit
+  trap 'rm -rf "$staging"' EXIT
+  if [[ -f .npmrc ]]; then cp .npmrc "$staging"; fi
+  cp package.json package-lock.json "$staging" &&
+    (cd "$staging" && npm pkg delete scripts "${TEST_NPM_PACKAGES[@]/#/devDependencies.}" && npm_ci) &&
+    mkdir -p "$staging/node_modules" &&
+    rm -rf node_modules &&
+    mv "$staging/node_modules" .
+)
+
 install_packages() {
-  local wanted stamp="$STAMPS/packages"
+  local wanted install=npm_ci_without_tests stamp="$STAMPS/product-packages"
+  # A checkout that has the test packages keeps them.
+  if [[ $scope == tests || -f $STAMPS/packages ]]; then install=npm_ci stamp="$STAMPS/packages"; fi
   wanted=$(cksum package-lock.json package.json)
   if [[ -f $stamp && $(<"$stamp") == "$wanted" && -x node_modules/.bin/node ]]; then return; fi
   say "installing npm packages"
-  # Errors only: npm would warn of every package that wants a newer Node than the one npm runs on, while
-  # swimbench runs on the one that is installed here.
-  if ! npm ci --no-audit --no-fund --loglevel=error; then
+  if ! "$install"; then
     warn "npm ci failed; it needs the network, or a filled npm cache"
     exit 1
   fi
@@ -71,15 +94,32 @@ install_packages() {
   printf '%s' "$wanted" >"$stamp"
 }
 
+# True on a CI runner, and in a container that has no service manager and forbids starting services.
+may_install_services() {
+  if [[ ${CI:-} == true ]]; then return; fi
+  if has systemctl && [[ $(systemctl is-system-running 2>/dev/null) != offline ]]; then return 1; fi
+  local policy=0 forbidden=101
+  /usr/sbin/policy-rc.d ssh start >/dev/null 2>&1 || policy=$?
+  [[ $policy -eq $forbidden ]]
+}
+
 install_tools() {
   if [[ $(uname -s) != Linux ]]; then return; fi
-  local entry program package purpose missing=() packages=()
+  local entry program package purpose missing=() packages=() services=()
   for entry in "${TOOLS[@]}"; do
     read -r program package purpose <<<"$entry"
     if has "$program"; then continue; fi
+    if [[ " ${SERVICE_PACKAGES[*]} " == *" $package "* ]] && ! may_install_services; then
+      services+=("$package")
+      continue
+    fi
     missing+=("$package ($purpose)")
     packages+=("$package")
   done
+  if [[ ${#services[@]} -gt 0 ]]; then
+    warn "not installing packages that start network services; their tests will be skipped"
+    warn "to install them anyway: sudo apt-get install --no-install-recommends ${services[*]}"
+  fi
   if [[ ${#packages[@]} -eq 0 ]]; then return; fi
 
   say "missing: $(printf '%s; ' "${missing[@]}" | sed 's/; $//')"

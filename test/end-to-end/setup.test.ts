@@ -1,6 +1,7 @@
 /** `./setup.sh` as somebody runs it whose own Node is older than the one that swimbench brings. */
 import assert from 'node:assert/strict'
-import { copyFile, mkdir, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
 import { afterEach, beforeEach, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
@@ -10,6 +11,13 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const SETUP = fileURLToPath(new URL('../../setup.sh', import.meta.url))
 /** What it would otherwise install. */
 const TOOLS = ['strace', 'perf', 'bpftrace']
+/** A machine with systemd that lacks four test programs. */
+const WORKSTATION = `
+command() { case $2 in serf | promtool | munge | tcsh) return 1 ;; *) builtin command "$@" ;; esac; }
+systemctl() { echo running; }
+id() { echo 0; }
+`
+const APT_GET = '#!/bin/sh\necho "$@" >>apt.log\n'
 
 /** A project that wants a Node that nobody has, and whose build says that it was there. */
 async function project(folder: string, dependencies: Readonly<Record<string, string>> = {}) {
@@ -25,6 +33,8 @@ async function project(folder: string, dependencies: Readonly<Record<string, str
     copyFile(SETUP, at('setup.sh')),
     writeFile(at('package.json'), JSON.stringify({ ...manifest, scripts, dependencies })),
     writeFile(at('package-lock.json'), JSON.stringify(lock)),
+    writeFile(at('workstation.sh'), WORKSTATION),
+    writeFile(at('bin', 'apt-get'), APT_GET, { mode: 0o755 }),
     ...['agent', 'harness', 'analysis', 'packaging'].map((source) => mkdir(at(source))),
     ...TOOLS.map((tool) => writeFile(at('bin', tool), '#!/bin/sh\n', { mode: 0o755 })),
   ])
@@ -33,9 +43,13 @@ async function project(folder: string, dependencies: Readonly<Record<string, str
   const environment = {
     PATH: [at('bin'), ...path].join(delimiter),
     npm_config_cache: at('npm cache'),
+    BASH_ENV: at('workstation.sh'),
+    CI: '',
   }
   return {
-    setup: () => runCommand('bash', [at('setup.sh')], { environment }),
+    at,
+    npm: (...args: string[]) => runCommand('npm', args, { environment, cwd: folder }),
+    setup: (...args: string[]) => runCommand('bash', [at('setup.sh'), ...args], { environment }),
     npx: () => runCommand('npx', ['swimbench'], { environment, cwd: folder }),
   }
 }
@@ -53,6 +67,30 @@ describe('setup.sh', () => {
     assert.equal(exit.code, 0, stderr)
     assert.match(stdout, /^built$/m)
     assert.doesNotMatch(stdout + stderr, /EBADENGINE|warn/)
+  })
+
+  test('installs test packages only with --tests, and none that starts a service', async () => {
+    const { at, npm, setup } = await project(folder.path)
+    const names = ['clinic', 'knip']
+    for (const name of names) {
+      await mkdir(at(name))
+      await writeFile(at(name, 'package.json'), JSON.stringify({ name, version: '1.0.0' }))
+      await runCommand('tar', ['czf', `${name}.tgz`, name], { cwd: at() })
+    }
+    await npm('install', '--save-dev', '--no-audit', ...names.map((name) => at(`${name}.tgz`)))
+    for (const file of [at('package.json'), at('package-lock.json')]) {
+      await writeFile(file, (await readFile(file, 'utf8')).replaceAll('file:', `file:${at()}/`))
+    }
+    const installedBy = async (...args: string[]) => {
+      const { exit, stderr } = await setup(...args)
+      assert.equal(exit.code, 0, stderr)
+      return names.filter((name) => existsSync(at('node_modules', name)))
+    }
+    assert.deepEqual(await installedBy(), ['clinic'])
+    assert.deepEqual(await installedBy('--tests'), names)
+    assert.deepEqual(await installedBy(), names)
+    const installs = await readFile(at('apt.log'), 'utf8')
+    assert.deepEqual(installs.match(/serf|prometheus|munge|tcsh/g), ['tcsh'])
   })
 
   test('shows what npm could not do', async () => {
