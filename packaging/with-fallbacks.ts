@@ -9,6 +9,7 @@ const FALLBACKS = 'dist/packaging/fallbacks'
 
 const STATIC_METHOD = /\b(?:(?:Map|Object)\.groupBy|Promise\.withResolvers|RegExp\.escape)(?=\()/g
 const STACK = /(?<=\bnew )(?:Async)?DisposableStack\b/g
+const WEB_SOCKET = /(?<=\bnew )WebSocket\b/g
 const BUILTIN_IMPORT = /^import \{([^}]*)\} from ['"]node:[\w/]+['"];/gm
 /** The fallback module for each named import from Node. */
 const NODE_EXPORTS: ReadonlyMap<string, string> = new Map([
@@ -29,6 +30,7 @@ export function withFallbacks(code: string, path: string): string {
   const body = code
     .replace(STATIC_METHOD, (name) => use(name.replace('.', '_'), 'static-methods'))
     .replace(STACK, (name) => use(name, 'disposable-stack'))
+    .replace(WEB_SOCKET, (name) => use(name, 'web-socket'))
     .replace(BUILTIN_IMPORT, (statement, list: string) => {
       const kept: string[] = []
       for (const name of list.split(',')) {

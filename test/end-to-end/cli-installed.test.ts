@@ -83,6 +83,11 @@ describe('the installed package', () => {
     })
   }
 
+  test('profiles an agent through the inspector on Node 20', async () => {
+    await shell(`${SWIMBENCH} flamegraph -d 1s --nodes 2 --no-control --out flame`, undefined, 20)
+    assert.equal(globSync(at('project/flame/**/profile.speedscope.json')).length, 1)
+  })
+
   test('passes the node:test example of its documentation', async () => {
     const guide = readFileSync(at('project/node_modules/swimbench/docs/library.md'), 'utf8')
     writeFileSync(at('project/gossip.test.mjs'), /```js\n(.*?)```/s.exec(guide)?.[1] ?? '')
