@@ -18,6 +18,25 @@ const FREE_PORT_ATTEMPTS = 10_000
 export const USUAL_BASE_PORT = 9000
 
 /**
+ * Ports are checked some time before members bind them, so simultaneous clusters would all find the default range
+ * free. The UDP port just below the range is a lock: its holder gets the range, and the others get `basePort` 0.
+ * An explicit `basePort` is returned unchanged.
+ */
+export async function reserveDefaultPorts(
+  basePort: number | undefined,
+  lockPort = USUAL_BASE_PORT - 1,
+): Promise<Disposable & { readonly basePort: number | undefined }> {
+  if (basePort !== undefined) return { basePort, [Symbol.dispose]() {} }
+  const lock = createSocket('udp4').unref()
+  const isHeld = once(lock, 'listening').then(
+    () => true,
+    () => false,
+  )
+  lock.bind({ address: '127.0.0.1', port: lockPort, exclusive: true })
+  return { basePort: (await isHeld) ? undefined : 0, [Symbol.dispose]: () => lock.close() }
+}
+
+/**
  * Returns `count` free ports from `basePort` on, or any free ones when that is 0. Where it is undefined those
  * from 9000 on, or any when one of them is taken.
  */

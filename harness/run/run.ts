@@ -16,6 +16,7 @@ import { staySmall } from '../machine/collect-garbage.ts'
 import { readCommit } from '../machine/commit.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
+import { reserveDefaultPorts } from '../machine/ports.ts'
 import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import type { SeenPacket } from '../network/packet-reader.ts'
 import { VirtualNetwork } from '../network/virtual-network.ts'
@@ -158,9 +159,10 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
     ? await (hosts?.openNetwork(networkOptions) ?? VirtualNetwork.open(networkOptions))
     : undefined
   const memberPort = options.basePort || undefined
+  using ports = await reserveDefaultPorts(scenario.world === 'local' ? options.basePort : 0)
   const place =
     hosts?.place(memberPort) ??
-    (network === undefined ? loopback(options.basePort) : virtualHosts(network, memberPort))
+    (network === undefined ? loopback(ports.basePort) : virtualHosts(network, memberPort))
   const environment = {
     ...(hosts && settingsOfTelemetry(process.env)),
     ...(receiver && options.spans && receiver.environment(await place.reach(receiver.port))),

@@ -3,6 +3,7 @@
 import type { ClusterOptions } from '../../cluster/cluster-options.ts'
 import { makeKeyFile } from '../../cluster/key-file.ts'
 import { ProcessCluster } from '../../cluster/process-cluster.ts'
+import { reserveDefaultPorts } from '../../machine/ports.ts'
 import { ClusterPrompt } from './cluster-prompt.ts'
 
 /** After this the prompt comes anyhow: a cluster that does not meet is worth looking at. */
@@ -19,7 +20,8 @@ export async function runClusterPrompt(
   output.write(`Starting ${options.nodes} agents.\n`)
   await using key = await makeKeyFile()
   const agents = { agentsPerProcess: 1, spans: false, environment: {} }
-  const everything = { ...options, ...agents, keyFile: key.path }
+  using ports = await reserveDefaultPorts(options.basePort)
+  const everything = { ...options, ...agents, basePort: ports.basePort, keyFile: key.path }
   await using cluster = await ProcessCluster.start(everything, {
     line() {},
     event() {},

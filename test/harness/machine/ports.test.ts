@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { test } from 'node:test'
 import { UserError } from '../../../harness/machine/errors.ts'
-import { takePorts } from '../../../harness/machine/ports.ts'
+import { reserveDefaultPorts, takePorts } from '../../../harness/machine/ports.ts'
 
 const HOST = '127.0.0.1'
 
@@ -33,6 +33,20 @@ test('where nobody named a port, another is taken when the usual one is', async 
   const [other] = await takePorts(HOST, undefined, 1)
   assert.notEqual(other, usual)
   server.close()
+})
+
+test('one of several simultaneous clusters gets the default ports, until it ends', async () => {
+  const [lockPort] = await takePorts(HOST, 0, 1)
+  const reservations = await Promise.all(
+    [7000, undefined, undefined].map((basePort) => reserveDefaultPorts(basePort, lockPort)),
+  )
+  for (const reservation of reservations) reservation[Symbol.dispose]()
+  assert.deepEqual(
+    reservations.map(({ basePort }) => basePort),
+    [7000, undefined, 0],
+  )
+  using next = await reserveDefaultPorts(undefined, lockPort)
+  assert.equal(next.basePort, undefined)
 })
 
 test('a port taken for UDP is an error that names its owner and a way out', async () => {
