@@ -29,6 +29,8 @@ export async function explain(options: ExplainOptions = {}): Promise<ExplainResu
   const { inputs, keyFile, out = '.', signal, onProgress, ...others } = options
   const [unknown] = Object.keys(others)
   if (unknown !== undefined) throw unknownOption(unknown, OPTIONS)
+  // A glob that matched nothing must not fall back to the latest run.
+  if (inputs?.length === 0) throw invalidOption('inputs', 'at least one path', inputs)
   for (const [name, path = ''] of Object.entries({ keyFile, out })) {
     if (typeof path !== 'string') throw invalidOption(name, 'a path', path)
   }

@@ -14,3 +14,7 @@ test('the library explains logs with the result of --json', async () => {
 test('the library refuses to explain stdin, which belongs to the host program', async () => {
   await assert.rejects(explain({ inputs: '-' }), { exitCode: 2 })
 })
+
+test('an empty list of inputs is refused instead of selecting the latest run', async () => {
+  await assert.rejects(explain({ inputs: [] }), { exitCode: 2, message: /^inputs / })
+})
