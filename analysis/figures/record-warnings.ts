@@ -152,7 +152,7 @@ function timedOut({ probes, faults }: Unwarned): Warning[] {
   return when(
     lost > 0 && faults.length === 0,
     'probes-timed-out',
-    `${plural(lost, 'probe')} of members that were up timed out (${formatPercent(lost / sent)})`,
+    `${plural(lost, 'probe')} of running members timed out (${formatPercent(lost / sent)})`,
     'They have no RTT, so the percentiles cover answered probes only.',
   )
 }

@@ -23,7 +23,7 @@ const AGAIN_AFTER_MS = 700
 
 describe('Ctrl-C', () => {
   for (const [phase, isMeasured] of [
-    ['bare rtt', false],
+    ['baseline RTT', false],
     ['starting', false],
     ['warming up', false],
     ['measuring', true],
@@ -33,7 +33,7 @@ describe('Ctrl-C', () => {
     test(`while it is ${phase} ends it in order`, async () => {
       await using base = await temporaryFolder()
       let isSent = false
-      const run = phase === 'bare rtt' ? RUN : PLAIN_RUN
+      const run = phase === 'baseline RTT' ? RUN : PLAIN_RUN
       const { code, stderr } = await cli([...run, '--duration', '1s', '--out', base.path], {
         onOutput({ stderr: soFar }, kill) {
           if (isSent || !soFar.includes(phase)) return

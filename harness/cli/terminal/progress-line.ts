@@ -12,7 +12,7 @@ export function progressLine(
   paint: Paint,
   columns = Number.POSITIVE_INFINITY,
 ): string {
-  const phase = progress.phase.replace('-', ' ')
+  const phase = progress.phase === 'bare-rtt' ? 'baseline RTT' : progress.phase.replace('-', ' ')
   const parts = [
     paint('bold', truncate(phase, columns)),
     times(progress),

@@ -72,7 +72,7 @@ export async function resolveRun(argument: string, resultsDir: string): Promise<
   })
   if (!isRun(folder)) {
     const runs = await recordedFolders(folder, (one) => existsSync(join(one, RUN_FILE)))
-    throw new UserError(`${argument} is not a run directory; runs inside it: ${runs.length}`, {
+    throw new UserError(`${argument} is not the directory of a single run`, {
       suggestion:
         runs.length === 0 ? 'See `swimbench report`.' : `Name one: ${join(folder, runs[0] ?? '')}`,
       exitCode: 2,
