@@ -104,6 +104,7 @@ export class AccountedProcessor implements SpanProcessor {
   }
 
   shutdown(): Promise<void> {
-    return this.#inner.shutdown()
+    // The ledger has counted the failure. A rejection would stop the SDK from waiting for the last metrics.
+    return this.#inner.shutdown().catch(() => {})
   }
 }
