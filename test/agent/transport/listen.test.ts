@@ -13,7 +13,7 @@ for (const kind of KINDS) {
       const other = createSocket('udp4').bind(0, '127.0.0.1')
       t.after(() => other.close())
       await once(other, 'listening')
-      await refusedAs(kind, 'port-taken', /UDP port \d+ .*taken/, other.address().port)
+      await refusedAs(kind, 'port-taken', /UDP port \d+ .*in use/, other.address().port)
     })
 
     test('that is taken for streams is named in the error, and the datagram port is given back', async (t) => {
@@ -21,7 +21,7 @@ for (const kind of KINDS) {
       t.after(() => other.close())
       await once(other, 'listening')
       const { port } = other.address() as AddressInfo
-      await refusedAs(kind, 'port-taken', /TCP port \d+ .*taken/, port)
+      await refusedAs(kind, 'port-taken', /TCP port \d+ .*in use/, port)
       const again = createSocket('udp4').bind(port, '127.0.0.1')
       t.after(() => again.close())
       await once(again, 'listening')

@@ -137,7 +137,7 @@ describe('the receiver', () => {
       415,
       /content encoding br/,
     ],
-    ['other paths', '/v1/logs', '{}', JSON_TYPE, 404, /\/v1\/traces and \/v1\/metrics/],
+    ['other paths', '/v1/logs', '{}', JSON_TYPE, 404, /\/v1\/traces or \/v1\/metrics/],
     ['too much', '/v1/traces', 'x'.repeat(33 * 1024 * 1024), JSON_TYPE, 413, /bytes/],
   ]
   for (const [what, path, body, headers, status, message] of refused) {
