@@ -10,7 +10,8 @@ function flagFor(isFitting: (share: number) => boolean) {
   return Flags.custom<number>({
     helpValue: '<share>',
     async parse(input) {
-      const [, amount, percent] = /^(\d+\.?\d*|\.\d+)\s*(%?)$/.exec(input.trim()) ?? []
+      const [, amount, percent] =
+        /^((?:\d+\.?\d*|\.\d+)(?:e-\d+)?)\s*(%?)$/.exec(input.trim()) ?? []
       const share = Number(amount) / (percent === '%' ? 100 : 1)
       if (isFitting(share)) return share
       throw new Errors.CLIError(
