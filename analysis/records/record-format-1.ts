@@ -87,8 +87,8 @@ function relayedWarnings(count: number) {
   return [
     {
       code: 'relayed-among-rtts',
-      message: `${count} of the round trips are acks that came through relays: swimbench did not tell them apart yet`,
-      advice: 'They lengthen the highest percentiles; a new run has them by themselves.',
+      message: `${count} of the RTT samples are indirect acks, which record format 1 did not separate`,
+      advice: 'They raise the highest percentiles. A new run counts them separately.',
     },
   ]
 }

@@ -180,7 +180,7 @@ export class Switch {
     this.#counts.bytes += ring.sizeBytes
     if (to === undefined) {
       this.#counts.unreachable++
-      this.#log?.add(from.logInterface, ring, 'nobody has this address', sentMs, nowMs)
+      this.#log?.add(from.logInterface, ring, 'no such host', sentMs, nowMs)
       return
     }
     let link = from.links[to.number]

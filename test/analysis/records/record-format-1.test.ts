@@ -85,7 +85,7 @@ describe('a record of format 1', () => {
   test('says when answers of relays are among its round trips', () => {
     assert.equal(record.relayed, null)
     const mixed = read({ probes: { ...old.probes, ackedIndirect: 7 } })
-    assert.match(mixed.warnings.at(-1)?.message ?? '', /^7 of the round trips .* relays/)
+    assert.match(mixed.warnings.at(-1)?.message ?? '', /^7 of .* indirect acks/)
   })
 
   test('keeps its thresholds, under the metrics’ names of today', () => {
