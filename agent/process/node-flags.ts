@@ -9,14 +9,17 @@ const SMALL_FOOTPRINT = [
   '--max-semi-space-size=1',
   // Each compiler thread keeps its own malloc arena.
   '--v8-pool-size=1',
-  // Only the interpreter and the optimizing compiler, without the code of the two tiers between them.
-  '--no-sparkplug',
-  '--no-maglev',
   // Avoids a second mapping of V8's built-in code.
   '--no-short-builtin-calls',
   // The snapshot holds compiled code for all of Node's modules. Starting without it takes more CPU time.
   '--no-node-snapshot',
 ]
+/**
+ * Maglev alone optimizes the probe path within the warm-up, and compiling synchronously keeps only one job in memory.
+ * Without Maglev, RTT is a fifth higher. Earlier versions of Node do not enable it.
+ */
+const MAGLEV_ONLY = ['--no-sparkplug', '--no-turbofan', '--no-concurrent-recompilation']
+const MAGLEV_NODE_MIN = 24
 /** At high probe rates those flags cost too much CPU time. */
 const SMALL_FOOTPRINT_INTERVAL_MS_MIN = 500
 
@@ -26,7 +29,13 @@ const SMALL_FOOTPRINT_INTERVAL_MS_MIN = 500
  */
 const MANY_AGENTS = ['--max-semi-space-size=8']
 
-export function agentNodeFlags(agents: number, probeIntervalMs: number): readonly string[] {
+export function agentNodeFlags(
+  agents: number,
+  probeIntervalMs: number,
+  nodeVersion: string,
+): readonly string[] {
   if (agents > 1) return MANY_AGENTS
-  return probeIntervalMs >= SMALL_FOOTPRINT_INTERVAL_MS_MIN ? SMALL_FOOTPRINT : []
+  if (probeIntervalMs < SMALL_FOOTPRINT_INTERVAL_MS_MIN) return []
+  const hasMaglev = Number.parseInt(nodeVersion, 10) >= MAGLEV_NODE_MIN
+  return [...SMALL_FOOTPRINT, ...(hasMaglev ? MAGLEV_ONLY : [])]
 }

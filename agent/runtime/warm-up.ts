@@ -8,8 +8,10 @@
  * again.
  * To check: put `return` first in `warmUp`, then `swimbench compare HEAD --probe-interval 1s`.
  */
+
 import { randomUUID } from 'node:crypto'
 import type { ProtocolConfig } from '../protocol/config.ts'
+import { loadLibc } from '../transport/linux/libc.ts'
 import { BindError } from '../transport/transport.ts'
 import { AgentGroup, type GroupOptions } from './agent-group.ts'
 import type { Driver } from './driver.ts'
@@ -59,6 +61,9 @@ export async function warmUp(options: GroupOptions, driver: Driver): Promise<voi
     // This machine has no 127.0.0.1, or no free port there: the agents start without a warm-up.
     if (!(error instanceof BindError)) throw error
   }
+  // glibc would keep the compiler's working memory for the life of the process.
+  const loaded = loadLibc()
+  if (loaded.ok) loaded.libc.mallocTrim?.(0)
 }
 
 async function probeForAWhile(

@@ -45,6 +45,8 @@ export type Libc = {
   /** For system calls that libc has no function for. */
   syscall(number: number, thread: number, structure: Pointer, flags: number): number
   errno(): number
+  /** Returns freed heap memory to the kernel. Undefined in musl, which does so by itself. */
+  readonly mallocTrim: ((padBytes: number) => number) | undefined
 }
 
 export type LoadedLibc =
@@ -107,6 +109,7 @@ function functionsOf(koffi: Koffi): Libc {
     prctl: c.func('int prctl(int, ulong)'),
     syscall: c.func('long syscall(long, int, uintptr_t, uint)'),
     errno: () => koffi.errno(),
+    mallocTrim: optional(c, 'int malloc_trim(size_t)'),
   }
 }
 
@@ -115,13 +118,20 @@ const SIGNAL_SET_BYTES = 8
 
 /** musl and glibc before 2.35 have no wrapper for this system call, so there it is made by number. */
 export function epollPwait2Of(library: Library): Libc['epollPwait2'] {
+  const wrapper = optional(library, 'int epoll_pwait2(int, uintptr_t, int, uintptr_t, uintptr_t)')
+  if (wrapper !== undefined) return wrapper
+  const syscall = library.func(
+    'long syscall(long, long, uintptr_t, long, uintptr_t, uintptr_t, long)',
+  )
+  return (epoll, events, count, timeout, signals) =>
+    syscall(SYS_EPOLL_PWAIT2, epoll, events, count, timeout, signals, SIGNAL_SET_BYTES)
+}
+
+/** Undefined if this libc lacks the function. */
+function optional(library: Library, prototype: string): ReturnType<Library['func']> | undefined {
   try {
-    return library.func('int epoll_pwait2(int, uintptr_t, int, uintptr_t, uintptr_t)')
+    return library.func(prototype)
   } catch {
-    const syscall = library.func(
-      'long syscall(long, long, uintptr_t, long, uintptr_t, uintptr_t, long)',
-    )
-    return (epoll, events, count, timeout, signals) =>
-      syscall(SYS_EPOLL_PWAIT2, epoll, events, count, timeout, signals, SIGNAL_SET_BYTES)
+    return undefined
   }
 }

@@ -31,7 +31,11 @@ export function ownAgent(
     settings: ALL_SETTINGS,
     decoder: () => swimbenchDecoder,
     start(member) {
-      const nodeFlags = agentNodeFlags(member.addresses.length, member.protocol.probeIntervalMs)
+      const nodeFlags = agentNodeFlags(
+        member.addresses.length,
+        member.protocol.probeIntervalMs,
+        process.versions.node,
+      )
       const { args, ...rest } =
         typeof build === 'object'
           ? build
