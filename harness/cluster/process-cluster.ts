@@ -23,6 +23,7 @@ export type AgentFailure = {
   readonly message: string
 }
 
+const START_TOGETHER_MAX = 4
 /** On an idle core an agent is ready in half a second. */
 const READY_DEADLINE_MS = 30_000
 /** Agents of one process join one after the other: on few cores the last of many waits for long. */
@@ -240,10 +241,14 @@ export class ProcessCluster implements Cluster {
       await started.ready(READY_DEADLINE_MS)
       if (group.length > 1) await this.#untilJoined(started)
     }
+    // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
+    if (this.#options.program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
+      await inParallel(groups.splice(0), START_TOGETHER_MAX, start)
+    }
     // The seed comes first, so that the others find somebody to join through; then as many start at a time
     // as the place has room for. Processes with many agents start one after the other: hundreds of agents that
     // join at once would leave no core for answering them.
-    await start(groups.shift() ?? [])
+    await inParallel(groups.splice(0, 1), 1, start)
     await inParallel(groups, size > 1 ? 1 : this.#place.startsAtOnce, start)
     const order = new Map(addresses.map((address, index) => [address, index]))
     const place = ([address]: [string, Slot]) => order.get(address) ?? 0
