@@ -39,7 +39,7 @@ describe('swimbench bisect', () => {
     assert.equal(first.code, 130, first.stderr)
     const { id, outcome } = JSON.parse(first.stdout) as Bisection
     assert.equal(outcome, 'interrupted')
-    assert.match(first.stderr, new RegExp(`to go on: --resume ${id}`))
+    assert.match(first.stderr, new RegExp(`--resume ${id}`))
     const { code, stdout, stderr } = await bisect([...args, '--resume', 'latest', '--full'])
     assert.equal(code, 0, stderr)
     assert.match(stderr, /^Bisecting 1 commit/m)

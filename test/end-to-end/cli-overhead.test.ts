@@ -16,7 +16,7 @@ describe('swimbench overhead', () => {
       /^Instrumentation overhead\n2 agents · a probe every 50 ms · 1 round of 500 ms/,
     )
     assert.match(stdout, /^RTT p50\n +typical +× spans off/m)
-    assert.match(stdout, /^ {2}spans on +[\d.]+ [µm]s +[\d.]+ +too few rounds$/m)
+    assert.match(stdout, /^ {2}spans on +[\d.]+ [µm]s +[\d.]+ +too few runs$/m)
     assert.match(stdout, /at\s+least\s+3/)
     assert.match(stderr, /^2 runs, about \d+(?:\.\d+)? s; seed 5\n/)
     assert.match(stderr, /^round 1 of 1, spans \w+: RTT p50 [\d.]+ [µm]s; about .* left$/m)

@@ -41,8 +41,8 @@ test('a click that spans an update counts, and closing what it opened scrolls no
   await matrix.waitFor()
   await page.evaluate(`scrollTo({ top: ${SCROLLED_PX}, behavior: 'instant' })`)
   const { x = 0, y = 0, width = 0, height = 0 } = (await matrix.boundingBox()) ?? {}
-  // The last column, and the second row.
-  await page.mouse.move(x + width - 12, y + height - 536)
+  // The last column, in a row near the top.
+  await page.mouse.move(x + width - 12, y + height - 480)
   await page.mouse.down()
   await page.waitForTimeout(2 * UPDATE_MS)
   await page.mouse.up()
