@@ -1,4 +1,4 @@
-/** What README shows is what happens: its first command is run again, its other commands exist. */
+/** The README's samples match what the commands print. */
 import assert from 'node:assert/strict'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -15,7 +15,7 @@ describe('README', () => {
   test('shows the output that its first command has', async () => {
     await using folder = await temporaryFolder()
     const [, shown = ''] = /```text\n([\s\S]*?)```/.exec(README) ?? []
-    const [, command = ''] = /npx swimbench (run [^\n]*)/.exec(README) ?? []
+    const [, command = ''] = /npx swimbench (run [^\n#]*\w)/.exec(README) ?? []
     // Free ports and a folder of its own: the machine that tests may have others running.
     const args = [...command.split(' '), '--base-port', '0', '--out', folder.path]
     const { code, stdout, stderr } = await cli(args, { environment: { COLUMNS: '80' } })
@@ -23,15 +23,12 @@ describe('README', () => {
     assert.deepEqual(shapeOf(stdout), shapeOf(shown))
   })
 
-  test('shows what explain says of the logs that lie here', async () => {
-    const shown = [...README.matchAll(/```text\n([\s\S]*?)```/g)].map(([, text = '']) => text)
-    const block = shown.find((text) => text.includes('accusations among')) ?? ''
-    const logs = fileURLToPath(new URL('test/fixtures/flapping/', ROOT))
-    const files = (await readdir(logs)).filter((name) => name.endsWith('.log'))
-    const { stdout } = await cli(['explain', ...files.map((name) => join(logs, name))], {
-      environment: { COLUMNS: '120' },
-    })
-    assert.ok(stdout.startsWith(block.trimEnd()), stdout)
+  test('shows the diagnosis of the sample logs', async () => {
+    const [, shown] = [...README.matchAll(/```text\n([\s\S]*?)```/g)][1]
+    const cwd = fileURLToPath(new URL('test/fixtures/udp-blocked/', ROOT))
+    const files = (await readdir(cwd)).filter((name) => name.endsWith('.gz'))
+    const { stdout } = await cli(['explain', ...files], { cwd, environment: { COLUMNS: '100' } })
+    assert.equal(stdout.slice(0, shown.length), shown)
   })
 
   test('shows a scenario that can be run', async () => {
