@@ -40,6 +40,7 @@ section{background:var(--background);border:1px solid var(--grid);border-radius:
 .numbers dd{margin:0;font-variant-numeric:tabular-nums}
 .numbers .value{font-size:1.5rem;line-height:1.25;font-weight:600;letter-spacing:-.015em;white-space:nowrap}
 .numbers .note{font-size:.78rem;color:var(--muted);line-height:1.35}
+.numbers .flag{white-space:nowrap}
 .numbers .alarming .value{color:var(--attention)}
 .warnings{background:var(--attention-tint);border-color:color-mix(in srgb,var(--attention) 35%,transparent)}
 .warnings ul{margin:0;padding:0;list-style:none;display:grid;gap:.7rem}

@@ -50,10 +50,7 @@ const viewsCsv = (changes: readonly ViewChange[]) =>
 
 for (const tool of ['strace', 'perf-trace', 'bpftrace']) {
   test(`${tool} output reads the same in every encoding and with trailing spaces`, async () => {
-    const text = await readFile(
-      new URL(`../fixtures/samples/${tool}.txt`, import.meta.url),
-      'utf8',
-    )
+    const text = await readFile(new URL(`../fixtures/samples/${tool}.txt`, import.meta.url), 'utf8')
     const clean = await readTrace(text)
     assert.ok(clean.calls > 0)
     for (const form of [...savedForms(text), text.replaceAll('\n', ' \t\n')])

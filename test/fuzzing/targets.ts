@@ -2,8 +2,8 @@
 import type { Target } from './target.ts'
 import { agentLine, datagram, memberlist, otlp, state } from './targets/agents.ts'
 import { bpftrace, perfTrace, strace } from './targets/captures.ts'
-import { memberlistStream, packetPipeline } from './targets/packets.ts'
 import { log } from './targets/logs.ts'
+import { memberlistStream, packetPipeline } from './targets/packets.ts'
 import { cpuProfile, folded, perfScript, perfStat, profLog } from './targets/profiles.ts'
 import {
   bisection,

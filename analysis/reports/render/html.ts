@@ -90,7 +90,7 @@ function blockHtml(block: Block): Html {
 }
 
 function numberHtml({ label, value, note, alarming }: HeadlineNumber): Html {
-  return html`<div${alarming ? html` class="alarming"` : undefined}><dt>${label}</dt><dd><div class="value">${value}</div><div class="note">${unbroken(note)}</div></dd></div>`
+  return html`<div${alarming ? html` class="alarming"` : undefined}><dt>${label}</dt><dd><div class="value">${value}</div><div class="note">${noteHtml(note)}</div></dd></div>`
 }
 
 function factsHtml(facts: readonly Fact[]): Html {
@@ -98,4 +98,13 @@ function factsHtml(facts: readonly Fact[]): Html {
   const length = facts.reduce((sum, [, text]) => sum + text.length, 0)
   const classes = length > 50 * facts.length ? 'facts sentences' : 'facts'
   return html`<dl class="${classes}">${facts.map(([name, text]) => html`<div><dt>${name}</dt><dd>${unbroken(text)}</dd></div>`)}</dl>`
+}
+
+/** Browsers would break a flag after its dashes. */
+function noteHtml(note: string): Html[] {
+  return unbroken(note)
+    .split(/(--[a-z-]+)/)
+    .map((piece, index) =>
+      index % 2 === 1 ? html`<span class="flag">${piece}</span>` : html`${piece}`,
+    )
 }
