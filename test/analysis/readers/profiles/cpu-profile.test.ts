@@ -114,7 +114,7 @@ describe('a CPU profile of V8', () => {
   test('of our own code shows its functions and layers by name', async () => {
     const profile = parseCpuProfile(await sampledCluster(), { thread: 'test' })
     // V8 itself gives a sample an older time now and then.
-    const problems = profile.problems.filter(({ what }) => !/older than/.test(what))
+    const problems = profile.problems.filter(({ what }) => !/out of time order/.test(what))
     assert.deepEqual(problems, [])
     const { functions, layers, busySamples } = summarizeProfile(profile)
     assert.ok(busySamples > 50, `${busySamples} samples`)

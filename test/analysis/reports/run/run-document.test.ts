@@ -93,7 +93,7 @@ describe('the document of a run', () => {
     const rtt = { ...record.rtt, segments: null }
     const old = runDocument({ ...record, rtt, slowest, bareRtt: null, runtime: null }, run)
     assert.ok(!partIds(old).includes('where-it-goes'))
-    assert.doesNotMatch(JSON.stringify(old), /cannot be split|Baseline|garbage/)
+    assert.doesNotMatch(JSON.stringify(old), /be split|Baseline|garbage/)
   })
 
   test('leaves out what an implementation does not tell, or says that it is not known', () => {
