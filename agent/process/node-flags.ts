@@ -1,4 +1,4 @@
-/** Node options for an agent process. V8 reads them at start-up, so whoever starts the process must pass them. */
+/** Node options for an agent process. V8 reads them at start-up, so the parent process must pass them. */
 
 /**
  * An agent that probes about once a second allocates little, and its hot path is optimized during the warm-up.

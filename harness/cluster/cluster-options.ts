@@ -9,7 +9,7 @@ import type { Place } from './place.ts'
 export type ClusterOptions = {
   /** Agents only understand members of a cluster with the same name. */
   readonly name?: string
-  /** Whoever can read it may take part; without one, whoever reaches the agents (see `key-file.ts`). */
+  /** The cluster key file (see `key-file.ts`). Without one, any peer that reaches the agents can join. */
   readonly keyFile?: string | undefined
   readonly nodes: number
   readonly agentsPerProcess: number

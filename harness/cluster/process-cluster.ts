@@ -243,13 +243,13 @@ export class ProcessCluster implements Cluster {
     }
     // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
     if (this.#options.program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
-      await inParallel(groups.splice(0), START_TOGETHER_MAX, start)
+      await inParallel(groups, START_TOGETHER_MAX, start)
+    } else {
+      // The seed starts first, so that the others can join it. Processes with many agents start one at a time:
+      // hundreds of simultaneous joins would leave no core to answer them.
+      await start(groups.shift() ?? [])
+      await inParallel(groups, size > 1 ? 1 : this.#place.startsAtOnce, start)
     }
-    // The seed comes first, so that the others find somebody to join through; then as many start at a time
-    // as the place has room for. Processes with many agents start one after the other: hundreds of agents that
-    // join at once would leave no core for answering them.
-    await inParallel(groups.splice(0, 1), 1, start)
-    await inParallel(groups, size > 1 ? 1 : this.#place.startsAtOnce, start)
     const order = new Map(addresses.map((address, index) => [address, index]))
     const place = ([address]: [string, Slot]) => order.get(address) ?? 0
     this.#slots = new Map([...this.#slots].sort((a, b) => place(a) - place(b)))
