@@ -48,6 +48,7 @@ const running = Array.from({ length: processes }, (_, index) =>
         // Collecting garbage takes a tenth of the time otherwise.
         '--max-semi-space-size=64',
         '--import=./test/support/stay-alive.ts',
+        '--import=./test/support/seed-properties.ts',
         '--test',
         '--test-isolation=none',
         `--test-timeout=${TEST_MS_MAX}`,

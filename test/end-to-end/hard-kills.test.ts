@@ -3,7 +3,7 @@
  * and whom they watched goes on. For more of it: `KILLS=100 SEED=7 node --test test/end-to-end/hard-kills.test.ts`.
  */
 import assert from 'node:assert/strict'
-import { randomInt, randomUUID } from 'node:crypto'
+import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -15,7 +15,7 @@ import { processesWith } from '../support/processes-with.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const KILLS = Number(process.env['KILLS'] ?? 6)
-const SEED = Number(process.env['SEED'] ?? randomInt(2 ** 32))
+const SEED = Number(process.env['SEED'] ?? 1)
 /** On an idle machine every command has begun its work by then, and some are at their end. */
 const LIFE_MS_MAX = 5000
 /** Two seconds are promised, and as long again for a machine that is busy with other things. */

@@ -6,6 +6,7 @@ import fc from 'fast-check'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { StraceParser } from '../../../../analysis/readers/strace/strace-parser.ts'
 import type { LineCounts } from '../../../../analysis/readers/syscall.ts'
+import { Uncoloured } from '../../../../analysis/readers/uncoloured.ts'
 import { accounted, parseStrace } from '../../../support/parse-strace.ts'
 
 /** A line, what it has to count as, and what its calls are in short. */
@@ -278,7 +279,8 @@ describe('whatever the bytes,', () => {
         const bytes = Buffer.from(some.join('\n'), 'latin1')
         const whole = parseStrace(bytes)
         const breaks = bytes.filter((byte) => byte === 0x0a).length
-        const isOpen = bytes.length > 0 && bytes.at(-1) !== 0x0a
+        const lastLine = bytes.subarray(bytes.lastIndexOf(0x0a) + 1)
+        const isOpen = new Uncoloured().read(lastLine).length > 0
         assert.equal(whole.counts.lines, breaks + (isOpen ? 1 : 0))
         assert.equal(accounted(whole.counts), whole.counts.lines)
         assert.equal(whole.calls.length, whole.counts.calls)
@@ -286,6 +288,13 @@ describe('whatever the bytes,', () => {
       }),
       { numRuns: 300 },
     )
+  })
+
+  test('colour codes after the last line break are not a line', () => {
+    for (const end of ['\x1b', '\x1b[', '\x1b[0m']) {
+      assert.equal(parseStrace(end).counts.lines, 0)
+      assert.equal(parseStrace(`getpid() = 1\n${end}`).counts.lines, 1)
+    }
   })
 
   test('a line that opens much and closes nothing is read in the time of any other', () => {
