@@ -1,6 +1,6 @@
 /**
- * Runs one part of the tests: `node test/main.ts unit|process|end-to-end`. Its files share a few processes side by
- * side: in a process of its own, most would take longer to load than to run.
+ * Runs one part of the tests: `node test/main.ts unit|process|end-to-end`. Files run in batches that share a process,
+ * because most take longer to load than to run. Each worker takes the next batch when it is free.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -19,46 +19,55 @@ const UNIT = globSync([
 ])
 const END_TO_END = globSync(['test/end-to-end/**/*.test.ts', 'test/compatibility/built.test.ts'])
 
-/** What computes gets as many processes as a small machine has cores; what waits for others, one more. */
-const PARTS: Record<string, { files: string[]; processes: number }> = {
-  unit: { files: UNIT, processes: 2 },
+type Part = { files: string[]; workers: number; batches: number }
+
+/** CPU-bound tests get a worker for each core of a small machine; tests that mostly wait get one more. */
+const PARTS: Record<string, Part> = {
+  unit: { files: UNIT, workers: 2, batches: 2 },
   process: {
     files: globSync('test/**/*.test.ts', { exclude: [...UNIT, ...END_TO_END] }),
-    processes: 3,
+    workers: 3,
+    batches: 9,
   },
-  'end-to-end': { files: END_TO_END, processes: 3 },
+  'end-to-end': { files: END_TO_END, workers: 3, batches: END_TO_END.length },
 }
 
-/** Several times what the longest takes. One that waits for ever fails like this, and the others still run. */
+/** Several times the longest test. A test that hangs fails, and the others still run. */
 const TEST_MS_MAX = 300_000
+/** Slow files start first, so that the workers finish together. For the others, size stands in for duration. */
+const SLOW = /simulation\/|cli-installed|end-to-end\/(?:hosts|check)|compatibility\/built/
 
 const part = PARTS[process.argv[2] ?? '']
 if (part === undefined) throw new Error(`say which part: ${Object.keys(PARTS).join(', ')}`)
-const { processes } = part
-// Simulations take longest, and of others long files: like this, all processes end at about the same time.
-const weigh = (file: string) => statSync(file).size + (file.includes('simulation/') ? 2 ** 30 : 0)
+const weigh = (file: string) => statSync(file).size + (SLOW.test(file) ? 2 ** 30 : 0)
 const files = part.files.sort((one, other) => weigh(other) - weigh(one))
-
-const env = { NODE_COMPILE_CACHE: resolve('node_modules/.cache/compiled'), ...process.env }
-const running = Array.from({ length: processes }, (_, index) =>
-  once(
-    spawn(
-      process.execPath,
-      [
-        // Collecting garbage takes a tenth of the time otherwise.
-        '--max-semi-space-size=64',
-        '--import=./test/support/stay-alive.ts',
-        '--import=./test/support/seed-properties.ts',
-        '--test',
-        '--test-isolation=none',
-        `--test-timeout=${TEST_MS_MAX}`,
-        ...files.filter((_, place) => place % processes === index),
-      ],
-      { stdio: 'inherit', env },
-    ),
-    'exit',
-  ),
+const queue = Array.from({ length: part.batches }, (_, index) =>
+  files.filter((_, place) => place % part.batches === index),
 )
-// They hear Ctrl-C themselves, and end in order.
-process.on('SIGINT', () => {})
-for (const [exitCode] of await Promise.all(running)) if (exitCode !== 0) process.exitCode = 1
+const env = { NODE_COMPILE_CACHE: resolve('node_modules/.cache/compiled'), ...process.env }
+const NODE_FLAGS = [
+  // Collecting garbage takes a tenth of the time otherwise.
+  '--max-semi-space-size=64',
+  '--import=./test/support/stay-alive.ts',
+  '--import=./test/support/seed-properties.ts',
+  '--test',
+  '--test-isolation=none',
+  `--test-timeout=${TEST_MS_MAX}`,
+]
+
+let failedBatches = 0
+async function work(): Promise<void> {
+  for (let batch = queue.shift(); batch !== undefined; batch = queue.shift()) {
+    const child = spawn(process.execPath, [...NODE_FLAGS, ...batch], { stdio: 'inherit', env })
+    const [exitCode] = await once(child, 'exit')
+    if (exitCode !== 0) failedBatches += 1
+  }
+}
+
+// Running batches receive Ctrl-C themselves and clean up. Those not yet started count as failed.
+process.on('SIGINT', () => {
+  failedBatches += queue.splice(0).length
+})
+await Promise.all(Array.from({ length: part.workers }, work))
+console.log(`${part.batches - failedBatches} of ${part.batches} batches passed`)
+if (failedBatches > 0) process.exitCode = 1
