@@ -30,6 +30,7 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
     'browser',
     'reports',
     'charts',
+    'conformance',
     'diagnosis',
     'figures',
     'readers',
@@ -38,6 +39,7 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
   harness: [
     'library',
     'cli',
+    'check',
     'compare',
     'inspect',
     'run',
