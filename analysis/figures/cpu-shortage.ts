@@ -1,0 +1,52 @@
+/** Decides whether a run was short of CPU, by comparing the delays it suffered with its protocol's timeouts. */
+import type { CpuDelay, Delay } from '../records/cpu-delay.ts'
+import { formatDuration } from './format.ts'
+
+export type Timeouts = {
+  readonly probeTimeoutS: number
+  /** The shortest suspicion timeout; undefined if it is not known. */
+  readonly suspicionS: number | undefined
+}
+
+/** Counters are read once a second, so a smaller increase is more likely many short waits than one stall. */
+const STALL_S_MIN = 0.5
+
+const LABELS: Readonly<Record<Delay['source'], string>> = {
+  members: "a member's run-queue wait",
+  steal: 'CPU steal',
+  throttling: 'cgroup CPU throttling',
+  switch: "the virtual switch's forwarding delay",
+  harness: "swimbench's event-loop delay",
+}
+
+/**
+ * One stall matters if it can expire a probe or use up much of the time for a refutation. A lasting delay matters at
+ * half the probe timeout, because both the ping and the ack suffer it.
+ */
+export function judgeCpuDelay(delays: readonly Delay[], timeouts: Timeouts): CpuDelay {
+  const { probeTimeoutS, suspicionS = Number.POSITIVE_INFINITY } = timeouts
+  const limits = {
+    peakS: Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2)),
+    typicalS: probeTimeoutS / 2,
+  }
+  return { delays: [...delays], limits, isShort: excesses(delays, limits).length > 0 }
+}
+
+/** Why a run was short of CPU; undefined if it was not, or if its delays were not measured. */
+export function cpuShortage(record: {
+  readonly id: string
+  readonly cpuDelay?: CpuDelay | undefined
+}): string | undefined {
+  if (!record.cpuDelay?.isShort) return undefined
+  return excesses(record.cpuDelay.delays, record.cpuDelay.limits).join('; ')
+}
+
+function excesses(delays: readonly Delay[], limits: CpuDelay['limits']): string[] {
+  return delays.flatMap(({ source, peakS, typicalS }) => {
+    const describe = (verb: string, valueS: number, limitS: number) =>
+      `${LABELS[source]} ${verb} ${formatDuration(valueS)} (limit ${formatDuration(limitS)})`
+    if (peakS > limits.peakS) return describe('reached', peakS, limits.peakS)
+    if (typicalS === null || typicalS <= limits.typicalS) return []
+    return describe('was typically', typicalS, limits.typicalS)
+  })
+}

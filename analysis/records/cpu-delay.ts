@@ -1,0 +1,28 @@
+/** The scheduling delays that a run suffered, and whether they were long enough to affect its protocol. */
+import { z } from 'zod'
+
+/**
+ * `members`: run-queue wait of a member's thread. `steal`: time taken by the hypervisor. `throttling`: time lost to
+ * a cgroup CPU quota. `switch`: forwarding delay of the virtual switch. `harness`: event-loop delay of the process
+ * that injects faults and timestamps output.
+ */
+const source = z.enum(['members', 'steal', 'throttling', 'switch', 'harness'])
+
+const delay = z.object({
+  source,
+  /** The longest delay; for kernel counters, the largest increase between two readings. */
+  peakS: z.number(),
+  /** The usual delay of a probe; null where the source does not show it. */
+  typicalS: z.number().nullable(),
+})
+
+export const cpuDelay = z.object({
+  /** Sources that could not be measured are absent. */
+  delays: z.array(delay),
+  limits: z.object({ peakS: z.number(), typicalS: z.number() }),
+  /** Whether a delay exceeded its limit, so that the run was short of CPU. */
+  isShort: z.boolean(),
+})
+
+export type Delay = z.infer<typeof delay>
+export type CpuDelay = z.infer<typeof cpuDelay>
