@@ -1,0 +1,63 @@
+/** Folders in a cache that several processes share. Each appears complete or not at all. */
+import { existsSync } from 'node:fs'
+import { cp, mkdtemp, readdir, rename, stat } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import { writeFailure } from './capture.ts'
+import { makeFolder, removeFolder } from './write.ts'
+
+const UNFINISHED = '.unfinished-'
+/** Much longer than any build may take. */
+const ABANDONED_AFTER_MS = 24 * 60 * 60 * 1000
+
+type Fill = (folders: { readonly output: string; readonly scratch: string }) => Promise<void>
+
+const filling = new Map<string, Promise<void>>()
+
+/**
+ * Creates `path` from what `fill` puts in `output`, unless it exists. Callers in one process share the work.
+ * Processes take no lock, which a killed one would leave behind: the first to finish wins.
+ */
+export async function cachedFolder(path: string, fill: Fill): Promise<void> {
+  if (existsSync(path)) return
+  const done = filling.get(path) ?? create(path, fill).finally(() => filling.delete(path))
+  filling.set(path, done)
+  await done
+}
+
+/** Copies files, given by their relative paths, from one folder to another. */
+export async function copyFiles(from: string, to: string, files: readonly string[]): Promise<void> {
+  for (const file of files) {
+    await cp(join(from, file), join(to, file), { dereference: true }).catch((error: unknown) => {
+      throw writeFailure(join(to, file), error)
+    })
+  }
+}
+
+async function create(path: string, fill: Fill): Promise<void> {
+  const cache = dirname(path)
+  await makeFolder(cache)
+  await removeAbandoned(cache)
+  const unfinished = await mkdtemp(join(cache, UNFINISHED)).catch((error: unknown) => {
+    throw writeFailure(cache, error)
+  })
+  try {
+    const folders = { output: join(unfinished, 'output'), scratch: join(unfinished, 'scratch') }
+    await Promise.all(Object.values(folders).map(makeFolder))
+    await fill(folders)
+    await rename(folders.output, path).catch((error: unknown) => {
+      if (!existsSync(path)) throw writeFailure(path, error)
+    })
+  } finally {
+    await removeFolder(unfinished)
+  }
+}
+
+async function removeAbandoned(cache: string): Promise<void> {
+  for (const name of await readdir(cache)) {
+    if (!name.startsWith(UNFINISHED)) continue
+    const path = join(cache, name)
+    // Another process may be removing it too.
+    const info = await stat(path).catch(() => undefined)
+    if (info && Date.now() - info.mtimeMs > ABANDONED_AFTER_MS) await removeFolder(path)
+  }
+}
