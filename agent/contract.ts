@@ -16,6 +16,7 @@ export const RTT_METHOD = 'send call to receive call'
 
 export type AgentEvent =
   | ReadyEvent
+  | IdentityEvent
   | JoinedEvent
   | MemberLine
   | MembersEvent
@@ -32,6 +33,8 @@ export type ReadyEvent = {
   readonly event: 'ready'
   readonly agent: Address
   readonly timeNs: number
+  /** The identity of this life, as peers report it in `member` events. */
+  readonly id?: string
   readonly contract?: number
   readonly pid?: number
   readonly implementation?: { readonly name: string; readonly version?: string }
@@ -41,6 +44,14 @@ export type ReadyEvent = {
   readonly rttMethod?: string
   /** The settings in effect, named as in `ProtocolConfig`. */
   readonly settings?: Readonly<Record<string, number | boolean>>
+}
+
+/** The running agent has taken a new identity, for example to rejoin after it was declared dead. */
+export type IdentityEvent = {
+  readonly event: 'identity'
+  readonly agent: Address
+  readonly timeNs: number
+  readonly id: string
 }
 
 /** The agent has joined the cluster. An agent without seeds starts a new one. */
@@ -58,6 +69,10 @@ export type MemberLine = {
   readonly timeNs: number
   readonly peer: Address
   readonly state: MemberState
+  /** The life of the peer that `state` is about. An address is alive while any of its lives is. */
+  readonly id?: string
+  /** An earlier identity that `id` supersedes without a reported death. */
+  readonly replaces?: string
   readonly incarnation?: number
   readonly why?: MemberReason
   readonly by?: Address

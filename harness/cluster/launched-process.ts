@@ -9,6 +9,7 @@ import { UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
 import type { MemberOptions, MemberProgram } from './implementations/implementation.ts'
 import { ownAgent } from './implementations/own-agent.ts'
+import type { MemberDirectory } from './member-directory.ts'
 import { type Heard, type MemberProcess, type StartProgram, startHere } from './member-process.ts'
 import { type HeardEvent, memberLines } from './member-rows.ts'
 import { type ParsedLine, parseAgentLine } from './parse-agent-line.ts'
@@ -16,6 +17,7 @@ import { type ParsedLine, parseAgentLine } from './parse-agent-line.ts'
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
   readonly number: number
+  readonly directory?: MemberDirectory
   /** It may listen without a key where other machines reach it. */
   readonly isWithoutKey?: boolean
   readonly environment: Readonly<Record<string, string>>
@@ -71,6 +73,7 @@ export class LaunchedProcess {
     const startedAtNs = nowNs()
     const command = await run(program.start(options), {
       ...options.environment,
+      ...program.adapted?.adapter.environment?.(program.adapted.member(options)),
       ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
     })
     return new LaunchedProcess(command, { ...options, program }, observer, startedAtNs)

@@ -11,6 +11,7 @@ import { areMemberRows, type MemberRow } from './member-rows.ts'
 const count = z.number().int().nonnegative()
 const timeNs = z.number().int()
 const agent = z.string().min(1)
+const id = z.union([z.string().min(1).max(256), z.int().transform(String)])
 const common = { agent, timeNs }
 const outcome = z.enum(PROBE_OUTCOMES)
 
@@ -59,6 +60,7 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
   z.object({
     event: z.literal('ready'),
     ...common,
+    id: id.exactOptional(),
     contract: count.exactOptional(),
     pid: count.exactOptional(),
     implementation: z
@@ -68,12 +70,15 @@ const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
     rttMethod: z.string().max(200).exactOptional(),
     settings: z.record(z.string(), z.union([z.number(), z.boolean()])).exactOptional(),
   }),
+  z.object({ event: z.literal('identity'), ...common, id }),
   z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),
   z.object({
     event: z.literal('member'),
     ...common,
     peer: agent,
     state: z.enum(MEMBER_STATES),
+    id: id.exactOptional(),
+    replaces: id.exactOptional(),
     incarnation: count.exactOptional(),
     why: z.enum(MEMBER_REASONS).exactOptional(),
     by: agent.exactOptional(),

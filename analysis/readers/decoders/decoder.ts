@@ -54,7 +54,7 @@ export type StreamContext = {
 
 /** Gets packets in time order, may keep bounded state, and never throws. */
 export interface Decoder {
-  readonly product: 'memberlist' | 'swimbench'
+  readonly product: 'memberlist' | 'swimbench' | 'custom'
   readonly defaultPorts: readonly number[]
   /** A process numbers its pings upwards from 1, so a lower number reveals a restart. */
   readonly countsPings: boolean

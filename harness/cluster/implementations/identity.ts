@@ -3,8 +3,23 @@ import type { MemberOptions } from './implementation.ts'
 
 type Identity = { readonly address: string; readonly advertise: string; readonly name: string }
 
-/** A member is named after the address it advertises, so that its peers' logs identify it. */
-export function identityOf({ addresses: [address = ''], overrides }: MemberOptions): Identity {
+/** By default a member is named after the address it advertises, so that its peers' logs identify it. */
+export function identityOf(
+  member: Pick<MemberOptions, 'addresses' | 'name' | 'overrides'>,
+): Identity {
+  const {
+    addresses: [address = ''],
+    name = address,
+    overrides,
+  } = member
   const advertise = overrides?.advertise ?? address
-  return { address, advertise, name: overrides?.name ?? advertise }
+  return { address, advertise, name: overrides?.name ?? overrides?.advertise ?? name }
+}
+
+export function hostOf(address: string): string {
+  return address.slice(0, address.lastIndexOf(':'))
+}
+
+export function portOf(address: string): number {
+  return Number(address.slice(address.lastIndexOf(':') + 1))
 }

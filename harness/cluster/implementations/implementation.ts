@@ -1,18 +1,19 @@
 /**
- * An implementation of membership whose instances can be the members of a cluster: how it is found, which of our
- * settings it has, how a member is started, and what a member's lines mean. Each is one file here.
+ * The harness's view of a membership implementation. `from-adapter.ts` derives it from an adapter; only our own agent,
+ * which can host many members in a process, implements it directly.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { PresetName } from '../../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Finding, Machine } from '../../machine/doctor/finding.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
+import type { Adapter, Member, Setting, Traits } from './adapter.ts'
 
-export type Setting = keyof ProtocolConfig
+export type { Setting }
 
-export interface Implementation {
+export interface Implementation extends Traits {
   readonly name: string
   /** The presets that it has as well; it comes with the first. None where its settings are its own. */
   readonly presets: readonly PresetName[]
@@ -37,6 +38,8 @@ export interface KnownImplementation extends Implementation {
   findVersion(machine: Machine): Promise<string | undefined>
   /** The Debian packages that it takes. */
   readonly packages: string
+  /** Its line in `doctor`, if the version or the packages do not say enough. */
+  examine?(machine: Machine): Promise<Finding>
   /** The same, made of the source in a folder, or of a release or a commit. Left out where it cannot be built. */
   at?(place: string): KnownImplementation
   /** Whether the folder has its source. */
@@ -44,9 +47,10 @@ export interface KnownImplementation extends Implementation {
 }
 
 /** A program that is here. */
-export interface MemberProgram {
+export interface MemberProgram extends Traits {
   /** What it is called where its members do not say it. */
   readonly name: string
+  readonly version?: string | undefined
   /** One of our own agents, of whatever build: they need no host of their own, and report when they are asked. */
   readonly isOurs: boolean
   /** Where the source is that it was built of, if that is in somebody's checkout. */
@@ -60,6 +64,8 @@ export interface MemberProgram {
   /** The folder of a build of ours, which other hosts need whole. */
   readonly build?: string
   start(member: MemberOptions): CommandLine & { readonly cwd?: string }
+  /** The adapter behind it, and the argument for that adapter's callbacks. */
+  readonly adapted?: { readonly adapter: Adapter; member(options: MemberOptions): Member }
   /** What a line of its output says; undefined when that is nothing. Left out where members speak the contract. */
   translate?(line: string, said: Said): AgentEvent | undefined
   /** What it listens to instead of commands on its stdin. */
@@ -88,6 +94,10 @@ export type Overridable = keyof MemberOverrides
 /** What the members in a process are to be. */
 export type MemberOptions = {
   readonly addresses: readonly string[]
+  /** The name of the process's only member; its address if omitted. */
+  readonly name?: string | undefined
+  /** From the cluster's `MemberDirectory`. */
+  readonly home?: { readonly index: number; readonly dataDir: string } | undefined
   /** Members to join through. An agent leaves out its own address. */
   readonly join: readonly string[]
   readonly clusterName: string

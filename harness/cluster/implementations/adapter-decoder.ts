@@ -1,0 +1,33 @@
+/** An adapter's packet decoder: a built-in one by name, or its own, completed with defaults. */
+import { supersedes } from '../../../agent/protocol/precedence.ts'
+import type { Decoded, Decoder } from '../../../analysis/readers/decoders/decoder.ts'
+import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
+import { messageOf } from '../../machine/errors.ts'
+import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
+import type { Adapter, PacketDecoder } from './adapter.ts'
+
+export function decoderOf(decoder: NonNullable<Adapter['decoder']>): () => Decoder {
+  if (decoder === 'memberlist') return () => new MemberlistDecoder()
+  if (decoder === 'swimbench') return () => swimbenchDecoder
+  return () => completed(decoder())
+}
+
+function completed(own: PacketDecoder): Decoder {
+  return {
+    product: 'custom',
+    defaultPorts: [],
+    countsPings: own.countsPings ?? false,
+    datagram: (payload, from, to) => orProblem(() => own.datagram(payload, from, to)),
+    stream: (bytes, context) => orProblem(() => own.stream?.(bytes, context)),
+    supersedes: own.supersedes?.bind(own) ?? supersedes,
+  }
+}
+
+/** A packet that makes the decoder throw is counted as unreadable, with the reason. */
+function orProblem<T>(decode: () => T): T | Decoded {
+  try {
+    return decode()
+  } catch (error) {
+    return { messages: [], problem: messageOf(error) }
+  }
+}

@@ -1,0 +1,94 @@
+/** Turns an adapter into the implementation that the harness runs. */
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import type { Finding, Machine } from '../../machine/doctor/finding.ts'
+import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
+import { decoderOf } from './adapter-decoder.ts'
+import { hostOf, identityOf, portOf } from './identity.ts'
+import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
+
+export const POLL_INTERVAL_MS = 250
+
+/** An adapter that `doctor` lists. */
+export type BuiltInAdapter = Adapter &
+  Pick<KnownImplementation, 'packages' | 'isIn'> & {
+    /** Builds nothing. Undefined if it cannot be run here. */
+    findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
+    examine?(machine: Machine): Promise<Finding>
+  }
+
+export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementation {
+  const { packages, isIn, examine } = adapter
+  return {
+    ...fromAdapter(adapter, at),
+    packages,
+    ...(isIn && { isIn }),
+    ...(examine && { examine }),
+    findVersion: (machine) => adapter.findVersion(machine, at),
+    at: (place) => builtIn(adapter, place),
+  }
+}
+
+export function fromAdapter(adapter: Adapter, at?: string): Implementation {
+  const { name, presets = [], settings = [], fixedSettings = [], overridable = [] } = adapter
+  const { configure = configFrom, defaults, decoder } = adapter
+  const traits = traitsOf(adapter)
+  return {
+    ...traits,
+    name,
+    presets,
+    knobs: settings,
+    configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
+    async open(preset, note, changed = []) {
+      const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
+      const { program, version, checkout, files = [] } = prepared
+      const member = (options: MemberOptions) =>
+        memberOf(options, { program, version, preset, changed })
+      return {
+        ...traits,
+        ...{ name, version, checkout, files, overridable },
+        isOurs: false,
+        settings: [...fixedSettings, ...settings],
+        adapted: { adapter, member },
+        ...(decoder && { decoder: decoderOf(decoder) }),
+        start(options) {
+          const [file = '', ...args] = adapter.command(member(options))
+          return { file, args }
+        },
+      }
+    },
+  }
+}
+
+function traitsOf({
+  warmupMs = 0,
+  notes = [],
+  poll,
+  predictDetection,
+  guarantees,
+}: Adapter): Traits {
+  const polling = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
+  return {
+    warmupMs,
+    notes: poll === undefined ? notes : [...notes, polling],
+    ...(predictDetection && { predictDetection }),
+    ...(guarantees && { guarantees }),
+  }
+}
+
+function memberOf(
+  options: Pick<MemberOptions, 'addresses' | 'name' | 'home' | 'join' | 'overrides' | 'protocol'>,
+  shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed'>,
+): Member {
+  const { home = { index: 0, dataDir: '' }, join, overrides, protocol } = options
+  const identity = identityOf(options)
+  return {
+    ...shared,
+    ...identity,
+    ...home,
+    host: hostOf(identity.address),
+    port: portOf(identity.address),
+    seeds: join.filter((seed) => seed !== identity.address),
+    key: overrides?.key?.base64,
+    protocol,
+  }
+}
