@@ -47,7 +47,7 @@ export function runCharts(
   const isWhole = record.config.nodes <= own.length
   const members = isWhole ? own : [...new Set([...own, ...changes.map(({ member }) => member)])]
   const charts: (Chart | undefined)[] = [
-    ...(probes === undefined
+    ...(probes === undefined || record.parallel !== undefined
       ? []
       : probeCharts({
           probes,

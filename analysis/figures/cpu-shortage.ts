@@ -2,10 +2,10 @@
 import type { CpuDelay, Delay } from '../records/cpu-delay.ts'
 import { formatDuration } from './format.ts'
 
-export type Timeouts = {
+type Timeouts = {
   readonly probeTimeoutS: number
-  /** The shortest suspicion timeout; undefined if it is not known. */
-  readonly suspicionS: number | undefined
+  /** The shortest suspicion timeout. */
+  readonly suspicionS: number
 }
 
 /** Counters are read once a second, so a smaller increase is more likely many short waits than one stall. */
@@ -23,18 +23,19 @@ const LABELS: Readonly<Record<Delay['source'], string>> = {
  * One stall matters if it can expire a probe or use up much of the time for a refutation. A lasting delay matters at
  * half the probe timeout, because both the ping and the ack suffer it.
  */
-export function judgeCpuDelay(delays: readonly Delay[], timeouts: Timeouts): CpuDelay {
-  const { probeTimeoutS, suspicionS = Number.POSITIVE_INFINITY } = timeouts
-  const limits = {
+export function delayLimits({ probeTimeoutS, suspicionS }: Timeouts): CpuDelay['limits'] {
+  return {
     peakS: Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2)),
     typicalS: probeTimeoutS / 2,
   }
+}
+
+export function judgeCpuDelay(delays: readonly Delay[], limits: CpuDelay['limits']): CpuDelay {
   return { delays: [...delays], limits, isShort: excesses(delays, limits).length > 0 }
 }
 
 /** Why a run was short of CPU; undefined if it was not, or if its delays were not measured. */
 export function cpuShortage(record: {
-  readonly id: string
   readonly cpuDelay?: CpuDelay | undefined
 }): string | undefined {
   if (!record.cpuDelay?.isShort) return undefined

@@ -4,6 +4,7 @@
  */
 
 import type { RunRecord, Warning } from '../records/run-record.ts'
+import { cpuShortage } from './cpu-shortage.ts'
 import { formatCount, formatDuration, formatNumber, formatPercent, plural } from './format.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { processOf } from './process-of.ts'
@@ -33,6 +34,7 @@ const STOLEN_S_MIN = 0.05
 /** In the order in which a reader should hear of them. */
 const RULES: readonly Rule[] = [
   notWhole,
+  shortOfCpu,
   notConverged,
   hostsLost,
   agentsDied,
@@ -66,6 +68,16 @@ function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
     `run-${outcome}`,
     `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
     'The results up to that point are valid. Run again for the full duration.',
+  )
+}
+
+function shortOfCpu(record: Unwarned): Warning[] {
+  const reason = cpuShortage(record)
+  return when(
+    reason !== undefined,
+    'short-of-cpu',
+    `the run was short of CPU: ${reason}`,
+    'Its results are unreliable. Use fewer --jobs or members, or stop other work on this machine.',
   )
 }
 
@@ -219,10 +231,11 @@ function delayedTelemetry({ runtime }: Unwarned): Warning[] {
   )
 }
 
-function networkBehind({ network }: Unwarned): Warning[] {
+function networkBehind({ network, parallel }: Unwarned): Warning[] {
   const held = network?.held?.p99S
   return when(
-    network?.fellBehind === true,
+    // A few milliseconds matter only to RTTs, which parallel runs do not have.
+    network?.fellBehind === true && (parallel === undefined || network.overrun > 0),
     'network-behind',
     `the virtual network could not keep up: p99 added delay ${formatDuration(held)}, ${formatCount(network?.overrun)} packets dropped`,
     'Use fewer members or a longer --probe-interval. Without packet faults, --network loopback avoids this overhead.',
@@ -243,11 +256,11 @@ function malformedMessages({ messages }: Unwarned): Warning[] {
   )
 }
 
-function busyMachine({ environment, world }: Unwarned): Warning[] {
+function busyMachine({ environment, world, parallel }: Unwarned): Warning[] {
   const { loadAverage1m, cores } = environment
   return when(
     // Virtual time passes as it should on any machine.
-    world !== 'simulated' && loadAverage1m > cores,
+    world !== 'simulated' && parallel === undefined && loadAverage1m > cores,
     'busy-machine',
     `the machine was busy when the run began: load ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')}`,
     'Run on an idle machine for comparable results.',

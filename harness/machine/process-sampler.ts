@@ -49,18 +49,20 @@ type Samples = {
 }
 
 const INTERVAL_MS = 1000
-const TICKS_PER_SECOND_USUALLY = 100
+export const TICKS_PER_SECOND_USUALLY = 100
 
 export class ProcessSampler implements CostSampler {
   #pids: () => readonly number[]
   #ticksPerSecond: number
+  readonly #intervalMs: number
   #samples = new Map<number, Samples>()
   #timer: NodeJS.Timeout | undefined
   #machineAtStart: CpuTime | undefined
   #machine: CpuTime | undefined
 
   /** `pids` is called each time, because processes come and go. */
-  constructor(pids: () => readonly number[], ticksPerSecond: number) {
+  constructor(pids: () => readonly number[], ticksPerSecond: number, intervalMs = INTERVAL_MS) {
+    this.#intervalMs = intervalMs
     this.#pids = pids
     this.#ticksPerSecond = ticksPerSecond
   }
@@ -72,7 +74,7 @@ export class ProcessSampler implements CostSampler {
   start(): void {
     this.#machineAtStart = readCpuTime(this.#ticksPerSecond)
     this.#look(true)
-    this.#timer = setInterval(() => this.#look(false), INTERVAL_MS)
+    this.#timer = setInterval(() => this.#look(false), this.#intervalMs)
   }
 
   stop(): void {
@@ -131,6 +133,14 @@ function updated(before: Samples | undefined, readings: ReadonlyMap<number, Read
     lastAtNs: atNs,
     rssBytesMax: Math.max(before?.rssBytesMax ?? 0, sum('rssBytes')),
   }
+}
+
+/** The resident memory of the process trees with these roots. */
+export function readTreeRssBytes(pids: readonly number[]): number {
+  const readings = pids
+    .flatMap(pidsOfTree)
+    .map((pid) => readProcess(pid, TICKS_PER_SECOND_USUALLY, false))
+  return readings.reduce((sum, reading) => sum + (reading?.rssBytes ?? 0), 0)
 }
 
 /** The kernel counts CPU time in ticks: how many there are in a second. */

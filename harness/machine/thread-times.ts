@@ -1,5 +1,5 @@
 /** What the kernel's scheduler counts of threads, to the nanosecond. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { namesIn, readText } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'
 
 export type ThreadTimes = {
@@ -11,21 +11,21 @@ export type ThreadTimes = {
   readonly threads: number
 }
 
+/** The counters of one thread. `slices` is how often it was given a CPU. */
+export type Schedule = {
+  readonly usedNs: number
+  readonly waitedNs: number
+  readonly slices: number
+}
+
 /** Of all threads of a process that still run, together. Undefined when it is gone, or where this is not counted. */
 export function readThreadTimes(pid: number): ThreadTimes | undefined {
-  const tasks = `/proc/${pid}/task`
   let [usedNs, waitedNs, threads] = [0, 0, 0]
-  try {
-    for (const tid of readdirSync(tasks)) {
-      const [used, waited] = readSchedule(`${tasks}/${tid}/schedstat`)
-      usedNs += used
-      waitedNs += waited
-      threads += 1
-    }
-  } catch {
-    return undefined
+  for (const [, schedule] of readSchedules(pid)) {
+    usedNs += schedule.usedNs
+    waitedNs += schedule.waitedNs
+    threads += 1
   }
-  // Whoever runs has been on a CPU: a kernel that does not count says zero.
   return usedNs === 0 ? undefined : { usedS: usedNs / 1e9, waitedS: waitedNs / 1e9, threads }
 }
 
@@ -37,12 +37,17 @@ export function readTreeTimes(pid: number): ThreadTimes | undefined {
   return { usedS: sum('usedS'), waitedS: sum('waitedS'), threads: sum('threads') }
 }
 
-/** Zeros for a thread that has just ended. */
-function readSchedule(path: string): readonly [usedNs: number, waitedNs: number] {
-  try {
-    const [used, waited] = readFileSync(path, 'utf8').split(' ')
-    return [Number(used), Number(waited)]
-  } catch {
-    return [0, 0]
-  }
+/** The counters of every thread in the process trees with these roots, by thread id. */
+export function readTreeSchedules(pids: readonly number[]): Map<number, Schedule> {
+  return new Map(pids.flatMap(pidsOfTree).flatMap(readSchedules))
+}
+
+function readSchedules(pid: number): (readonly [tid: number, Schedule])[] {
+  const tasks = `/proc/${pid}/task`
+  return namesIn(tasks).flatMap((tid) => {
+    const fields = readText(`${tasks}/${tid}/schedstat`).split(' ')
+    const [usedNs = 0, waitedNs = 0, slices = 0] = fields.map(Number)
+    // Zero if the thread has just ended, or the kernel does not count.
+    return usedNs === 0 ? [] : [[Number(tid), { usedNs, waitedNs, slices }] as const]
+  })
 }

@@ -2,6 +2,7 @@
  * The part of a run that needs agents: they are started, come to agree, warm up, are measured while
  * the scenario has its way with them, and end. What they say ends up in a `Measurement`.
  */
+
 import { join } from 'node:path'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { isolationsOf } from '../../analysis/figures/detection/isolations.ts'
@@ -26,6 +27,7 @@ import { LiveView } from './live/live-view.ts'
 import { visit } from './live/visit.ts'
 import type { ClusterObserver, OpenCluster } from './open-cluster.ts'
 import { awaitOpenCycles, REPORT_MS } from './open-cycles.ts'
+import type { RunMonitor } from './pool/run-monitor.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
 import { FaultLog } from './recording/fault-log.ts'
 import { recordHostGaps } from './recording/host-gaps.ts'
@@ -63,6 +65,8 @@ export type MeasuredRunParts = {
 
 export class MeasuredRun {
   readonly measurement: Measurement
+  /** Undefined for a run outside a pool. */
+  readonly monitor: RunMonitor | undefined
   readonly warnings: Warning[] = []
   /** What the network between the members carried in the measured part, and what that cost. */
   #networkUsage: NetworkUsage | undefined
@@ -78,7 +82,8 @@ export class MeasuredRun {
   /** The run cannot go on: nobody is left, or what is measured cannot be written. */
   #broken = new AbortController()
 
-  constructor(options: RunOptions) {
+  constructor(options: RunOptions, monitor?: RunMonitor) {
+    this.monitor = monitor
     const { isOurs, decoder } = options.program ?? ownAgent()
     const truth = {
       outages: () => {
@@ -142,6 +147,7 @@ export class MeasuredRun {
     const open = async () => {
       this.#cluster = await parts.open(observer, stop)
       this.#cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
+      this.monitor?.watch(() => (parts.hosts === undefined ? this.pids : []))
       return this.#cluster
     }
     await using cluster = await formation.form(open, phases, stop)
@@ -157,9 +163,10 @@ export class MeasuredRun {
     }
     await this.#setWeather(cluster, options)
     phases.enter('warming-up', options.warmupMs)
-    collectGarbage()
+    if (!this.monitor?.isParallel) collectGarbage()
     await cluster.wait(options.warmupMs, stop)
     await using watching = await this.#watch(cluster, parts, stop)
+    if (convergenceS !== null) this.monitor?.reset()
     const isWhole = await this.#runScenario(cluster, parts, stop, watching)
     phases.enter('stopping')
     await cluster.stop()
@@ -277,6 +284,7 @@ export class MeasuredRun {
     await visited.left()
     measurement.end(cluster.nowNs())
     this.#networkUsage = await network?.usage().catch(() => undefined)
+    this.monitor?.finish(this.#networkUsage)
     this.#cpuWaits.stop()
     if (hasProcesses) await sampler.stop()
     if (hosts !== undefined) {

@@ -1,4 +1,5 @@
 /** One run from start to record: everything is checked and opened, measured, and written down. */
+
 import { join } from 'node:path'
 import { NOT_FORMED } from '../../analysis/figures/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -25,6 +26,7 @@ import { abandonRun, createRun, type RunFolders } from '../records/store/store.t
 import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { MeasuredRun } from './measured-run.ts'
 import { ofProcesses, simulated } from './open-cluster.ts'
+import type { RunMonitor } from './pool/run-monitor.ts'
 import { CaptureRoom, roomNote } from './recording/capture-room.ts'
 import { keepRun } from './recording/keep-run.ts'
 import { RunCaptures } from './recording/run-captures.ts'
@@ -35,9 +37,15 @@ import { type PlannedScenario, plannedScenario } from './scenarios/planned-scena
 
 /** Shorter ones end before memory matters, and are to have as few collections as possible. */
 const LONG_MS = 10 * 60_000
+/** Parallel runs sample only for memory, which changes slowly. */
+const PARALLEL_SAMPLE_MS = 5000
 
 /** Runs `options.scenario` and leaves the record and its report on disk, even if it throws because no cluster formed. */
-export async function recordRun(options: RunOptions, observer: RunObserver): Promise<RunRecord> {
+export async function recordRun(
+  options: RunOptions,
+  observer: RunObserver,
+  monitor?: RunMonitor,
+): Promise<RunRecord> {
   const scenario = await plannedScenario(options)
   if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) staySmall()
   refuseUndecidable(options, scenario, observer.spectator !== undefined)
@@ -45,7 +53,7 @@ export async function recordRun(options: RunOptions, observer: RunObserver): Pro
   const what = { scenario: scenario.name, nodes: options.nodes }
   const id = options.name ?? newRunId(what, startedAt, Math.random)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
-  const run = new MeasuredRun(options)
+  const run = new MeasuredRun(options, monitor)
   let recorded: RunRecord
   try {
     recorded = await record(run, { options, observer, scenario, folders, startedAt })
@@ -70,13 +78,13 @@ type RunPlan = {
 
 async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   const { options, folders, startedAt } = plan
-  const { measurement } = run
+  const { measurement, monitor } = run
+  const isParallel = monitor?.isParallel === true
   const state = () => run.state(options.nodes)
   using phases = new RunPhases(plan.observer, state, options.bareRtt ? 'bare-rtt' : 'starting')
-  const [machine, commit, ticksPerSecond] = await Promise.all([
-    readEnvironment(),
+  const [[machine, ticksPerSecond], commit] = await Promise.all([
+    isParallel ? readMachineOnce() : readMachine(),
     options.program === undefined ? readCommit() : options.program.commit,
-    readTicksPerSecond(),
   ])
   const { hosts: choice, basePort, signal } = options
   if (choice !== undefined) plan.observer.note('Connecting to the hosts.')
@@ -90,7 +98,11 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   if (ofRoom !== undefined) plan.observer.note(ofRoom)
   const sampler =
     hosts === undefined
-      ? new ProcessSampler(() => run.pids, ticksPerSecond)
+      ? new ProcessSampler(
+          () => run.pids,
+          ticksPerSecond,
+          isParallel ? PARALLEL_SAMPLE_MS : undefined,
+        )
       : new HostsSampler(hosts)
   const runBareRtt = new RunBareRtt(
     options,
@@ -98,7 +110,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     (text) => plan.observer.note(text),
     hosts?.ends,
   )
-  const told = await undisturbed(async () => {
+  const told = await undisturbed(isParallel, async () => {
     await runBareRtt.measureBefore()
     phases.enter('starting')
     const measured = await measure(run, plan, { phases, sampler, commit, hosts })
@@ -115,11 +127,25 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     bareRtt: runBareRtt.record,
     hosts: hosts?.recorded(told.addresses, (atNs) => measurement.secondsAt(atNs)) ?? null,
     faults: run.faults(),
+    pooled: monitor?.finish(),
   })
 }
 
-async function undisturbed<T>(measure: () => Promise<T>): Promise<T> {
-  using _bystanders = bystandersStandBack()
+function readMachine() {
+  return Promise.all([readEnvironment(), readTicksPerSecond()])
+}
+
+let sharedMachine: ReturnType<typeof readMachine> | undefined
+
+/** Reading it starts several programs, which would cost more than a small cluster does. */
+function readMachineOnce() {
+  sharedMachine ??= readMachine()
+  return sharedMachine
+}
+
+/** Lowering this process's priority protects RTTs. Parallel runs have none, and need prompt timestamps instead. */
+async function undisturbed<T>(isParallel: boolean, measure: () => Promise<T>): Promise<T> {
+  using _bystanders = isParallel ? undefined : bystandersStandBack()
   return await measure()
 }
 

@@ -121,6 +121,7 @@ function aboutOf(record: RunRecord): string[] {
     `started ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
     `seed ${seed}`,
     ...convergenceOf(record),
+    ...(record.parallel ? ['parallel run: RTT and CPU not measured'] : []),
     measuredUnder.spans ? 'spans on' : 'spans off',
     ...(measuredUnder.realtime ? ['real-time priority'] : []),
     `Node ${environment.node}`,

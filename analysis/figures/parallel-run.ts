@@ -1,0 +1,28 @@
+/** Clusters that share a machine distort each other's RTT and CPU use, so parallel runs do not have these metrics. */
+import type { RunRecord } from '../records/run-record.ts'
+import { summarizeLatency } from './latency/summarize-latency.ts'
+
+const SERIAL_GROUPS = ['rtt', 'answer', 'lag', 'bareRtt', 'cpu']
+
+/** Whether parallel runs lack the metric with this id. */
+export function needsSerialRuns(metric: string): boolean {
+  return SERIAL_GROUPS.some((group) => metric.startsWith(`${group}.`))
+}
+
+/** Removes these metrics from the record of a parallel run. */
+export function withoutDistortedMetrics(record: RunRecord): RunRecord {
+  if (record.parallel === undefined) return record
+  return {
+    ...record,
+    rtt: null,
+    relayed: null,
+    bareRtt: null,
+    lag: null,
+    runtime: null,
+    slowest: [],
+    cpu: { perAgent: null },
+    machineCpu: null,
+    witnessed: record.witnessed && { ...record.witnessed, answerTime: summarizeLatency([]) },
+    perAgent: record.perAgent.map((agent) => ({ ...agent, rtt: null, lag: null, cpuCores: null })),
+  }
+}

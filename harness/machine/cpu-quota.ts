@@ -1,0 +1,49 @@
+/** The CPU quota of this process's control groups (v1 and v2), and the time lost to it. */
+import { dirname, join } from 'node:path'
+
+/** Returns undefined for a file that cannot be read. */
+type Read = (path: string) => string | undefined
+
+export type CpuQuota = {
+  readonly cores: number
+  /** Total throttled time so far, summed over CPUs. */
+  throttledS(): number | undefined
+}
+
+const ROOT = '/sys/fs/cgroup'
+
+/** The tightest quota of this process's group and its ancestors; undefined if there is none. */
+export function findCpuQuota(read: Read): CpuQuota | undefined {
+  const groups = read('/proc/self/cgroup') ?? ''
+  const v1 = /^\d+:(?:\w+,)*cpu(?:,\w+)*:(\/.*)$/m.exec(groups)?.[1]
+  const group = v1 ?? /^0::(\/.*)$/m.exec(groups)?.[1] ?? '/'
+  const quotas = withAncestors(group).map((path) =>
+    v1 === undefined ? quotaV2(join(ROOT, path), read) : quotaV1(join(ROOT, 'cpu', path), read),
+  )
+  return quotas.filter(({ cores }) => cores > 0).sort((a, b) => a.cores - b.cores)[0]
+}
+
+function withAncestors(path: string): string[] {
+  return path === '/' ? [path] : [path, ...withAncestors(dirname(path))]
+}
+
+function quotaV1(folder: string, read: Read): CpuQuota {
+  const setting = (name: string) => Number(read(join(folder, name)))
+  return {
+    cores: setting('cpu.cfs_quota_us') / setting('cpu.cfs_period_us'),
+    throttledS: () => secondsIn(read(join(folder, 'cpu.stat')), /^throttled_time (\d+)/m, 1e9),
+  }
+}
+
+function quotaV2(folder: string, read: Read): CpuQuota {
+  const [quota, period] = (read(join(folder, 'cpu.max')) ?? '').split(' ')
+  return {
+    cores: Number(quota) / Number(period),
+    throttledS: () => secondsIn(read(join(folder, 'cpu.stat')), /^throttled_usec (\d+)/m, 1e6),
+  }
+}
+
+function secondsIn(stat: string | undefined, field: RegExp, perSecond: number): number | undefined {
+  const digits = field.exec(stat ?? '')?.[1]
+  return digits === undefined ? undefined : Number(digits) / perSecond
+}

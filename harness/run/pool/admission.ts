@@ -1,0 +1,73 @@
+/**
+ * Decides whether a pool may start another run. It counts the pool's own CPU use and the delays of its runs, not the
+ * machine's utilization: other work matters only if it delays them.
+ */
+
+/** What the members of one cluster use together. */
+export type Cost = {
+  readonly cores: number
+  readonly rssBytes: number
+  readonly startupCpuS: number
+}
+
+export type Candidate = {
+  readonly nodes: number
+  /** Measured on this run or a similar one; undefined if there has been none. */
+  readonly cost: Cost | undefined
+  /** The most clusters that may run while this one does. */
+  readonly clustersMax: number
+}
+
+export type Admitted = Candidate & {
+  readonly isStarting: boolean
+  /** It was recently delayed by more than half of its limit. */
+  readonly isStrained: boolean
+}
+
+export type Capacity = {
+  readonly cores: number
+  readonly harnessCores: number
+  readonly availableBytes: number
+}
+
+const MIB = 2 ** 20
+/** The rest is for the virtual switches, start-ups, and bursts of gossip. */
+const CPU_SHARE_MAX = 0.6
+const MEMORY_RESERVE_BYTES = 512 * MIB
+const SWITCH_BYTES = 80 * MIB
+const UNKNOWN_MEMBER_BYTES = 128 * MIB
+/** Heaps grow after start-up, when memory is measured. */
+const MEMORY_GROWTH = 2
+const CHEAP_STARTUP_CPU_S = 1
+/** A cluster starts several members at a time. */
+const EXPENSIVE_STARTUP_CORES = 4
+
+export function mayStart(
+  next: Candidate,
+  running: readonly Admitted[],
+  capacity: Capacity,
+): boolean {
+  if (running.length === 0) return true
+  const all = [...running, next]
+  if (all.some(({ clustersMax }) => all.length > clustersMax)) return false
+  if (running.some(({ cost, isStrained }) => cost === undefined || isStrained)) return false
+  const starting = [...running.filter(({ isStarting }) => isStarting), next]
+  if (starting.length > 1 && total(starting, startupCores) > capacity.cores) return false
+  const cores = capacity.harnessCores + total(all, ({ cost }) => cost?.cores ?? 0)
+  return (
+    cores <= capacity.cores * CPU_SHARE_MAX &&
+    total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES
+  )
+}
+
+function startupCores({ cost }: Candidate): number {
+  return cost !== undefined && cost.startupCpuS <= CHEAP_STARTUP_CPU_S ? 1 : EXPENSIVE_STARTUP_CORES
+}
+
+function expectedBytes({ cost, nodes }: Candidate): number {
+  return SWITCH_BYTES + (cost ? cost.rssBytes * MEMORY_GROWTH : nodes * UNKNOWN_MEMBER_BYTES)
+}
+
+function total(runs: readonly Candidate[], amount: (run: Candidate) => number): number {
+  return runs.reduce((sum, run) => sum + amount(run), 0)
+}

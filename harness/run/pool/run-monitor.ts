@@ -1,0 +1,107 @@
+/** Follows one run of a pool: its cost, which decides what else may start, and the delays for its record. */
+import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import { delayLimits, judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
+import type { CpuDelay, Delay } from '../../../analysis/records/cpu-delay.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { readTreeRssBytes } from '../../machine/process-sampler.ts'
+import { readTreeSchedules } from '../../machine/thread-times.ts'
+import type { NetworkUsage } from '../../network/messages.ts'
+import type { RunOptions } from '../run-options.ts'
+import type { Cost } from './admission.ts'
+import { DelayLog } from './delay-log.ts'
+import { cpuUsedS, runQueueDelay, type Schedules } from './member-load.ts'
+
+const SAMPLE_MS = 1000
+/** The weight of the newest sample in the moving average of CPU use. */
+const SMOOTHING = 0.5
+/** How long a delay near its limit keeps further runs from starting. */
+const STRAIN_MS = 2000
+
+export class RunMonitor implements Disposable {
+  readonly isParallel: boolean
+  /** The most clusters that ran at once, including this one. */
+  clusters = 1
+  /** Undefined until the members have started and have been sampled. */
+  cost: Cost | undefined
+  /** Undefined until the run has ended. */
+  cpuDelay: CpuDelay | undefined
+  readonly #limits: CpuDelay['limits']
+  #log = new DelayLog()
+  #pids: () => readonly number[] = () => []
+  #schedules: Schedules = new Map()
+  #startupCpuS = 0
+  #sampledAtMs = 0
+  #strainedUntilMs = 0
+  #timer: NodeJS.Timeout | undefined
+
+  constructor({ protocol, nodes }: Pick<RunOptions, 'protocol' | 'nodes'>, isParallel: boolean) {
+    this.isParallel = isParallel
+    this.#limits = delayLimits({
+      probeTimeoutS: protocol.probeTimeoutMs / 1000,
+      suspicionS: suspicionTimeoutMs(protocol, nodes, nodes) / 1000,
+    })
+  }
+
+  get isStarting(): boolean {
+    return this.#timer === undefined
+  }
+
+  get isStrained(): boolean {
+    return performance.now() < this.#strainedUntilMs
+  }
+
+  /** The members have started. `pids` is called for each sample, because processes come and go. */
+  watch(pids: () => readonly number[]): void {
+    this.#pids = pids
+    this.#read()
+    this.#startupCpuS = cpuUsedS(new Map(), this.#schedules)
+    this.#timer = setInterval(() => this.#sample(), SAMPLE_MS)
+  }
+
+  add(delay: Delay): void {
+    this.#log.add(delay)
+    if (delay.peakS > this.#limits.peakS / 2) this.#strainedUntilMs = performance.now() + STRAIN_MS
+  }
+
+  /** Forgets the delays so far. Start-up is CPU-bound, which does no harm if the cluster forms. */
+  reset(): void {
+    this.#read()
+    this.#log = new DelayLog()
+  }
+
+  /** Judges the delays up to the first call, and returns the fields for the record. */
+  finish(network?: NetworkUsage): Pick<RunRecord, 'cpuDelay' | 'parallel'> {
+    if (this.cpuDelay === undefined) {
+      clearInterval(this.#timer)
+      this.#read()
+      const held = network?.heldMs
+      if (held) this.add({ source: 'switch', peakS: held.max / 1000, typicalS: held.p50 / 1000 })
+      this.cpuDelay = judgeCpuDelay(this.#log.delays, this.#limits)
+    }
+    const { cpuDelay, clusters } = this
+    return { cpuDelay, ...(this.isParallel && { parallel: { clusters } }) }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer)
+  }
+
+  #sample(): void {
+    const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
+    this.#read()
+    const cores = (cpuUsedS(before, this.#schedules) * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
+    this.cost = {
+      cores: SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores),
+      rssBytes: this.cost?.rssBytes ?? readTreeRssBytes(this.#pids()),
+      startupCpuS: this.#startupCpuS,
+    }
+  }
+
+  #read(): void {
+    const before = this.#schedules
+    this.#schedules = readTreeSchedules(this.#pids())
+    this.#sampledAtMs = performance.now()
+    const delay = runQueueDelay(before, this.#schedules)
+    if (delay !== undefined) this.add(delay)
+  }
+}

@@ -1,0 +1,92 @@
+/** Holds a pool's runs back until the machine has room for them, in order of arrival. */
+import { freemem } from 'node:os'
+import { interrupted } from '../../machine/errors.ts'
+import type { RunOptions } from '../run-options.ts'
+import { type Candidate, type Cost, mayStart } from './admission.ts'
+import { MachineMonitor } from './machine-monitor.ts'
+import type { RunMonitor } from './run-monitor.ts'
+
+type Entry = {
+  readonly options: RunOptions
+  readonly monitor: RunMonitor
+  readonly clustersMax: number
+  /** Repeats go first, so that they stay close in time to the runs they are compared with. */
+  readonly isRepeat: boolean
+}
+
+type Waiting = Entry & { readonly resolve: () => void; readonly reject: (error: Error) => void }
+
+const POLL_MS = 100
+
+export class RunQueue implements Disposable {
+  #waiting: Waiting[] = []
+  readonly #running = new Set<Entry>()
+  /** The latest cost of each kind of cluster. */
+  readonly #costs = new Map<string, Cost>()
+  readonly #timer = setInterval(() => this.#admit(), POLL_MS)
+  readonly #machine = new MachineMonitor((delay) => {
+    for (const { monitor } of this.#running) monitor.add(delay)
+  })
+
+  get running(): number {
+    return this.#running.size
+  }
+
+  /** Resolves when the run may start, and rejects if it is cancelled first. Dispose of the result when it has ended. */
+  async enter(entry: Entry): Promise<Disposable> {
+    const { promise, resolve, reject } = Promise.withResolvers<void>()
+    const waiting = { ...entry, resolve, reject }
+    if (entry.isRepeat) this.#waiting.unshift(waiting)
+    else this.#waiting.push(waiting)
+    this.#admit()
+    await promise
+    return { [Symbol.dispose]: () => void this.#running.delete(waiting) }
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer)
+    this.#machine[Symbol.dispose]()
+  }
+
+  #admit(): void {
+    this.#dropCancelled()
+    for (const { options, monitor } of this.#running) {
+      if (monitor.cost !== undefined) this.#costs.set(kindOf(options), monitor.cost)
+    }
+    const [next] = this.#waiting
+    if (next === undefined || !this.#hasRoomFor(next)) return
+    this.#waiting.shift()
+    this.#running.add(next)
+    for (const { monitor } of this.#running) {
+      monitor.clusters = Math.max(monitor.clusters, this.#running.size)
+    }
+    next.resolve()
+  }
+
+  #dropCancelled(): void {
+    for (const { options, reject } of this.#waiting) {
+      if (options.signal.aborted) reject(interrupted('interrupted before the run started'))
+    }
+    this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
+  }
+
+  #hasRoomFor(next: Entry): boolean {
+    const running = [...this.#running].map((entry) => {
+      const { isStarting, isStrained } = entry.monitor
+      return { ...this.#candidate(entry), isStarting, isStrained }
+    })
+    const { cores, harnessCores } = this.#machine
+    // `availableMemory` respects cgroup limits, but early releases of Node 20 lack it.
+    const availableBytes = process.availableMemory?.() ?? freemem()
+    return mayStart(this.#candidate(next), running, { cores, harnessCores, availableBytes })
+  }
+
+  #candidate({ options, monitor, clustersMax }: Entry): Candidate {
+    const cost = monitor.cost ?? this.#costs.get(kindOf(options))
+    return { nodes: options.nodes, cost, clustersMax }
+  }
+}
+
+function kindOf({ program, nodes, protocol }: RunOptions): string {
+  return [program?.name, nodes, protocol.probeIntervalMs].join(' ')
+}
