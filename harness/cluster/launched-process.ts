@@ -3,20 +3,26 @@
  * write, passes commands on, and makes sure that the process ends. Lines that are no events are counted,
  * and the first few are kept.
  */
-import type { AgentCommand, AgentEvent } from '../../agent/contract.ts'
+import type { AgentCommand, AgentEvent, MemberLine } from '../../agent/contract.ts'
 import { type Exit, endWithin } from '../machine/command.ts'
 import { UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
+import type { AdaptedMember } from './adapted/adapted-member.ts'
+import { plainLine } from './adapted/log-patterns.ts'
+import { type Launch, type StartedMember, startMember } from './adapted/start-member.ts'
+import { speaksContract } from './implementations/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from './implementations/implementation.ts'
 import { ownAgent } from './implementations/own-agent.ts'
-import type { MemberDirectory } from './member-directory.ts'
+import { MemberDirectory } from './member-directory.ts'
 import { type Heard, type MemberProcess, type StartProgram, startHere } from './member-process.ts'
 import { type HeardEvent, memberLines } from './member-rows.ts'
 import { type ParsedLine, parseAgentLine } from './parse-agent-line.ts'
+import { PeerLives } from './peer-lives.ts'
 
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
   readonly number: number
+  /** Shared by the processes of a cluster. */
   readonly directory?: MemberDirectory
   /** It may listen without a key where other machines reach it. */
   readonly isWithoutKey?: boolean
@@ -30,7 +36,10 @@ export type LaunchOptions = MemberOptions & {
 export interface ProcessObserver {
   /** Called for every line, events or not. The process cannot write more until this resolves. */
   line(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
+  /** `member` events give the state of an address, whatever lives it has had. */
   event(process: LaunchedProcess, event: HeardEvent): void
+  /** Every `member` event as the member reported it, per identity. Called before `event`. */
+  report?(process: LaunchedProcess, line: MemberLine): void
   /** The process is gone and its last line has been read. */
   ended(process: LaunchedProcess): void
 }
@@ -39,6 +48,7 @@ export interface ProcessObserver {
 export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
 
 const PROBLEMS_KEPT_MAX = 5
+const LAST_LINES = 5
 /** How long an agent may take to send its last telemetry when it ends, after it has said goodbye. */
 const FLUSH_MS = 5000
 const ABANDON_MS = 500
@@ -55,6 +65,13 @@ export class LaunchedProcess {
   /** When the process is gone and everything it wrote has been read. */
   readonly finished: Promise<void>
   readonly program: MemberProgram
+  readonly #directory: MemberDirectory
+  readonly #adapted: AdaptedMember | undefined
+  readonly #speaksContract: boolean
+  readonly #redact: (text: string) => string
+  readonly #lives = new PeerLives()
+  /** The end of the log of a program that does not speak the contract. */
+  #lastLines: readonly string[] = []
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
@@ -69,19 +86,19 @@ export class LaunchedProcess {
   #becameReady = Promise.withResolvers<void>()
 
   static async start(options: LaunchOptions, observer: ProcessObserver): Promise<LaunchedProcess> {
-    const { program = ownAgent(), run = startHere } = options
+    const { program = ownAgent(), run = startHere, directory = new MemberDirectory() } = options
     const startedAtNs = nowNs()
-    const command = await run(program.start(options), {
+    const environment = {
       ...options.environment,
-      ...program.adapted?.adapter.environment?.(program.adapted.member(options)),
       ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
-    })
-    return new LaunchedProcess(command, { ...options, program }, observer, startedAtNs)
+    }
+    const launch = { ...options, program, run, directory, environment }
+    return new LaunchedProcess(await startMember(launch), launch, observer, startedAtNs)
   }
 
   private constructor(
-    command: MemberProcess,
-    options: LaunchOptions & { readonly program: MemberProgram },
+    { command, redact, drive }: StartedMember,
+    options: LaunchOptions & Launch,
     observer: ProcessObserver,
     startedAtNs: number,
   ) {
@@ -92,6 +109,15 @@ export class LaunchedProcess {
     this.#command = command
     this.#observer = observer
     this.#leaveMs = options.protocol.leaveMs
+    this.#directory = options.directory
+    this.#redact = redact
+    const adapter = this.program.adapted?.adapter
+    this.#speaksContract = adapter === undefined || speaksContract(adapter)
+    this.#adapted = drive?.({
+      event: (event) => this.#takeDerived(event),
+      problem: (text) => this.#distrust(text),
+      failure: (message) => this.#abandon(message),
+    })
     // When the process ends, nobody may be waiting for it to be ready any more.
     this.#becameReady.promise.catch(() => {})
     this.finished = this.#listen()
@@ -125,11 +151,17 @@ export class LaunchedProcess {
   }
 
   get stderrTail(): string {
-    return this.#command.stderrTail
+    return this.#redact([...this.#lastLines, this.#command.stderrTail].join('\n'))
+  }
+
+  /** Whether its member lists more than one living identity at this address. */
+  hasSeveralLives(peer: string): boolean {
+    return this.addresses.some((agent) => this.#lives.hasSeveral(agent, peer))
   }
 
   /** Resolves when every agent of the process listens. */
-  async ready(deadlineMs: number): Promise<void> {
+  async ready(defaultDeadlineMs: number): Promise<void> {
+    const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
     const timer = setTimeout(() => {
       const missing = this.addresses.filter((address) => !this.#ready.has(address))
       this.#becameReady.reject(
@@ -144,14 +176,16 @@ export class LaunchedProcess {
   }
 
   send(command: AgentCommand): void {
-    this.#command.write(`${JSON.stringify(command)}\n`)
+    if (this.#speaksContract) this.#command.write(`${JSON.stringify(command)}\n`)
   }
 
   pause(): void {
+    this.#adapted?.watchdog.pause()
     if (this.#command.signal('SIGSTOP')) this.#condition = 'paused'
   }
 
   resume(): void {
+    this.#adapted?.watchdog.resume()
     if (this.#command.signal('SIGCONT') && this.#condition === 'paused') this.#condition = 'running'
   }
 
@@ -165,10 +199,10 @@ export class LaunchedProcess {
 
   /** Tells one agent to say goodbye; the process ends with its last agent, by force when that takes too long. */
   leave(agent: string): void {
-    const { signals } = this.program
+    const signal = this.#leaveSignal
     this.#left.add(agent)
-    if (signals === undefined) this.send({ command: 'leave', agent })
-    else this.#command.signal(signals.leave)
+    if (signal === undefined) this.send({ command: 'leave', agent })
+    else this.#command.signal(signal)
     if (this.#left.size < this.addresses.length) return
     this.#ending ??= 'stopped'
     void endWithin(this.#command, this.#leaveMs + GOODBYE_MS)
@@ -180,19 +214,35 @@ export class LaunchedProcess {
     this.resume()
     this.send({ command: 'shutdown' })
     this.#command.endInput()
-    if (this.program.signals !== undefined) this.#command.signal(this.program.signals.stop)
-    // An agent that does not listen yet has nobody to say goodbye to.
-    const isStarting = this.#condition === 'starting'
-    await endWithin(this.#command, isStarting ? ABANDON_MS : this.#leaveMs + flushMs)
+    if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
+    // Only a running member that speaks the contract has final events worth waiting for.
+    const isAbandoned = this.#condition === 'starting' || !this.#speaksContract
+    await endWithin(this.#command, isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs)
     await this.finished
+  }
+
+  /** Undefined if it leaves on a command. */
+  get #leaveSignal(): NodeJS.Signals | undefined {
+    const leave =
+      this.program.adapted?.adapter.leave ??
+      this.program.signals?.leave ??
+      (this.#speaksContract ? undefined : 'none')
+    return leave === 'none' ? 'SIGTERM' : leave
   }
 
   async #listen(): Promise<void> {
     for await (const heard of this.#command.lines()) {
       this.#hasSpoken = true
+      const text = this.#redact(heard.text)
+      if (!this.#speaksContract) {
+        await this.#observer.line(this, text, false)
+        this.#lastLines = [...this.#lastLines, plainLine(text)].slice(-LAST_LINES)
+        this.#adapted?.read(plainLine(heard.text), heard.atNs)
+        continue
+      }
       const parsed = this.#read(heard)
       const isEvent = parsed?.ok === true && this.program.translate === undefined
-      await this.#observer.line(this, heard.text, isEvent)
+      await this.#observer.line(this, text, isEvent && text === heard.text)
       if (parsed === undefined) continue
       if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
       else
@@ -201,6 +251,7 @@ export class LaunchedProcess {
         )
     }
     await this.#command.exited
+    await this.#adapted?.[Symbol.asyncDispose]()
     this.#condition = this.#ending ?? 'died'
     this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
     this.#observer.ended(this)
@@ -216,22 +267,55 @@ export class LaunchedProcess {
     return event && { ok: true, event }
   }
 
+  /** Events from patterns and polling are captured like contract lines. */
+  #takeDerived(event: AgentEvent): void {
+    void this.#observer.line(this, JSON.stringify(event), true)
+    this.#take(event)
+  }
+
+  /** Ends a member whose adapter has failed: its frozen view would pass for a measurement. */
+  #abandon(reason: string): void {
+    if (this.#ending !== undefined) return
+    const [agent = ''] = this.addresses
+    const message = this.#redact(reason)
+    this.#takeDerived({
+      event: 'error',
+      agent,
+      timeNs: nowNs(),
+      code: 'adapter',
+      message,
+      fatal: true,
+    })
+    this.#command.signal('SIGKILL')
+  }
+
   #take(event: AgentEvent): void {
+    if (event.event === 'ready' || event.event === 'identity') {
+      this.#directory.identify(event.agent, event.id)
+    }
     if (event.event === 'ready') {
       this.#ready.add(event.agent)
       if (this.#ready.size === this.addresses.length && this.#condition === 'starting') {
         this.#condition = 'running'
         this.#becameReady.resolve()
+        void this.#adapted?.join()
       }
     }
     if (event.event === 'error') this.#lastError = event
-    if (event.event !== 'members') this.#observer.event(this, event)
-    else for (const line of memberLines(event)) this.#observer.event(this, line)
+    if (event.event === 'members') for (const line of memberLines(event)) this.#takeMember(line)
+    else if (event.event === 'member') this.#takeMember(event)
+    else this.#observer.event(this, event)
+  }
+
+  #takeMember(line: MemberLine): void {
+    this.#observer.report?.(this, line)
+    const change = this.#lives.take(line, this.#directory.idAt(line.peer))
+    if (change !== undefined) this.#observer.event(this, change)
   }
 
   #distrust(problem: string): void {
     this.problemCount += 1
-    if (this.problems.length < PROBLEMS_KEPT_MAX) this.problems.push(problem)
+    if (this.problems.length < PROBLEMS_KEPT_MAX) this.problems.push(this.#redact(problem))
   }
 
   /** How the process ended and its last words, for an error or a warning. */
@@ -244,9 +328,10 @@ export class LaunchedProcess {
           ? `exit code ${exit.code}`
           : `killed by ${exit.signal}`
     const error = this.#lastError
+    if (error?.code === 'adapter') return error.message
     const speaker = error === undefined || this.addresses.length === 1 ? '' : `${error.agent}: `
     const said = error === undefined ? undefined : `${speaker}${error.message}`
-    const words = said ?? this.stderrTail.trim().split('\n').slice(-5).join('\n')
+    const words = said ?? this.stderrTail.trim().split('\n').slice(-LAST_LINES).join('\n')
     return words === '' ? how : `${how}: ${words}`
   }
 
@@ -265,6 +350,13 @@ export class LaunchedProcess {
       return 'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
     }
     if (!this.isRunning || this.program.translate !== undefined) return undefined
+    if (!this.#speaksContract) {
+      const ready = this.program.adapted?.adapter.ready
+      return (
+        ready &&
+        `No line matched the adapter's ready pattern ${ready}. Check the pattern, and that the program flushes its output.`
+      )
+    }
     if (this.stderrTail.includes('"event"')) {
       return 'The member wrote its events to stderr. Write them to stdout instead.'
     }

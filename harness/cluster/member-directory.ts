@@ -1,11 +1,16 @@
 /** The members of one cluster by name: their addresses and data folders. Disposal removes the folders. */
 import { join } from 'node:path'
+import type { MemberState } from '../../agent/protocol/event.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { makeFolder } from '../machine/files/write.ts'
 import { hostOf, identityOf } from './implementations/identity.ts'
 import type { MemberOptions } from './implementations/implementation.ts'
 
 export class MemberDirectory implements AsyncDisposable {
+  /** The states that patterns or polling have yielded for any peer. */
+  readonly reportedStates = new Set<MemberState>()
+  readonly #ids = new Map<string, string | undefined>()
+  readonly #byId = new Map<string, string>()
   readonly #indexes = new Map<string, number>()
   readonly #byName = new Map<string, string>()
   readonly #byHost = new Map<string, Set<string>>()
@@ -19,6 +24,8 @@ export class MemberDirectory implements AsyncDisposable {
     // A member that is misconfigured with another's name takes over neither its entry nor its folder.
     const isImpostor = member.overrides?.name !== undefined
     if (!isImpostor) this.#byName.set(name, advertise)
+    // Peers may report the new life before it announces itself.
+    this.#ids.delete(address)
     const host = hostOf(advertise)
     this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<string>()).add(advertise))
     const owner = isImpostor ? `${name} at ${address}` : name
@@ -30,9 +37,19 @@ export class MemberDirectory implements AsyncDisposable {
     return { index, dataDir }
   }
 
-  /** The latest address of the member with this name. */
-  addressOf(name: string): string | undefined {
-    return this.#byName.get(name)
+  /** Notes the identity that the member at this address has announced. */
+  identify(address: string, id: string | undefined): void {
+    this.#ids.set(address, id)
+    if (id !== undefined) this.#byId.set(id, address)
+  }
+
+  idAt(address: string): string | undefined {
+    return this.#ids.get(address)
+  }
+
+  /** The latest address of the member with this name or identity. */
+  addressOf(nameOrId: string): string | undefined {
+    return this.#byName.get(nameOrId) ?? this.#byId.get(nameOrId)
   }
 
   /** The member at `host:port`, or else the only one on that host: programs may report another of their ports. */

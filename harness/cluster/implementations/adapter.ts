@@ -34,6 +34,8 @@ export interface Adapter extends Traits {
   readonly poll?: Poll
   /** Runs when the member is ready, also if it has no seeds. It is retried if it throws. */
   join?(member: RunningMember): Promise<unknown>
+  /** How long `ready`, `join`, a poll or the first sight of a peer may take. Default: 30 s for `ready`, otherwise 20 s. */
+  readonly timeoutMs?: number
   /** The signal for a graceful leave. With `none`, the default without contract lines, the member gets SIGTERM. */
   readonly leave?: NodeJS.Signals | 'none'
   readonly decoder?: 'memberlist' | 'swimbench' | (() => PacketDecoder)

@@ -1,12 +1,19 @@
 /** Turns an adapter into the implementation that the harness runs. */
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import type { Finding, Machine } from '../../machine/doctor/finding.ts'
+import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
 import { hostOf, identityOf, portOf } from './identity.ts'
 import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
 
 export const POLL_INTERVAL_MS = 250
+
+/** A member that is never started. Its command shows whether the adapter works, and what it needs. */
+const SAMPLE = {
+  addresses: ['10.77.0.2:9000'],
+  join: ['10.77.0.1:9000'],
+}
 
 /** An adapter that `doctor` lists. */
 export type BuiltInAdapter = Adapter &
@@ -43,10 +50,15 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       const { program, version, checkout, files = [] } = prepared
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed })
+      const protocol = configure(preset, { ...defaults })
+      await using folder = await temporaryFolder()
+      const home = { index: 1, dataDir: folder.path }
+      const sample = memberOf({ ...SAMPLE, home, protocol }, { program, version, preset, changed })
       return {
         ...traits,
         ...{ name, version, checkout, files, overridable },
         isOurs: false,
+        localOnly: localFeature(adapter, sample),
         settings: [...fixedSettings, ...settings],
         adapted: { adapter, member },
         ...(decoder && { decoder: decoderOf(decoder) }),
@@ -57,6 +69,16 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       }
     },
   }
+}
+
+export function speaksContract({ patterns, poll }: Adapter): boolean {
+  return patterns === undefined && poll === undefined
+}
+
+function localFeature(adapter: Adapter, sample: Member): string | undefined {
+  const words = [...adapter.command(sample), ...Object.values(adapter.environment?.(sample) ?? {})]
+  if (words.some((word) => word.includes(sample.dataDir))) return 'a data folder'
+  return (['files', 'poll', 'join'] as const).find((feature) => adapter[feature] !== undefined)
 }
 
 function traitsOf({

@@ -64,6 +64,8 @@ export interface MemberProgram extends Traits {
   /** The folder of a build of ours, which other hosts need whole. */
   readonly build?: string
   start(member: MemberOptions): CommandLine & { readonly cwd?: string }
+  /** The adapter feature that keeps it from running on remote hosts, if any. */
+  readonly localOnly?: string | undefined
   /** The adapter behind it, and the argument for that adapter's callbacks. */
   readonly adapted?: { readonly adapter: Adapter; member(options: MemberOptions): Member }
   /** What a line of its output says; undefined when that is nothing. Left out where members speak the contract. */

@@ -1,0 +1,166 @@
+/** Drives one life of a member through its adapter: matches its output, polls it, joins it, and emits contract events. */
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { messageOf } from '../../machine/errors.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { waitFor } from '../../machine/wait.ts'
+import type { Adapter, Peer, Poll } from '../implementations/adapter.ts'
+import { POLL_INTERVAL_MS } from '../implementations/from-adapter.ts'
+import type { MemberDirectory } from '../member-directory.ts'
+import { groupNames, peerIn } from './log-patterns.ts'
+import type { MemberAccess } from './member-access.ts'
+import { PeerReports, type Report } from './peer-reports.ts'
+import { Watchdog } from './watchdog.ts'
+
+export interface AdaptedListener {
+  event(event: AgentEvent): void
+  /** A report that could not be used. */
+  problem(text: string): void
+  /** The adapter does not work, so this member's view cannot be trusted. */
+  failure(message: string): void
+}
+
+const JOIN_RETRY_MS = 500
+
+export class AdaptedMember implements AsyncDisposable {
+  readonly watchdog: Watchdog
+  readonly #adapter: Adapter
+  readonly #access: MemberAccess
+  readonly #directory: MemberDirectory
+  readonly #listener: AdaptedListener
+  readonly #reports: PeerReports
+  readonly #ended = new AbortController()
+  #pollNow = new AbortController()
+  /** Reports wait here until the member is ready, because `ready` is the first event. */
+  #early: Report[] | undefined = []
+  #id: string | undefined
+  #hasJoined = false
+  #stranger: string | undefined
+
+  constructor(
+    adapter: Adapter,
+    access: MemberAccess,
+    directory: MemberDirectory,
+    listener: AdaptedListener,
+  ) {
+    this.#adapter = adapter
+    this.#access = access
+    this.#directory = directory
+    this.#listener = listener
+    this.#reports = new PeerReports(directory)
+    this.watchdog = new Watchdog(adapter.timeoutMs, listener.failure)
+    if (adapter.poll !== undefined && adapter.ready === undefined) void this.#poll(adapter.poll)
+  }
+
+  read(line: string, timeNs: number): void {
+    const { ready, patterns, poll } = this.#adapter
+    const isReady = this.#early && ready?.exec(line)
+    if (isReady) {
+      this.#id = isReady.groups?.['id'] ?? this.#id
+      this.#becomeReady(timeNs)
+      if (poll !== undefined) void this.#poll(poll)
+    }
+    if (poll?.trigger?.test(line)) this.#pollNow.abort()
+    const peer = peerIn(line, patterns)
+    for (const report of this.#resolve(peer ? [peer] : [])) this.#report(report, timeNs)
+  }
+
+  /** Runs the adapter's join step until it succeeds. */
+  async join(): Promise<void> {
+    const { signal } = this.#ended
+    while (this.#adapter.join !== undefined && !signal.aborted) {
+      if (await this.#attempt('join', async () => this.#adapter.join?.(this.#access.member))) return
+      await waitFor(JOIN_RETRY_MS, signal)
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#ended.abort()
+    this.#pollNow.abort()
+    this.watchdog.stop()
+    await this.#access[Symbol.asyncDispose]()
+  }
+
+  async #poll(poll: Poll): Promise<void> {
+    const { signal } = this.#ended
+    while (!signal.aborted) {
+      this.#pollNow = new AbortController()
+      await this.#attempt('poll.members', async () => {
+        const peers = await poll.members(this.#access.member)
+        if (signal.aborted) return
+        const timeNs = nowNs()
+        for (const report of this.#reports.changes(this.#resolve(peers)))
+          this.#report(report, timeNs)
+        this.#becomeReady(timeNs)
+      })
+      await waitFor(poll.intervalMs ?? POLL_INTERVAL_MS, this.#pollNow.signal)
+    }
+  }
+
+  async #attempt(step: string, perform: () => Promise<unknown>): Promise<boolean> {
+    const watch = this.watchdog.watch(step, () => 'it did not return')
+    try {
+      await perform()
+      this.watchdog.clear(step)
+      return true
+    } catch (error) {
+      watch.reason = () => messageOf(error)
+      return false
+    }
+  }
+
+  #resolve(peers: readonly Peer[]): Report[] {
+    return peers.flatMap((peer) => {
+      const report = this.#reports.resolve(peer)
+      if (report !== undefined) return [report]
+      this.#stranger = `a peer that is not in the cluster: ${JSON.stringify(peer)}`
+      this.#listener.problem(this.#stranger)
+      return []
+    })
+  }
+
+  #becomeReady(timeNs: number): void {
+    const early = this.#early
+    if (early === undefined) return
+    this.#early = undefined
+    const { address: agent, name, version, seeds } = this.#access.member
+    const { patterns } = this.#adapter
+    const groups = patterns?.alive ? groupNames(patterns.alive) : []
+    if (groups.includes('name') && !groups.includes('id')) this.#id ??= name
+    const implementation = { name: this.#adapter.name, ...(version && { version }) }
+    this.#listener.event({
+      event: 'ready',
+      agent,
+      timeNs,
+      implementation,
+      ...(this.#id && { id: this.#id }),
+    })
+    for (const report of early) this.#report(report, timeNs)
+    if (seeds.length === 0) return
+    // One lonely member may be cut off. If no member ever sees a peer, the adapter is at fault.
+    this.watchdog.watch(patterns ? 'patterns.alive' : 'poll', () =>
+      this.#directory.reportedStates.has('alive')
+        ? undefined
+        : `the members reported ${this.#stranger ?? 'no peer. Either it does not fit their output, or they did not join'}`,
+    )
+  }
+
+  #report(report: Report, timeNs: number): void {
+    const { address: agent } = this.#access.member
+    const { peer, state, id } = report
+    // A member lists itself before it hears of an earlier life at its address.
+    if (peer === agent && state === 'alive' && id !== undefined && this.#id === undefined) {
+      this.#id = id
+      if (this.#early === undefined) this.#listener.event({ event: 'identity', agent, timeNs, id })
+    }
+    if (this.#early !== undefined) {
+      this.#early.push(report)
+      return
+    }
+    this.#listener.event({ event: 'member', agent, timeNs, ...report })
+    if (peer === agent) return
+    this.#directory.reportedStates.add(state)
+    if (state !== 'alive' || this.#hasJoined) return
+    this.#hasJoined = true
+    this.#listener.event({ event: 'joined', agent, timeNs })
+  }
+}

@@ -1,0 +1,108 @@
+/** The calls with which an adapter reaches a running member. Disposal ends whatever they started. */
+import { setMaxListeners } from 'node:events'
+import { get, type IncomingMessage } from 'node:http'
+import { connect } from 'node:net'
+import { basename, extname } from 'node:path'
+import { text as readText } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+import { systemCode } from '../../machine/errors.ts'
+import type { Member, RunningMember } from '../implementations/adapter.ts'
+import type { MemberProcess } from '../member-process.ts'
+
+const RELAY = fileURLToPath(new URL(`./port-relay${extname(import.meta.url)}`, import.meta.url))
+let relaysStarted = 0
+
+/** Starts a process on the member's host. */
+type Start = (command: readonly string[]) => Promise<MemberProcess>
+
+export class MemberAccess implements AsyncDisposable {
+  readonly member: RunningMember
+  readonly #start: Start
+  readonly #closed = new AbortController()
+  readonly #processes = new Set<MemberProcess>()
+  /** Socket paths by TCP port. */
+  readonly #relays = new Map<number, Promise<string>>()
+
+  constructor(member: Member, start: Start) {
+    const { signal } = this.#closed
+    setMaxListeners(0, signal)
+    this.#start = start
+    this.member = {
+      ...member,
+      exec: (command) => this.#exec(command),
+      get: (target, path) => this.#through(target, (socket) => httpGet(socket, path, signal)),
+      request: (target, text) => this.#through(target, (socket) => exchange(socket, text, signal)),
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#closed.abort()
+    for (const one of this.#processes) one.signal('SIGKILL')
+    await Promise.all([...this.#processes].map(({ exited }) => exited))
+  }
+
+  async #exec(command: readonly string[]): Promise<string> {
+    if (!Array.isArray(command)) throw new Error('exec takes an array: [executable, ...arguments]')
+    const started = await this.#spawn(command)
+    started.endInput()
+    const lines: string[] = []
+    for await (const { text } of started.lines()) lines.push(text)
+    const { code, signal } = await started.exited
+    if (code === 0) return lines.join('\n')
+    const output = started.stderrTail.trim() || (lines.at(-1) ?? '')
+    throw new Error(`${basename(command[0] ?? '')} exited with ${code ?? signal}: ${output}`)
+  }
+
+  async #through(
+    target: number | string,
+    ask: (socket: string) => Promise<string>,
+  ): Promise<string> {
+    if (typeof target === 'string') return ask(target)
+    const relay = this.#relays.get(target) ?? this.#openRelay(target)
+    this.#relays.set(target, relay)
+    return ask(await relay).catch((error: unknown) => {
+      const isClosed = ['ECONNRESET', 'EPIPE'].includes(systemCode(error) ?? '')
+      throw isClosed ? new Error(`port ${target} refused or closed the connection`) : error
+    })
+  }
+
+  async #openRelay(port: number): Promise<string> {
+    const { dataDir, host } = this.member
+    const path = `${dataDir}-${relaysStarted++}.sock`
+    const relay = await this.#spawn([process.execPath, RELAY, path, String(port), host])
+    for await (const _listening of relay.lines()) return path
+    throw new Error(`cannot reach port ${port}: ${relay.stderrTail}`)
+  }
+
+  async #spawn(command: readonly string[]): Promise<MemberProcess> {
+    this.#closed.signal.throwIfAborted()
+    const started = await this.#start(command)
+    if (this.#closed.signal.aborted) started.signal('SIGKILL')
+    this.#processes.add(started)
+    void started.exited.then(() => this.#processes.delete(started))
+    return started
+  }
+}
+
+async function httpGet(socketPath: string, path: string, signal: AbortSignal): Promise<string> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    get({ socketPath, path, signal }, resolve).on('error', reject)
+  })
+  const body = await readText(response)
+  const { statusCode = 0 } = response
+  if (statusCode >= 200 && statusCode < 300) return body
+  // A query string may hold a token.
+  throw new Error(`GET ${path.split('?')[0]} returned status ${statusCode}`)
+}
+
+async function exchange(path: string, text: string, signal: AbortSignal): Promise<string> {
+  signal.throwIfAborted()
+  const socket = connect({ path })
+  const close = () => socket.destroy()
+  signal.addEventListener('abort', close)
+  socket.write(text)
+  const answer = await readText(socket).finally(() => signal.removeEventListener('abort', close))
+  // Silence must not be mistaken for an empty member list.
+  if (answer === '') throw new Error('the connection was refused, or closed without an answer')
+  return answer
+}

@@ -1,0 +1,50 @@
+/** Starts a member as its adapter describes: data folder, files, environment and command. */
+import { writeWhole } from '../../machine/files/write.ts'
+import { speaksContract } from '../implementations/from-adapter.ts'
+import type { MemberOptions, MemberProgram } from '../implementations/implementation.ts'
+import type { MemberDirectory } from '../member-directory.ts'
+import type { MemberProcess, Program, StartProgram } from '../member-process.ts'
+import { type AdaptedListener, AdaptedMember } from './adapted-member.ts'
+import { MemberAccess } from './member-access.ts'
+import { redactor } from './redaction.ts'
+
+export type Launch = MemberOptions & {
+  readonly program: MemberProgram
+  readonly directory: MemberDirectory
+  readonly run: StartProgram
+  readonly environment: Readonly<Record<string, string>>
+}
+
+export type StartedMember = {
+  readonly command: MemberProcess
+  redact(text: string): string
+  /** Omitted for our own agent. */
+  drive?(listener: AdaptedListener): AdaptedMember
+}
+
+export async function startMember(launch: Launch): Promise<StartedMember> {
+  const { program, directory, run } = launch
+  if (program.adapted === undefined) {
+    return { command: await run(program.start(launch), launch.environment), redact: (text) => text }
+  }
+  const { adapter } = program.adapted
+  const options = { ...launch, home: await directory.enter(launch) }
+  const member = program.adapted.member(options)
+  const files = adapter.files?.(member) ?? {}
+  for (const [name, text] of Object.entries(files)) await writeWhole(member.dataDir, name, text)
+  const environment = adapter.environment?.(member) ?? {}
+  const start = (one: Program) => run(one, { ...launch.environment, ...environment })
+  const command = program.start(options)
+  const variables = Object.entries(environment).map((pair) => pair.join('='))
+  const access = new MemberAccess(member, ([file = '', ...args]) => start({ file, args }))
+  return {
+    command: await start(speaksContract(adapter) ? command : withStderr(command)),
+    redact: redactor([command.args.join(' '), ...variables, ...Object.values(files)]),
+    drive: (listener) => new AdaptedMember(adapter, access, directory, listener),
+  }
+}
+
+/** Joins stderr to stdout, on any host. The shell replaces itself and does not interpret the arguments. */
+function withStderr({ file, args, ...place }: Program): Program {
+  return { ...place, file: '/bin/sh', args: ['-c', 'exec "$@" 2>&1', 'sh', file, ...args] }
+}

@@ -1,0 +1,54 @@
+/** Reduces one member's reports about identities to a state per address, which is what metrics are computed from. */
+import type { MemberLine } from '../../agent/contract.ts'
+import type { MemberState } from '../../agent/protocol/event.ts'
+
+type Lives = { readonly states: Map<string, MemberState>; shown?: MemberState }
+
+/** Per address. The life that was mentioned longest ago is forgotten first. */
+const LIVES_MAX = 64
+const LIVING = ['alive', 'suspect'] as const
+
+export function isLiving(state: MemberState): boolean {
+  return LIVING.some((living) => living === state)
+}
+
+export class PeerLives {
+  readonly #byPeer = new Map<string, Lives>()
+
+  /**
+   * Returns the change in the address's state, if any. Once the observer has mentioned `currentId`, the identity that
+   * the peer itself announced last, only that life counts. Otherwise the address is as healthy as its healthiest life.
+   */
+  take(line: MemberLine, currentId?: string): MemberLine | undefined {
+    if (line.id === undefined) {
+      if (this.#byPeer.size > 0) this.#byPeer.delete(keyOf(line.agent, line.peer))
+      return line
+    }
+    const key = keyOf(line.agent, line.peer)
+    const lives: Lives = this.#byPeer.get(key) ?? { states: new Map() }
+    this.#byPeer.set(key, lives)
+    const { states, shown } = lives
+    if (line.replaces !== undefined) states.set(line.replaces, 'reaped')
+    states.delete(line.id)
+    states.set(line.id, line.state)
+    for (const oldest of [...states.keys()].slice(0, -LIVES_MAX)) states.delete(oldest)
+    const current = currentId === undefined ? undefined : states.get(currentId)
+    const all = [...states.values()]
+    const state = current ?? LIVING.find((living) => all.includes(living)) ?? line.state
+    lives.shown = state
+    const isDecisive = current === undefined ? state === line.state : line.id === currentId
+    if (isDecisive) return line
+    const { event, agent, timeNs, peer } = line
+    return state === shown ? undefined : { event, agent, timeNs, peer, state }
+  }
+
+  /** Whether the agent lists more than one living identity at this address. */
+  hasSeveral(agent: string, peer: string): boolean {
+    const states = this.#byPeer.get(keyOf(agent, peer))?.states.values() ?? []
+    return [...states].filter(isLiving).length > 1
+  }
+}
+
+function keyOf(agent: string, peer: string): string {
+  return `${agent} ${peer}`
+}
