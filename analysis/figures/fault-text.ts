@@ -9,6 +9,7 @@ const OF_MEMBERS: ReadonlySet<FaultKind> = new Set([
   'crash',
   'died',
   'leave',
+  'join',
   'pause',
   'starve',
   'interface-down',
@@ -35,7 +36,8 @@ export function whomText(
 /** `loss 5.00 %: all`, `cut (UDP packets): 4 members → 4 members`. */
 export function faultText(fault: UntimedFault): string {
   const { kind, amount, value } = fault
-  const words = [kind, amount === null ? value : amountText(kind, amount), filterText(fault)]
+  const detail = kind === 'join' && value !== undefined ? `(moved from ${value})` : value
+  const words = [kind, amount === null ? detail : amountText(kind, amount), filterText(fault)]
   return `${words.filter(Boolean).join(' ')}: ${whomText(fault)}`
 }
 

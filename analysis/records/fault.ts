@@ -35,6 +35,12 @@ const FAULT_KINDS = [
   'wrong-name',
   /** The member advertises the address in `value`. */
   'wrong-address',
+  /** Packets are held, and delivered when the fault ends. */
+  'hold',
+  /** Packets are delivered, and again when the fault ends. */
+  'replay',
+  /** A member starts at a new address; ends when it is ready. `value` is its previous address, if it moved. */
+  'join',
 ] as const
 
 const members = z.array(z.string()).nullable()
@@ -53,6 +59,11 @@ export const fault = z.object({
   largerThanBytes: z.number().exactOptional(),
   /** The name or address of a misconfigured member. */
   value: z.string().exactOptional(),
+  /**
+   * For `cut`, `interface-down`, `loss`, `hold` and `replay`: the packets that the fault dropped, held or copied.
+   * Sends that failed on a downed interface are not included. Absent if packets were not counted.
+   */
+  packets: z.number().int().nonnegative().exactOptional(),
   /** From the start of the measured part. */
   startedAtS: z.number(),
   /** Null: it lasted until the end. */

@@ -7,12 +7,15 @@
  * field changes its name or meaning.
  */
 import { z } from 'zod'
+import { cpuDelay } from './cpu-delay.ts'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
 import { parseStored } from './parse-stored.ts'
 import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
 import { bareRtt, blame, distribution, segments } from './round-trip.ts'
+import { mark, type memberStatus, timeline } from './timeline.ts'
+import { networkTraffic } from './traffic.ts'
 
 export const SCHEMA_VERSION = 2
 
@@ -58,8 +61,6 @@ const probeCounts = z.object({
   /** Acks that arrived after their cycle ended; those cycles count as timed out. */
   late: toldCount,
 })
-
-const status = z.enum(['alive', 'suspect', 'dead', 'left', 'reaped'])
 
 /** Detection of one crash. `firstSuspectS`, `firstDeadS` and `allDeadS` count from `goneAtS`. */
 const detection = z.object({
@@ -226,12 +227,16 @@ const runRecord = z.object({
   hosts: z.array(host).nullable().default(null),
   /** Traffic and overhead of the virtual network during the measurement. */
   network: networkUse.nullable().default(null),
+  /** Absent without a virtual network. */
+  traffic: networkTraffic.exactOptional(),
   /** Null if packets were not observed or could not be decoded. */
   witnessed: witnessed.nullable().default(null),
   /** The implementation under test. */
   implementation: z.object({
     name: z.string(),
     version: z.string().nullable(),
+    /** What the adapter adds to the implementation, and its caveats. */
+    notes: z.array(z.string()).exactOptional(),
     /** The datagram transport. */
     transport: z.string().nullable(),
     /**
@@ -310,6 +315,10 @@ const runRecord = z.object({
     })
     .nullable()
     .default(null),
+  /** Scheduling delays; measured for runs in a pool. */
+  cpuDelay: cpuDelay.optional(),
+  /** Set for parallel runs, which have no RTT or CPU metrics. `clusters` is the most that ran at once. */
+  parallel: z.object({ clusters: count }).optional(),
   memory: z.object({ rssBytesPerAgent: z.number().nullable() }),
   telemetry: z
     .object({
@@ -345,6 +354,8 @@ const runRecord = z.object({
     .default(null),
   /** Injected faults, ordered by start time. */
   faults: z.array(fault),
+  marks: z.array(mark).exactOptional(),
+  timeline: timeline.exactOptional(),
   thresholds: z.array(threshold),
   warnings: z.array(warning).transform(withoutFewSamples),
 })
@@ -368,7 +379,7 @@ export type Warning = z.infer<typeof warning>
 export type Blame = z.infer<typeof blame>
 export type SlowCycle = RunRecord['slowest'][number]
 export type ThresholdResult = RunRecord['thresholds'][number]
-export type MemberStatus = z.infer<typeof status>
+export type MemberStatus = z.infer<typeof memberStatus>
 
 export type ParsedRecord =
   | { readonly ok: true; readonly record: RunRecord }

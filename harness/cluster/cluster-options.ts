@@ -36,7 +36,10 @@ export type ClusterOptions = {
 
 export function launchOptions(
   { name = 'swimbench', seed, reportMs, program, ...shared }: ClusterOptions,
-  own: Pick<LaunchOptions, 'number' | 'addresses' | 'join' | 'run' | 'overrides'>,
+  own: Pick<
+    LaunchOptions,
+    'number' | 'name' | 'directory' | 'addresses' | 'join' | 'run' | 'overrides'
+  >,
 ): LaunchOptions {
   return {
     ...shared,

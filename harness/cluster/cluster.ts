@@ -2,10 +2,29 @@
  * What a run and its scenario do with a cluster, whatever its members are made of. A cluster has a clock of its own:
  * whoever acts on it waits through it, and never by the machine's time.
  */
+import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Disturbance } from '../network/virtual-network.ts'
 import type { MemberOverrides, Overridable } from './implementations/implementation.ts'
+import type { LaunchedProcess } from './launched-process.ts'
+import type { PeerView } from './reported-views.ts'
 import type { MemberViews } from './views.ts'
+
+/** One member in one process. */
+export type MemberLife = {
+  readonly member: string
+  readonly name: string
+  readonly startedAtNs: number
+  readonly process: Pick<LaunchedProcess, 'condition' | 'exit'>
+}
+
+export type JoinOptions = {
+  readonly seeds?: readonly string[] | undefined
+  /** The stopped member whose name and data the new process takes over. */
+  readonly movedFrom?: string | undefined
+  /** Called with the new address before the process starts, which may fail. */
+  readonly onStart?: (address: string) => void
+}
 
 /** Members go by their addresses. */
 export interface Cluster extends AsyncDisposable {
@@ -13,6 +32,8 @@ export interface Cluster extends AsyncDisposable {
   readonly addresses: readonly string[]
   /** Of those that run and have not left. */
   readonly running: readonly string[]
+  /** In the order of their starts. */
+  readonly lives: readonly MemberLife[]
   /** What every member thinks of every other. */
   readonly views: MemberViews
   /** Since when all running members see each other alive; undefined while they do not. */
@@ -24,6 +45,11 @@ export interface Cluster extends AsyncDisposable {
   readonly brokenBy: string | undefined
   /** Of the processes that run and are ready, where members are some. */
   readonly pids: readonly number[]
+
+  /** What the member has reported to its application. */
+  viewOf(member: string): readonly PeerView[]
+  /** What each member has sent so far. Undefined without a virtual network. */
+  readonly traffic?: (() => Promise<readonly MemberTraffic[]>) | undefined
 
   nowNs(): number
   /** Resolves after `durationMs`, or as soon as the signal says so. */
@@ -49,7 +75,9 @@ export interface Cluster extends AsyncDisposable {
   /** The overrides that `restart` supports; none if undefined. */
   readonly overridable?: readonly Overridable[] | undefined
   /** Starts one more member. */
-  join(): Promise<string>
+  join(options?: JoinOptions): Promise<string>
+  /** Starts a member with a new name and no data at the address of one that has ended. */
+  replace(member: string, seeds?: readonly string[]): Promise<void>
   pause(member: string): void
   resume(member: string): void
   /** From now on packets fare like this as well. Undefined where nobody stands between the members. */

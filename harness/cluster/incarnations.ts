@@ -4,6 +4,10 @@ import type { HeardEvent } from './member-rows.ts'
 export class Incarnations {
   readonly #newest = new Map<string, number>()
 
+  forget(member: string): void {
+    this.#newest.delete(member)
+  }
+
   /** The same event, with an incarnation if there is any. */
   complete(event: HeardEvent): HeardEvent {
     if (event.event !== 'member') return event

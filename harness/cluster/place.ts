@@ -18,6 +18,7 @@ export interface Place {
   reach(port: number): Promise<string>
   /** As `Cluster.disturb`. */
   readonly disturb: Cluster['disturb']
+  readonly traffic?: Cluster['traffic']
 }
 
 const LOOPBACK = '127.0.0.1'
@@ -80,6 +81,8 @@ export function virtualHosts(
     },
     startsAtOnce: ON_THIS_MACHINE,
     reach: (port) => network.forward(port),
+    traffic: async () =>
+      (await network.traffic()).map((sent) => ({ ...sent, member: `${sent.member}:${port}` })),
     disturb: (conditions) =>
       network.disturb({
         ...conditions,

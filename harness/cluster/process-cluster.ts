@@ -4,15 +4,18 @@
  */
 import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
-import type { Cluster } from './cluster.ts'
+import type { Cluster, JoinOptions, MemberLife } from './cluster.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import type { MemberOverrides } from './implementations/implementation.ts'
-import { inParallel } from './in-parallel.ts'
 import { Incarnations } from './incarnations.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
+import { MemberDirectory } from './member-directory.ts'
+import { MemberNames } from './member-names.ts'
 import type { HeardEvent } from './member-rows.ts'
 import { loopback, type Place } from './place.ts'
+import { type PeerView, ReportedViews } from './reported-views.ts'
 import { isRunning, type Slot, seedsFor } from './slot.ts'
+import { startInOrder } from './start-order.ts'
 import { MemberViews } from './views.ts'
 import { Waiters } from './waiters.ts'
 
@@ -23,7 +26,6 @@ export type AgentFailure = {
   readonly message: string
 }
 
-const START_TOGETHER_MAX = 4
 /** On an idle core an agent is ready in half a second. */
 const READY_DEADLINE_MS = 30_000
 /** Agents of one process join one after the other: on few cores the last of many waits for long. */
@@ -41,6 +43,7 @@ export class ProcessCluster implements Cluster {
   readonly views = new MemberViews()
   /** Every process that was ever started, in this order. */
   readonly processes: LaunchedProcess[] = []
+  readonly lives: MemberLife[] = []
   /** Why the first agent that had to give up did so. */
   failure: AgentFailure | undefined
   /** When the first process was started; time to convergence counts from here. */
@@ -55,6 +58,9 @@ export class ProcessCluster implements Cluster {
   readonly #waiters = new Waiters()
   readonly #joined = new Set<string>()
   readonly #incarnations = new Incarnations()
+  readonly #reported = new ReportedViews()
+  readonly #directory = new MemberDirectory()
+  readonly #names = new MemberNames()
   #reportedAtNs = new Map<string, number>()
 
   private constructor(options: ClusterOptions, observer: ProcessObserver) {
@@ -140,6 +146,15 @@ export class ProcessCluster implements Cluster {
     return this.#place.disturb
   }
 
+  get traffic(): Cluster['traffic'] {
+    return this.#place.traffic
+  }
+
+  viewOf(member: string): readonly PeerView[] {
+    const { isOurs } = this.#slot(member).process.program
+    return isOurs ? this.views.peersOf(member) : this.#reported.of(member)
+  }
+
   get overridable(): Cluster['overridable'] {
     return this.processes[0]?.program.overridable
   }
@@ -198,25 +213,34 @@ export class ProcessCluster implements Cluster {
     return toldAtNs
   }
 
-  async restart(member: string, overrides?: MemberOverrides): Promise<void> {
+  async restart(
+    member: string,
+    overrides?: MemberOverrides,
+    seeds?: readonly string[],
+  ): Promise<void> {
     const slot = this.#slot(member)
     if (isRunning(slot)) throw new UserError(`${member} is already running`, { exitCode: 2 })
-    slot.process = await this.#launch([member], undefined, overrides)
-    slot.hasLeft = false
-    await slot.process.ready(READY_DEADLINE_MS)
+    await this.#start([member], seeds, overrides)
   }
 
-  async join(): Promise<string> {
+  async replace(member: string, seeds?: readonly string[]): Promise<void> {
+    this.#names.renew(member)
+    this.#incarnations.forget(member)
+    await this.restart(member, undefined, seeds)
+  }
+
+  async join({ seeds, movedFrom, onStart }: JoinOptions = {}): Promise<string> {
     const [address = ''] = await this.#place.take(1)
-    const process = await this.#launch([address])
-    this.#slots.set(address, { address, process, hasLeft: false })
-    await process.ready(READY_DEADLINE_MS)
+    if (movedFrom !== undefined) this.#names.move(movedFrom, address)
+    onStart?.(address)
+    await this.#start([address], seeds)
     return address
   }
 
   /** Ends all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
     await Promise.all(this.#runningProcesses().map((one) => one.stop()))
+    await this.#directory[Symbol.asyncDispose]()
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -224,32 +248,13 @@ export class ProcessCluster implements Cluster {
   }
 
   async #startAll(addresses: readonly string[]): Promise<void> {
-    const size = this.#options.agentsPerProcess
-    const groups: string[][] = []
-    for (let first = 0; first < addresses.length; first += size) {
-      groups.push(addresses.slice(first, first + size))
-    }
     this.startedAtNs = this.nowNs()
-    const seeds = addresses.slice(0, 1)
-    const start = async (group: readonly string[]) => {
+    await startInOrder(addresses, this.#options, this.#place, async (group, seeds) => {
       this.#options.signal.throwIfAborted()
-      if (size > 1 && this.#isBroken()) return
-      const started = await this.#launch(group, seeds)
-      for (const address of group) {
-        this.#slots.set(address, { address, process: started, hasLeft: false })
-      }
-      await started.ready(READY_DEADLINE_MS)
+      if (this.#options.agentsPerProcess > 1 && this.#isBroken()) return
+      const started = await this.#start(group, seeds)
       if (group.length > 1) await this.#untilJoined(started)
-    }
-    // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
-    if (this.#options.program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
-      await inParallel(groups, START_TOGETHER_MAX, start)
-    } else {
-      // The seed starts first, so that the others can join it. Processes with many agents start one at a time:
-      // hundreds of simultaneous joins would leave no core to answer them.
-      await start(groups.shift() ?? [])
-      await inParallel(groups, size > 1 ? 1 : this.#place.startsAtOnce, start)
-    }
+    })
     const order = new Map(addresses.map((address, index) => [address, index]))
     const place = ([address]: [string, Slot]) => order.get(address) ?? 0
     this.#slots = new Map([...this.#slots].sort((a, b) => place(a) - place(b)))
@@ -270,7 +275,8 @@ export class ProcessCluster implements Cluster {
     return this.failure !== undefined || this.processes.some(({ isRunning }) => !isRunning)
   }
 
-  async #launch(
+  /** Launches a process, and waits until its members are ready. */
+  async #start(
     addresses: readonly string[],
     seeds = seedsFor(addresses, this.slots),
     overrides?: MemberOverrides,
@@ -279,6 +285,8 @@ export class ProcessCluster implements Cluster {
     const options = launchOptions(this.#options, {
       number: this.#launches++,
       addresses,
+      name: this.#names.at(addresses[0] ?? ''),
+      directory: this.#directory,
       join: seeds,
       overrides,
       run,
@@ -288,10 +296,23 @@ export class ProcessCluster implements Cluster {
         for (const observer of this.#observers) await observer.line(one, text, isEvent)
       },
       event: (one, event) => this.#take(one, event),
+      report: (one, line) => {
+        for (const observer of this.#observers) observer.report?.(one, line)
+        // For our agents `views` holds the same: they have no identities, and nothing is inferred.
+        if (one.program.isOurs) return
+        this.#reported.take(line)
+        this.#waiters.look()
+      },
       ended: (one) => this.#ended(one),
     })
     this.processes.push(started)
-    for (const address of addresses) this.views.add(address, started.startedAtNs)
+    const { startedAtNs } = started
+    for (const member of addresses) {
+      this.#slots.set(member, { address: member, process: started, hasLeft: false })
+      this.views.add(member, startedAtNs)
+      this.lives.push({ member, name: this.#names.at(member), startedAtNs, process: started })
+    }
+    await started.ready(READY_DEADLINE_MS)
     return started
   }
 
@@ -300,17 +321,19 @@ export class ProcessCluster implements Cluster {
     return this.#slot(member).process.program.isOurs || this.#reportedAtNs.has(member)
   }
 
-  /** What the packets of a member tell. Some of it the member has said itself, and before. */
+  /** Takes an event inferred from packets, unless it is known already or could be about another life of the peer. */
   #witness(event: HeardEvent): void {
     const process = this.#slots.get(event.agent)?.process
     if (process?.isRunning !== true) return
+    const isAmbiguous = (peer: string) =>
+      this.#names.isReassigned(peer) || process.hasSeveralLives(peer)
+    if ('peer' in event && isAmbiguous(event.peer)) return
     this.#incarnations.complete(event)
     const isRepeated =
       event.event === 'member' && this.views.of(event.agent, event.peer)?.state === event.state
     if (!isRepeated) this.#take(process, event)
   }
 
-  /** Whatever is heard of a member, from whomever. */
   #take(one: LaunchedProcess, heard: HeardEvent): void {
     const event = this.#incarnations.complete(heard)
     if (event.event === 'member') this.views.take(event)
@@ -331,6 +354,7 @@ export class ProcessCluster implements Cluster {
   #ended(one: LaunchedProcess): void {
     for (const address of one.addresses) {
       this.views.forget(address, this.nowNs())
+      this.#reported.forget(address)
       this.#options.packetObserver?.forget(address)
     }
     for (const observer of this.#observers) observer.ended(one)

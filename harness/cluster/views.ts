@@ -3,6 +3,7 @@
  * agree is kept up to date line by line, because a thousand agents that join write a million lines.
  */
 import type { AgentEvent } from '../../agent/contract.ts'
+import type { PeerView } from './reported-views.ts'
 
 type MemberLine = Extract<AgentEvent, { event: 'member' }>
 
@@ -89,6 +90,15 @@ export class MemberViews {
 
   of(agent: string, member: string): MemberView | undefined {
     return this.#views.get(agent)?.get(member) ?? this.#atFirst(agent, member)
+  }
+
+  /** Every peer that `agent` has a state for. */
+  peersOf(agent: string): PeerView[] {
+    const known = new Set([...this.#roster, ...(this.#views.get(agent)?.keys() ?? [])])
+    return [...known].flatMap((member) => {
+      const status = this.of(agent, member)?.state
+      return status === undefined || member === agent ? [] : { member, identity: null, status }
+    })
   }
 
   /** How many members `agent` sees in each state, itself not counted. */

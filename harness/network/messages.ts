@@ -1,5 +1,7 @@
 /** What the harness and the wire's process say to each other: lines of JSON, one reply to each request, in order. */
+import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
+import type { FaultCounts } from './conditions/network-conditions.ts'
 
 export type WireOptions = {
   readonly seed: number
@@ -36,6 +38,8 @@ export type Request =
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
   | { readonly ask: 'begin'; readonly conditions: Conditions }
   | { readonly ask: 'end'; readonly id: number }
+  | { readonly ask: 'counts'; readonly id: number }
+  | { readonly ask: 'traffic' }
   | { readonly ask: 'usage' }
 
 export type Replies = {
@@ -45,6 +49,9 @@ export type Replies = {
   readonly begin: { readonly id: number; readonly atNs: number }
   /** When they ended, as `atNs` in nanoseconds of CLOCK_MONOTONIC. */
   readonly end: number
+  readonly counts: FaultCounts
+  /** Cumulative, by host address. */
+  readonly traffic: readonly MemberTraffic[]
   readonly usage: NetworkUsage
 }
 

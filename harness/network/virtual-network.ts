@@ -6,8 +6,10 @@
  */
 import { isIPv4 } from 'node:net'
 import { platform } from 'node:os'
+import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
+import type { FaultCounts } from './conditions/network-conditions.ts'
 import { type NetworkUsage, togetherUsed, type WireOptions } from './messages.ts'
 import { type PacketOptions, recordPackets } from './record-packets.ts'
 import { type VirtualHost, virtualHost, type Wire } from './wire.ts'
@@ -29,6 +31,7 @@ export type Disturbance = {
   readonly atNs: number
   /** Returns when they ended. */
   end(): Promise<number>
+  counts(): Promise<FaultCounts>
 }
 
 const PACKET_BYTES_MAX = 256 * 2 ** 20
@@ -117,7 +120,17 @@ export class VirtualNetwork implements AsyncDisposable {
     return {
       atNs: Math.min(...beganNs),
       end: async () => Math.max(...(await this.#ofAll(end))),
+      counts: async () => {
+        const all = await this.#ofAll((wire) => wire.ask({ ask: 'counts', id: ids.get(wire) ?? 0 }))
+        const sum = (name: keyof FaultCounts) => all.reduce((total, one) => total + one[name], 0)
+        return { cut: sum('cut'), lost: sum('lost'), held: sum('held') }
+      },
     }
+  }
+
+  /** What each host has sent so far. */
+  async traffic(): Promise<MemberTraffic[]> {
+    return (await this.#ofAll((wire) => wire.ask({ ask: 'traffic' }))).flat()
   }
 
   /** What has happened since this was last called, or since the network was opened. */

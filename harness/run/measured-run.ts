@@ -135,7 +135,10 @@ export class MeasuredRun {
     captures.failed.catch(() => this.#broken.abort())
     parts.network?.failed.catch((error) => this.#lose(error))
     const formation = new Formation(options)
+    const { timeline } = this.measurement
+    timeline.isDetailed = parts.scenario.scenario.needs?.includes('timeline') === true
     const observer: ClusterObserver = {
+      report: (_process, line) => timeline.take(line),
       line: (process, text, isEvent) => captures.event(process, text, isEvent),
       event: (process, event) => {
         formation.take(process, event)
@@ -192,7 +195,8 @@ export class MeasuredRun {
     if (weather === undefined) return
     const disturbance = await cluster.disturb?.(weather)
     const startedAtNs = disturbance?.atNs ?? cluster.nowNs()
-    for (const fault of packetFaults(weather)) this.#faults.add({ ...fault, startedAtNs })
+    for (const fault of packetFaults(weather))
+      this.#faults.add({ ...fault, startedAtNs }, disturbance)
   }
 
   /** Has the tool that was asked for watch the agents from now on. */
@@ -239,6 +243,7 @@ export class MeasuredRun {
     measurement.begin(beganAtNs)
     // What it carried until now does not count.
     await network?.usage()
+    await measurement.timeline.begin(cluster)
     packetStatistics?.clear()
     hosts?.begin()
     // What this machine does meanwhile is nothing to members that are no processes.
@@ -251,6 +256,7 @@ export class MeasuredRun {
     const parts = {
       cluster,
       faults: this.#faults,
+      timeline: measurement.timeline,
       protocol: options.protocol,
       random: seededRandom(options.seed, 0),
       endsAtNs: beganAtNs + (durationMs ?? Number.POSITIVE_INFINITY) * 1e6,
@@ -283,6 +289,7 @@ export class MeasuredRun {
     over.abort()
     await visited.left()
     measurement.end(cluster.nowNs())
+    await measurement.timeline.end()
     this.#networkUsage = await network?.usage().catch(() => undefined)
     this.monitor?.finish(this.#networkUsage)
     this.#cpuWaits.stop()
@@ -293,6 +300,7 @@ export class MeasuredRun {
     for (const message of (await watching?.stop()) ?? []) {
       this.warnings.push({ code: 'capture-incomplete', message, advice: null })
     }
+    await this.#faults.countPackets()
     await this.#ask(cluster, patient, 'ended')
     this.#witnessed = packetStatistics && witnessedBy(packetStatistics, cluster.addresses)
     measurement.freeze()

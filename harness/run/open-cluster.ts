@@ -1,4 +1,5 @@
 /** Starts the cluster of a run in the world that it is for: processes of this machine, or members that are simulated. */
+import type { MemberLine } from '../../agent/contract.ts'
 import type { Cluster } from '../cluster/cluster.ts'
 import type { ProcessObserver } from '../cluster/launched-process.ts'
 import type { LiveObserver } from '../cluster/packets/live-observer.ts'
@@ -9,8 +10,9 @@ import type { MeasuredProcess } from './recording/agent-life.ts'
 import type { RunOptions } from './run-options.ts'
 
 /** Hears what members say, whatever they are. */
-export type ClusterObserver = Omit<ProcessObserver, 'event' | 'ended'> & {
+export type ClusterObserver = Omit<ProcessObserver, 'event' | 'report' | 'ended'> & {
   event(process: MeasuredProcess, event: Parameters<ProcessObserver['event']>[1]): void
+  report?(process: MeasuredProcess, line: MemberLine): void
   ended(process: MeasuredProcess): void
 }
 
@@ -41,7 +43,10 @@ export function ofProcesses(
 /** `isPaced`: virtual time is no faster than that of people who watch. */
 export function simulated(options: RunOptions, isPaced = false): OpenCluster {
   return async (observer) => {
-    const heard: Heard = (process, event) => observer.event(process, event)
+    const heard: Heard = (process, event) => {
+      if (event.event === 'member') observer.report?.(process, event)
+      observer.event(process, event)
+    }
     return new SimulatedCluster({ ...options, isPaced }, heard)
   }
 }

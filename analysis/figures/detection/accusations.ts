@@ -158,7 +158,8 @@ export class Accusations {
     return !outages.some((outage) => {
       const { fromS, toS } = outage
       if (fromS <= atS && atS < toS) return excuses(outage, agent)
-      const isOldNews = toS <= atS && atS < toS + this.#graceS
+      // There are no stale updates about a member that has just joined for the first time.
+      const isOldNews = Number.isFinite(fromS) && toS <= atS && atS < toS + this.#graceS
       if (!isOldNews || !excuses(outage, by ?? agent)) return false
       // Where nobody tells incarnations, nobody can say that it is new.
       if (!this.#incarnations.isTold(member)) return true

@@ -10,7 +10,7 @@ export type Healings = {
 
 /** Undefined where no fault ended. */
 export function healingsOf(faults: readonly Fault[]): Healings | undefined {
-  const over = faults.filter(({ endedAtS }) => endedAtS !== null)
+  const over = faults.filter(({ kind, endedAtS }) => kind !== 'join' && endedAtS !== null)
   if (over.length === 0) return undefined
   // Those that were over before the same agreement are one healing, which begins with the last of them.
   const healed = Map.groupBy(

@@ -5,7 +5,7 @@
 
 import type { Fault } from '../../records/fault.ts'
 import { affectsAllPackets } from '../../records/fault-scope.ts'
-import type { Outage } from './outages.ts'
+import { type Outage, outagesOf } from './outages.ts'
 
 /** Members to whom the same cuts apply. */
 type Group = readonly string[]
@@ -19,13 +19,24 @@ type Stretch = { readonly fromS: number; readonly toS: number; readonly cuts: re
 export function isolationsOf(faults: readonly Fault[], members: readonly string[]): Outage[] {
   const isolations: Outage[] = []
   const newest = new Map<string, Outage>()
-  for (const { fromS, toS, cuts } of stretchesOf(faults.flatMap(completeCuts))) {
-    for (const { group, unseenBy, kind } of partsOf(groupsOf(cuts, members), cuts)) {
+  const joins = faults.filter(({ kind }) => kind === 'join')
+  // Before its first start and after its last exit, a member can neither relay nor be isolated.
+  const absences = outagesOf(faults).filter(
+    ({ kind, fromS, toS }) => kind !== 'pause' && !Number.isFinite(toS - fromS),
+  )
+  for (const { fromS, toS, cuts } of stretchesOf(faults.flatMap(completeCuts), joins)) {
+    const absent = new Set(
+      absences.flatMap((o) => (o.fromS <= fromS && fromS < o.toS ? o.member : [])),
+    )
+    const present = members.filter((member) => !absent.has(member))
+    const joined = joins.flatMap(({ startedAtS, to }) => (startedAtS === fromS && to) || [])
+    for (const { group, unseenBy, kind } of partsOf(groupsOf(cuts, present), cuts)) {
       if (unseenBy.size === 0) continue
+      const unseenBefore = unseenBy.size - joined.filter((member) => unseenBy.has(member)).length
       for (const member of group) {
         const last = newest.get(member)
         const isSame =
-          last?.toS === fromS && last.kind === kind && last.unseenBy?.size === unseenBy.size
+          last?.toS === fromS && last.kind === kind && last.unseenBy?.size === unseenBefore
         const since = isSame ? last.fromS : fromS
         const isolation = { kind, member, fromS: since, toS, unseenBy } as const
         newest.set(member, isolation)
@@ -40,7 +51,7 @@ export function isolationsOf(faults: readonly Fault[], members: readonly string[
 /** A member that some packets still reach is not isolated. */
 function completeCuts(fault: Fault): Fault[] {
   if (fault.kind === 'interface-down') return [fault, { ...fault, from: fault.to, to: null }]
-  return fault.kind === 'cut' && affectsAllPackets(fault) ? [fault] : []
+  return (fault.kind === 'cut' || fault.kind === 'hold') && affectsAllPackets(fault) ? [fault] : []
 }
 
 function partsOf(groups: readonly Group[], cuts: readonly Fault[]) {
@@ -56,10 +67,11 @@ function partsOf(groups: readonly Group[], cuts: readonly Fault[]) {
   })
 }
 
-/** In each of them the same cuts were in force. */
-function stretchesOf(cuts: readonly Fault[]): Stretch[] {
+/** In each of them the same cuts were in force, and no member joined. */
+function stretchesOf(cuts: readonly Fault[], joins: readonly Fault[]): Stretch[] {
   const endOf = ({ endedAtS }: Fault) => endedAtS ?? Number.POSITIVE_INFINITY
-  const moments = [...new Set(cuts.flatMap((cut) => [cut.startedAtS, endOf(cut)]))].sort(
+  const changes = cuts.flatMap((cut) => [cut.startedAtS, endOf(cut)])
+  const moments = [...new Set([...changes, ...joins.map(({ startedAtS }) => startedAtS)])].sort(
     (a, b) => a - b,
   )
   return moments.slice(0, -1).map((fromS, index) => ({

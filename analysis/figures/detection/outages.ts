@@ -30,7 +30,8 @@ const OUTAGES: Readonly<Partial<Record<FaultKind, OutageKind>>> = {
 }
 
 export function outagesOf(faults: readonly Fault[]): Outage[] {
-  const outages = faults.flatMap(({ kind, to, startedAtS, endedAtS }) => {
+  const outages = faults.flatMap(({ kind, to, startedAtS, endedAtS }): Outage[] => {
+    if (kind === 'join') return (to ?? []).map((member) => absentUntil(member, startedAtS))
     const outage = OUTAGES[kind]
     if (outage === undefined || to === null) return []
     const toS = endedAtS ?? Number.POSITIVE_INFINITY
@@ -45,6 +46,11 @@ export function outagesOf(faults: readonly Fault[]): Outage[] {
         !absences.some((o) => o.member === member && o.fromS < fromS && fromS < o.toS),
     )
     .sort((a, b) => a.fromS - b.fromS)
+}
+
+/** A member that joins during the run cannot observe what happened before. */
+function absentUntil(member: string, toS: number): Outage {
+  return { kind: 'leave', member, fromS: Number.NEGATIVE_INFINITY, toS }
 }
 
 /** Whether the member was running at that time, reachable or not. A simulated member may restart instantly. */

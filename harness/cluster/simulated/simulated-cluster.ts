@@ -12,8 +12,10 @@ import { expectShortLives } from '../../machine/collect-garbage.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
-import type { Cluster } from '../cluster.ts'
+import type { Cluster, JoinOptions, MemberLife } from '../cluster.ts'
+import { MemberNames } from '../member-names.ts'
 import type { HeardEvent } from '../member-rows.ts'
+import type { PeerView } from '../reported-views.ts'
 import { MemberViews } from '../views.ts'
 import { Alarms } from './alarms.ts'
 import { type Deed, PLAIN_BYTES, SimulatedMember } from './simulated-member.ts'
@@ -47,6 +49,7 @@ const NEVER = new AbortController().signal
 
 export class SimulatedCluster implements Cluster {
   readonly views = new MemberViews()
+  readonly lives: MemberLife[] = []
   readonly pids: readonly number[] = []
   readonly startedAtNs = 0
   readonly brokenBy = undefined
@@ -57,6 +60,7 @@ export class SimulatedCluster implements Cluster {
   readonly #members = new Map<string, SimulatedMember>()
   /** All lives, by their numbers; undefined when they are over. */
   readonly #lives: (SimulatedMember | undefined)[] = []
+  readonly #names = new MemberNames()
   readonly #alarms = new Alarms()
   readonly #network: SimulatedNetwork
   readonly #traffic = new TrafficTable(PLAIN_BYTES)
@@ -77,7 +81,7 @@ export class SimulatedCluster implements Cluster {
       happen: (nowMs: number, freeUntilMs: number) => this.#happen(nowMs, freeUntilMs),
     }
     this.#time = new VirtualTime(world, options.isPaced)
-    this.#network = new SimulatedNetwork(options.seed)
+    this.#network = new SimulatedNetwork(options.seed, this.#members)
     const addresses = Array.from({ length: options.nodes }, (_, at) => addressOf(at + 1))
     this.views.begin(addresses, 0)
     const roster = new Roster(addresses)
@@ -94,6 +98,10 @@ export class SimulatedCluster implements Cluster {
 
   get convergedAtNs(): number | undefined {
     return this.views.agreedSinceNs
+  }
+
+  viewOf(member: string): readonly PeerView[] {
+    return this.views.peersOf(this.#member(member).address)
   }
 
   nowNs(): number {
@@ -136,17 +144,28 @@ export class SimulatedCluster implements Cluster {
     return toldAtNs
   }
 
-  async restart(member: string): Promise<void> {
+  restart(member: string): Promise<void> {
+    return this.#restart(member)
+  }
+
+  replace(member: string, seeds?: readonly string[]): Promise<void> {
+    this.#names.renew(member)
+    return this.#restart(member, seeds)
+  }
+
+  async #restart(member: string, seeds?: readonly string[]): Promise<void> {
     if (this.#member(member).isRunning) {
       throw new UserError(`${member} is already running`, { exitCode: 2 })
     }
     await this.#time.wait(START_MS, NEVER)
-    this.#start(member)
+    this.#start(member, undefined, seeds)
   }
 
-  async join(): Promise<string> {
+  async join({ seeds, movedFrom, onStart }: JoinOptions = {}): Promise<string> {
     const address = addressOf(this.#members.size + 1)
-    this.#start(address)
+    if (movedFrom !== undefined) this.#names.move(movedFrom, address)
+    onStart?.(address)
+    this.#start(address, undefined, seeds)
     return address
   }
 
@@ -171,6 +190,7 @@ export class SimulatedCluster implements Cluster {
     const id = this.#network.begin(conditions, this.#time.nowMs)
     return {
       atNs: this.nowNs(),
+      counts: async () => this.#network.counts(id),
       end: async () => {
         this.#network.end(id, this.#time.nowMs)
         return this.nowNs()
@@ -194,13 +214,14 @@ export class SimulatedCluster implements Cluster {
   }
 
   /** Starts a member that has to join, or, with a roster, knows the others. */
-  #start(address: string, roster?: Roster): void {
+  #start(address: string, roster?: Roster, seeds?: readonly string[]): void {
     const { protocol, seed } = this.#options
     const number = this.#lives.length
     const member = new SimulatedMember(
       {
         ...{ address, number, roster, protocol, cyclesPerReport: this.#cyclesPerReport },
         seeds:
+          seeds ??
           roster?.members.slice(0, SEEDS_MAX).map((one) => one.address) ??
           this.running.slice(-SEEDS_MAX),
         random: seededRandom(seed, number + 1),
@@ -218,6 +239,8 @@ export class SimulatedCluster implements Cluster {
     )
     this.#members.set(address, member)
     this.#lives.push(member)
+    const name = this.#names.at(address)
+    this.lives.push({ member: address, name, startedAtNs: this.nowNs(), process: member.process })
     if (roster === undefined) this.views.add(address, this.nowNs())
     member.introduce(this.#time.nowMs)
     this.#feed(member, { kind: 'start' })
@@ -289,8 +312,8 @@ export class SimulatedCluster implements Cluster {
     switch (deed.kind) {
       case 'send': {
         const to = this.#members.get(deed.to)
-        // Who is gone will not have this life again.
-        if (to?.isRunning !== true) return
+        // Only a packet that is kept can reach the next process at this address.
+        if (to === undefined || !(to.isRunning || this.#network.isKeeping)) return
         const { message } = deed
         if (message.kind === 'gossip' && to.hasHeard(message.updates, member)) {
           const times = this.#network.arrivals(member, to, nowMs, FORESEEN_MS_MAX)

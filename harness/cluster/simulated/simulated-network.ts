@@ -4,7 +4,11 @@ import { seededRandom } from '../../../agent/runtime/random.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Conditions, Protocol } from '../../network/conditions/conditions.ts'
 import { type Inbox, InFlight } from '../../network/conditions/in-flight.ts'
-import { NetworkConditions } from '../../network/conditions/network-conditions.ts'
+import {
+  type FaultCounts,
+  NetworkConditions,
+  type PacketHeader,
+} from '../../network/conditions/network-conditions.ts'
 import { type Fate, fateAlone, Link } from '../../network/conditions/packet-fate.ts'
 import type { SimulatedMember } from './simulated-member.ts'
 
@@ -36,9 +40,12 @@ export class SimulatedNetwork {
   readonly #sent = new Map<number, number>()
   #sentMs = Number.NaN
   readonly #seed: number
+  readonly #members: ReadonlyMap<string, SimulatedMember>
   #sweptAt = SWEPT_MIN
 
-  constructor(seed: number) {
+  /** `members`: the current process at each address. */
+  constructor(seed: number, members: ReadonlyMap<string, SimulatedMember>) {
+    this.#members = members
     this.#seed = Math.floor(seededRandom(seed, 0)() * 2 ** 32)
     this.#conditions = new NetworkConditions(seed)
     this.#conditions.begin(LOCAL_NETWORK, 0)
@@ -51,6 +58,14 @@ export class SimulatedNetwork {
 
   end(id: number, nowMs: number): void {
     this.#conditions.end(id, nowMs)
+  }
+
+  counts(id: number): FaultCounts {
+    return this.#conditions.counts(id)
+  }
+
+  get isKeeping(): boolean {
+    return this.#conditions.isKeeping
   }
 
   /** Whether nothing is under way, and whatever is sent arrives, once and soon. */
@@ -71,7 +86,7 @@ export class SimulatedNetwork {
 
   send(from: SimulatedMember, packet: Packet, nowMs: number): void {
     const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
-    if (!fate.arrives) return
+    if (!fate.arrives || (this.isKeeping && this.#keep(from, packet))) return
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
 
@@ -88,7 +103,8 @@ export class SimulatedNetwork {
     const there = this.#fate(from, packet.to, 0, nowMs, 'tcp')
     const back = this.#fate(packet.to, from, 0, nowMs, 'tcp')
     const isCut = [there, back].some((fate) => !fate.arrives && fate.because === 'cut')
-    if (isCut) fail('deadline', STREAM_DEADLINE_MS)
+    if (isCut || this.#stalls(from, packet.to) || this.#stalls(packet.to, from))
+      fail('deadline', STREAM_DEADLINE_MS)
     else this.#add(packet, there.arrives ? there.atMs : nowMs + SENT_AGAIN_MS)
   }
 
@@ -109,6 +125,7 @@ export class SimulatedNetwork {
     const fate = this.#fateAtOnce(from, to, nowMs)
     if (fate === undefined || (fate.arrives && nowMs + withinMs <= fate.atMs)) return undefined
     this.#count(from, to, nowMs)
+    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, 'udp'), fate)
     return fate.arrives ? fate.copies : 0
   }
 
@@ -116,6 +133,18 @@ export class SimulatedNetwork {
   answerMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
     const thereMs = this.#plainArrivalMs(from, to, nowMs)
     return thereMs && this.#plainArrivalMs(to, from, thereMs)
+  }
+
+  /** Returns whether the datagram is held. */
+  #keep(from: SimulatedMember, packet: Packet): boolean {
+    const release = (atMs: number) =>
+      this.#add({ ...packet, to: this.#members.get(packet.to.address) ?? packet.to }, atMs)
+    return this.#conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
+  }
+
+  /** A TCP connection whose packets are held times out, and nothing of it is delivered later. */
+  #stalls(from: SimulatedMember, to: SimulatedMember): boolean {
+    return this.#conditions.keep(headerOf(from, to, 'tcp'), () => () => {})
   }
 
   #plainArrivalMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
@@ -127,7 +156,7 @@ export class SimulatedNetwork {
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
     const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
-    if (isWaiting || !this.#isOpen(to)) return undefined
+    if (isWaiting || this.isKeeping || !this.#isOpen(to)) return undefined
     return fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
   }
 
@@ -163,6 +192,7 @@ export class SimulatedNetwork {
         ? fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
         : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
     this.#count(from, to, nowMs)
+    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, protocol), fate)
     return fate
   }
 
@@ -211,6 +241,10 @@ export function refusePacketSizes(): never {
       exitCode: 2,
     },
   )
+}
+
+function headerOf(from: SimulatedMember, to: SimulatedMember, protocol: Protocol): PacketHeader {
+  return { from: from.address, to: to.address, protocol, sizeBytes: 0 }
 }
 
 function pairOf(from: SimulatedMember, to: SimulatedMember): number {

@@ -22,6 +22,10 @@ export type Conditions = Partial<LinkConditions> & {
   readonly largerThanBytes?: number
   /** Takes down the network interface of the members in `to`: they receive nothing, and their sends fail. */
   readonly interfaceDown?: boolean
+  /** Holds packets, and delivers them in order when the fault ends. */
+  readonly hold?: boolean
+  /** Delivers packets as usual, and a copy of each when the fault ends. */
+  readonly replay?: boolean
   /**
    * The members in `to` get too little CPU to read packets, while their timers run on time: each packet waits for
    * this long before its receiver sees it, and they keep their order. When it ends, all that wait are seen at once.
@@ -96,6 +100,8 @@ const RULES: Record<Exclude<keyof Conditions, 'from' | 'to'>, Rule> = {
   bytesPerSecond: range(1, Number.MAX_SAFE_INTEGER, 'at least 1 byte per second'),
   starvedMs: TIME,
   interfaceDown: BOOLEAN,
+  hold: BOOLEAN,
+  replay: BOOLEAN,
   protocol: { accepts: (value) => value === 'udp' || value === 'tcp', expected: "'udp' or 'tcp'" },
   largerThanBytes: range(0, 65_535, 'bytes, from 0 to 65535'),
 }
@@ -108,6 +114,11 @@ export function isFiltered({ protocol, largerThanBytes }: Conditions): boolean {
 /** Whether the conditions act on packets in transit, as opposed to a whole host. */
 export function affectsLinks(conditions: Conditions): boolean {
   return Object.keys(conditions).some((name) => name in CALM)
+}
+
+/** Whether the conditions keep packets, or copies of them, until they end. */
+export function keepsPackets({ hold, replay }: Conditions): boolean {
+  return hold === true || replay === true
 }
 
 /** One sentence per problem; empty when the conditions are valid. */
@@ -123,10 +134,11 @@ export function conditionsProblems(conditions: Conditions): readonly string[] {
   const hostWide = ['starvedMs', 'interfaceDown'].find((name) => name in values)
   if (hostWide !== undefined && (from !== undefined || isFiltered(conditions))) {
     problems.push(`${hostWide} applies to whole members: select them with \`to\` only`)
-  } else if (isFiltered(conditions) && !affectsLinks(conditions)) {
+  } else if (isFiltered(conditions) && !affectsLinks(conditions) && !keepsPackets(conditions)) {
     problems.push(
       'protocol and largerThanBytes only select packets: add an effect such as cut: true',
     )
   }
+  if (conditions.hold && conditions.replay) problems.push('use either hold or replay, not both')
   return problems
 }

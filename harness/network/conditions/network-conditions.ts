@@ -10,14 +10,31 @@ import {
   CALM,
   type Conditions,
   isFiltered,
+  keepsPackets,
   type Members,
   type Protocol,
   together,
 } from './conditions.ts'
 import { Inbox } from './in-flight.ts'
-import { Link, type PacketConditions } from './packet-fate.ts'
+import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.ts'
+
+/** The packets that one set of conditions has dropped or kept. A drop counts for every fault that could have caused it. */
+export type FaultCounts = { cut: number; lost: number; held: number }
+
+/** What conditions select a packet by. */
+export type PacketHeader = {
+  readonly from: string
+  readonly to: string
+  readonly protocol: Protocol | undefined
+  readonly sizeBytes: number
+}
+
+/** Delivers a packet that was kept. */
+export type Release = (atMs: number) => void
 
 type Active = {
+  readonly counts: FaultCounts
+  readonly kept: Release[]
   readonly conditions: Conditions
   readonly isEverywhere: boolean
   readonly singlesOut: boolean
@@ -28,11 +45,14 @@ type Active = {
 export class NetworkConditions<Packet> {
   readonly #seed: number
   readonly #active = new Map<number, Active>()
+  /** Includes conditions that have ended. */
+  readonly #counts = new Map<number, FaultCounts>()
   #newest = 0
   /** What holds between all members, and the conditions that hold between some. */
   #everywhere = CALM
   #somewhere: readonly Active[] = []
   #interfacesDown: readonly Active[] = []
+  #keeping: readonly Active[] = []
   /** How long any packet is under way at most; Infinity while it can meet more than a delay. */
   longestMs = 0
   /** Whether anybody reads packets late. */
@@ -50,7 +70,11 @@ export class NetworkConditions<Packet> {
     const { from, to, delayMs, jitterMs, bytesPerSecond } = conditions
     const isEverywhere = from === undefined && to === undefined && !isFiltered(conditions)
     const singlesOut = isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
+    const counts = { cut: 0, lost: 0, held: 0 }
+    this.#counts.set(id, counts)
     this.#active.set(id, {
+      counts,
+      kept: [],
       conditions,
       isEverywhere,
       singlesOut,
@@ -62,8 +86,45 @@ export class NetworkConditions<Packet> {
   }
 
   end(id: number, nowMs: number): void {
+    const kept = this.#active.get(id)?.kept ?? []
     this.#active.delete(id)
     this.#changed(nowMs)
+    for (const [index, release] of kept.entries()) release(nowMs + index * APART_MS)
+  }
+
+  counts(id: number): FaultCounts {
+    return { cut: 0, lost: 0, held: 0, ...this.#counts.get(id) }
+  }
+
+  countDrop(packet: PacketHeader, { because }: Extract<Fate, { arrives: false }>): void {
+    for (const one of this.#active.values()) {
+      if (!matches(one, packet)) continue
+      const { cut, interfaceDown, loss } = one.conditions
+      if (because === 'cut' && (cut || interfaceDown)) one.counts.cut++
+      if (because === 'lost' && loss) one.counts.lost++
+    }
+  }
+
+  /** Whether any `hold` or `replay` is active. */
+  get isKeeping(): boolean {
+    return this.#keeping.length > 0
+  }
+
+  /**
+   * Offers a packet to each `replay` and to the oldest `hold` that select it. `copy` returns undefined if there is no
+   * room for it. Returns whether the packet is held, and so must not be delivered now.
+   */
+  keep(packet: PacketHeader, copy: () => Release | undefined): boolean {
+    let isHeld = false
+    for (const one of this.#keeping) {
+      if (!matches(one, packet) || (isHeld && one.conditions.hold)) continue
+      if (one.conditions.hold) isHeld = true
+      const release = copy()
+      if (release === undefined) continue
+      one.kept.push(release)
+      one.counts.held++
+    }
+    return isHeld
   }
 
   /** Always the same one for the same members. */
@@ -112,6 +173,7 @@ export class NetworkConditions<Packet> {
   #changed(nowMs: number): void {
     const all = [...this.#active.values()]
     this.#interfacesDown = all.filter(({ conditions }) => conditions.interfaceDown)
+    this.#keeping = all.filter(({ conditions }) => keepsPackets(conditions))
     const active = all.filter(({ conditions }) => affectsLinks(conditions))
     this.#somewhere = active.filter(({ isEverywhere }) => !isEverywhere)
     this.#everywhere = active
@@ -121,6 +183,7 @@ export class NetworkConditions<Packet> {
     const isDelayAlone =
       this.#somewhere.length === 0 &&
       this.#interfacesDown.length === 0 &&
+      !this.isKeeping &&
       isDeepStrictEqual(this.#everywhere, { ...CALM, delayMs, jitterMs })
     this.longestMs = isDelayAlone ? delayMs + jitterMs : Number.POSITIVE_INFINITY
     this.isAnybodyStarved = all.some(({ conditions }) => conditions.starvedMs)
@@ -135,6 +198,10 @@ export class NetworkConditions<Packet> {
       .filter(({ isTo }) => isTo(member))
       .reduce((sum, { conditions }) => sum + (conditions.starvedMs ?? 0), 0)
   }
+}
+
+function matches(one: Active, { from, to, protocol, sizeBytes }: PacketHeader): boolean {
+  return one.isFrom(from) && one.isTo(to) && selects(one.conditions, protocol, sizeBytes)
 }
 
 function selects(filter: Conditions, protocol: Protocol | undefined, sizeBytes: number): boolean {

@@ -12,7 +12,7 @@ export type PacketConditions = LinkConditions & {
 type ConditionsFor = (protocol: Protocol | undefined, sizeBytes: number) => PacketConditions
 
 export type Fate =
-  | { readonly arrives: false; readonly because: 'cut' | 'lost' | 'queue full' }
+  | { readonly arrives: false; readonly because: 'cut' | 'lost' | 'queue full' | 'on hold' }
   | {
       readonly arrives: true
       readonly atMs: number
@@ -27,6 +27,8 @@ const HELD_BACK_MS = 10
 /** Packets arrive this far apart, so that nobody has to keep the order of those with the same time. */
 export const APART_MS = 0.00001
 
+/** The arrival time of a held packet is unknown when it is sent. */
+export const ON_HOLD: Fate = { arrives: false, because: 'on hold' }
 const CUT: Fate = { arrives: false, because: 'cut' }
 const LOST: Fate = { arrives: false, because: 'lost' }
 const QUEUE_FULL: Fate = { arrives: false, because: 'queue full' }

@@ -87,6 +87,8 @@ const ANSWERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
     updateInterfaces()
     return nanoseconds(nowMs)
   },
+  counts: ({ id }: Asked<'counts'>) => wire.conditions.counts(id),
+  traffic: () => wire.traffic,
   usage: () => wire.usage(),
 }
 

@@ -3,11 +3,12 @@
  * when its time has come. One turn deals with what is there; between turns the thread sleeps. What becomes of a packet
  * to a host on another wire is decided here, and that wire lets it wait for as long as it is told.
  */
+import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
 import { describeFate } from '../conditions/describe-fate.ts'
 import { type Inbox, InFlight } from '../conditions/in-flight.ts'
-import { NetworkConditions } from '../conditions/network-conditions.ts'
-import { APART_MS, type Link } from '../conditions/packet-fate.ts'
+import { NetworkConditions, type Release } from '../conditions/network-conditions.ts'
+import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
 import type { NetworkUsage } from '../messages.ts'
 import { Lateness } from './lateness.ts'
 import type { PacketLog } from './packet-log.ts'
@@ -46,6 +47,7 @@ type Port = Known &
     /** When the last packet of each host on another wire arrives, by address. */
     readonly lastMs: Map<number, number>
     readonly logInterface: number
+    readonly sent: MemberTraffic
   }
 
 /** A host on another wire. */
@@ -56,6 +58,8 @@ type Delayed = {
   readonly place: Place
   readonly sizeBytes: number
   readonly copies: number
+  /** Released packets are all due at once, so their lateness is no sign of overload. */
+  readonly isReleased?: boolean
 }
 
 type Arrival = { readonly atMs: number; readonly copies: number }
@@ -81,6 +85,8 @@ const NOTHING = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, ove
 
 export class Switch {
   readonly conditions: NetworkConditions<Delayed>
+  /** What each local host has sent so far. */
+  readonly traffic: MemberTraffic[] = []
   readonly #ring: PacketRing
   readonly #clock: WireClock
   readonly #log: PacketLog | undefined
@@ -113,7 +119,9 @@ export class Switch {
       links: [],
       lastMs: new Map(),
       logInterface: host.isAside ? -1 : (this.#log?.addInterface(host.address) ?? -1),
+      sent: { member: host.address, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } },
     }
+    if (!host.isAside) this.traffic.push(port.sent)
     this.#byInterface[host.interfaceIndex] = port
     this.#byAddress.set(numberOf(host.address), port)
   }
@@ -178,24 +186,60 @@ export class Switch {
     }
     this.#counts.packets++
     this.#counts.bytes += ring.sizeBytes
+    const protocol = PROTOCOLS[ring.bytes.readUInt8(ring.start + PROTOCOL)]
+    if (protocol !== undefined) {
+      from.sent[protocol].packets++
+      from.sent[protocol].bytes += ring.sizeBytes
+    }
     if (to === undefined) {
       this.#counts.unreachable++
       this.#log?.add(from.logInterface, ring, 'no such host', sentMs, nowMs)
       return
     }
-    let link = from.links[to.number]
-    if (link === undefined) {
-      link = this.conditions.link(from.address, to.address)
-      from.links[to.number] = link
-    }
-    const protocol = PROTOCOLS[ring.bytes.readUInt8(ring.start + PROTOCOL)]
-    const fate = link.fate(ring.sizeBytes, sentMs, protocol)
+    const fate = this.#fate(from, to, protocol, sentMs)
     const comment = describeFate(fate, sentMs, to.inbox.starvedMs)
     let crossing: number | undefined
-    if (!fate.arrives) this.#counts.lost++
+    if (!fate.arrives) this.#counts[fate === ON_HOLD ? 'delayed' : 'lost']++
     else if (to.wire === null) this.#deliver(to, ring, fate, nowMs)
     else crossing = this.#tunnel?.send(to.wire, ring, fate, nowMs)
     this.#log?.add(from.logInterface, ring, comment, sentMs, nowMs, crossing)
+  }
+
+  /** Applies the conditions to the current packet. */
+  #fate(from: Port, to: Port | Neighbour, protocol: Protocol | undefined, sentMs: number): Fate {
+    const { conditions } = this
+    const { sizeBytes } = this.#ring
+    let link = from.links[to.number]
+    if (link === undefined) {
+      link = conditions.link(from.address, to.address)
+      from.links[to.number] = link
+    }
+    const fate = link.fate(sizeBytes, sentMs, protocol)
+    if (fate.arrives && !conditions.isKeeping) return fate
+    const header = { from: from.address, to: to.address, protocol, sizeBytes }
+    if (fate.arrives) return conditions.keep(header, () => this.#copyFor(to)) ? ON_HOLD : fate
+    conditions.countDrop(header, fate)
+    return fate
+  }
+
+  /** Stores the current packet until a `hold` or `replay` ends. */
+  #copyFor(to: Port | Neighbour): Release | undefined {
+    const { bytes, start, sizeBytes } = this.#ring
+    const place = this.#store.keep(bytes, start, sizeBytes)
+    if (place === undefined) {
+      this.#counts.overrun++
+      return undefined
+    }
+    return (atMs) => {
+      if (to.wire === null) {
+        this.#inFlight.add({ to, place, sizeBytes, copies: 1, isReleased: true }, to.inbox, atMs)
+        return
+      }
+      const packet = { bytes: Buffer.from(place.bytes), start: 0, sizeBytes }
+      this.#tunnel?.send(to.wire, packet, { atMs, copies: 1, isHeldBack: false }, atMs)
+      this.#counts.overrun += this.#tunnel?.batch.send() ?? 0
+      this.#store.free(place)
+    }
   }
 
   /** Deals with what has come from other wires. */
@@ -233,9 +277,10 @@ export class Switch {
     for (;;) {
       const due = this.#inFlight.takeDue(nowMs)
       if (due === undefined) break
-      const { to, place, sizeBytes, copies } = due.packet
+      const { to, place, sizeBytes, copies, isReleased } = due.packet
+      const dueMs = isReleased ? Number.NaN : due.atMs
       const packet = { pointer: place.pointer, sizeBytes }
-      for (let copy = 0; copy < copies; copy++) this.#add(to, packet, due.atMs)
+      for (let copy = 0; copy < copies; copy++) this.#add(to, packet, dueMs)
       places.push(place)
     }
     if (places.length === 0) return

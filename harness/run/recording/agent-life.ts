@@ -2,7 +2,7 @@
  * One agent in one process, from ready to end: its counters at the borders of the measured part, and
  * the probe cycles that it has sent but not yet told the end of.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
+import type { AgentEvent, IdentityEvent } from '../../../agent/contract.ts'
 import type { LaunchedProcess } from '../../cluster/launched-process.ts'
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>
@@ -18,6 +18,8 @@ export class AgentLife {
   readonly agent: string
   readonly process: MeasuredProcess
   ready: Ready | undefined
+  /** Identities taken after `ready`; kept only for a timeline. */
+  readonly renewals: IdentityEvent[] = []
   /** Counters when the measured part began; undefined for a life that began within it. */
   base: Totals | undefined
   /** The newest counters, up to the end of the measured part. */

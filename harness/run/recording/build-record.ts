@@ -91,7 +91,8 @@ export function buildRecord(
     witnessed: facts.witnessed?.figures ?? null,
     implementation: {
       name: ready?.implementation?.name ?? options.program?.name ?? 'swimbench',
-      version: ready?.implementation?.version ?? null,
+      version: ready?.implementation?.version ?? options.program?.version ?? null,
+      ...(options.program?.notes && { notes: [...options.program.notes] }),
       transport: ready?.transport ?? null,
       ...settingsInForce(options, ready?.settings),
     },
@@ -137,6 +138,7 @@ export function buildRecord(
         )
       : null,
     faults: [...faults],
+    ...measurement.timeline.recorded(),
     thresholds: [],
     warnings: [],
   }

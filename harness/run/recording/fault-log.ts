@@ -1,5 +1,7 @@
 /** What was done to members and their packets, on the cluster's clock, until a record places it in the measured part. */
-import type { Fault, UntimedFault } from '../../../analysis/records/fault.ts'
+import type { Fault, FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
+import type { FaultCounts } from '../../network/conditions/network-conditions.ts'
+import type { Disturbance } from '../../network/virtual-network.ts'
 
 export type NewFault = UntimedFault & {
   readonly startedAtNs: number
@@ -13,22 +15,44 @@ type LoggedFault = NewFault & {
 /** Tells when a fault was over, or that it is not after all; one of which nobody does lasted until the end. */
 export type EndFault = (atNs: number | undefined) => void
 
+const EXITS: readonly FaultKind[] = ['crash', 'died', 'leave']
+const COUNTERS: Readonly<Partial<Record<FaultKind, keyof FaultCounts>>> = {
+  cut: 'cut',
+  'interface-down': 'cut',
+  loss: 'lost',
+  hold: 'held',
+  replay: 'held',
+}
+
 export class FaultLog {
   readonly #faults: LoggedFault[] = []
+  readonly #disturbances = new Map<LoggedFault, Disturbance>()
 
-  add(begun: NewFault): EndFault {
+  /** `disturbance` is the source of a network fault's packet count. */
+  add(begun: NewFault, disturbance?: Disturbance): EndFault {
     const fault: LoggedFault = { ...begun }
     this.#faults.push(fault)
+    if (disturbance !== undefined) this.#disturbances.set(fault, disturbance)
     return (atNs) => {
       fault.endedAtNs = atNs
       fault.agreedAtNs = undefined
     }
   }
 
-  /** Ends the outage of a member that had exited by itself. */
+  /** Asks the network how many packets each fault has affected. The count stays absent if the network has failed. */
+  async countPackets(): Promise<void> {
+    for (const [fault, disturbance] of this.#disturbances) {
+      const counter = COUNTERS[fault.kind]
+      if (counter === undefined) continue
+      const counts = await disturbance.counts().catch(() => undefined)
+      if (counts !== undefined) fault.packets = counts[counter]
+    }
+  }
+
+  /** Ends the outage at an address where a process is starting again. */
   restarted(member: string, atNs: number): void {
     for (const fault of this.#faults) {
-      if (fault.kind === 'died' && fault.to?.includes(member)) fault.endedAtNs ??= atNs
+      if (EXITS.includes(fault.kind) && fault.to?.includes(member)) fault.endedAtNs ??= atNs
     }
   }
 

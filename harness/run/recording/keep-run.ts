@@ -1,6 +1,8 @@
 /** When a run is over: works out its record, and writes that with its tables and its report. */
 
 import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
+import { histogramOf } from '../../../analysis/figures/latency/rtt-histogram.ts'
+import { withoutDistortedMetrics } from '../../../analysis/figures/parallel-run.ts'
 import { recordWarnings } from '../../../analysis/figures/record-warnings.ts'
 import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
@@ -25,13 +27,15 @@ export type MeasuredFacts = RunFacts & {
   /** Cycles that were sent and of which nobody told the end. */
   readonly unaccounted: number
   readonly warnings: readonly Warning[]
+  /** Undefined for a run outside a pool. */
+  readonly pooled?: Pick<RunRecord, 'cpuDelay' | 'parallel'> | undefined
 }
 
 export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promise<RunRecord> {
   const { measurement, options, spansPath } = facts
   const { cycles, views } = measurement
   const parts = new Parts()
-  const record = buildRecord(facts, parts)
+  const record = withoutDistortedMetrics({ ...buildRecord(facts, parts), ...facts.pooled })
   if (spansPath !== undefined) {
     record.slowest = await parts.make('spans of the slowest cycles', record.slowest, () =>
       withSpans(record.slowest, spansPath, (atS) => measurement.nanosecondAt(atS)),
@@ -52,8 +56,9 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
   const unanswered = (facts.witnessed?.unanswered ?? []).map((cycle) =>
     unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
   )
+  const rtts = record.parallel === undefined ? cycles.rtts : histogramOf([])
   const tables = {
-    ...{ rtts: cycles.rtts, probes: cycles.table, views: views.table.rows },
+    ...{ rtts, probes: cycles.table, views: views.table.rows },
     ...{ unanswered, accusers: measurement.accusers.states(measurement) },
     evidence: evidenceRows(facts.witnessed?.evidence ?? [], measurement),
   }

@@ -7,6 +7,7 @@ import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, type MeasuredProcess } from './agent-life.ts'
 import { CycleLog } from './cycle-log.ts'
+import { TimelineLog } from './timeline-log.ts'
 import { type Truth, ViewLog } from './view-log.ts'
 
 type ErrorEvent = Extract<AgentEvent, { event: 'error' }>
@@ -38,6 +39,7 @@ export class Measurement {
   readonly agentErrors = new Map<string, string>()
   readonly cycles = new CycleLog()
   readonly views: ViewLog
+  readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
   beganAtNs: number | undefined
   endedAtNs: number | undefined
@@ -63,6 +65,9 @@ export class Measurement {
         return
       case 'ready':
         this.#lifeOf(event.agent, process).ready = event
+        return
+      case 'identity':
+        if (this.timeline.isDetailed) this.#lifeOf(event.agent, process).renewals.push(event)
         return
       case 'member':
         this.views.take(event)

@@ -7,6 +7,8 @@ type Effect = Exclude<keyof Conditions, 'from' | 'to' | 'protocol' | 'largerThan
 const KINDS: Readonly<Record<Effect, FaultKind>> = {
   cut: 'cut',
   interfaceDown: 'interface-down',
+  hold: 'hold',
+  replay: 'replay',
   loss: 'loss',
   delayMs: 'delay',
   jitterMs: 'jitter',

@@ -26,19 +26,21 @@ const shape = z.object({
     )
     .exactOptional(),
   needs: z
-    .array(z.enum(['network', 'packet-sizes', 'processes', 'key', 'name', 'advertise']))
+    .array(z.enum(['network', 'packet-sizes', 'processes', 'timeline', 'key', 'name', 'advertise']))
     .exactOptional(),
   membersMin: z.number().int().exactOptional(),
   run: z.custom<Scenario['run']>((value) => typeof value === 'function', 'has to be a function'),
 })
 
-const OBJECT_NAME = 'custom'
-const objects = new Map<string, Scenario>()
+const objects = new Map<string, { readonly name: string; readonly scenario: Scenario }>()
 
 /** Run options are stored and compared as data, so they refer to a scenario object by a unique key. */
-export function registerScenario(scenario: unknown): Disposable & { readonly key: string } {
-  const key = `${OBJECT_NAME}-${randomUUID()}`
-  objects.set(key, validated(scenario, 'scenario'))
+export function registerScenario(
+  scenario: unknown,
+  name = 'custom',
+): Disposable & { readonly key: string } {
+  const key = `${name}-${randomUUID()}`
+  objects.set(key, { name, scenario: validated(scenario, 'scenario') })
   return { key, [Symbol.dispose]: () => void objects.delete(key) }
 }
 
@@ -48,14 +50,15 @@ export function isScenarioObject(key: string): boolean {
 
 /** The scenario's name in records. */
 export function scenarioName(nameOrFile: string): string {
-  if (isScenarioObject(nameOrFile)) return OBJECT_NAME
+  const registered = objects.get(nameOrFile)
+  if (registered !== undefined) return registered.name
   return MODULE.test(nameOrFile) ? basename(nameOrFile, extname(nameOrFile)) : nameOrFile
 }
 
 export async function findScenario(nameOrFile: string): Promise<Scenario> {
   const known = Object.hasOwn(SCENARIOS, nameOrFile)
     ? SCENARIOS[nameOrFile]
-    : objects.get(nameOrFile)
+    : objects.get(nameOrFile)?.scenario
   if (known !== undefined) return known
   if (!MODULE.test(nameOrFile)) {
     const near = closest(nameOrFile, Object.keys(SCENARIOS))

@@ -113,6 +113,12 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   if (network === 'loopback' && hosts !== undefined) {
     refuse('--network loopback cannot connect several hosts', 'Use --network real, or virtual.')
   }
+  if (hosts !== undefined && program?.localOnly) {
+    refuse(
+      `${program.name} cannot run on --hosts: its adapter uses ${program.localOnly}`,
+      'Leave out --hosts.',
+    )
+  }
   if (network === 'real' && hosts === undefined) {
     refuse('--network real needs --hosts', 'Add --hosts, or remove --network real.')
   }

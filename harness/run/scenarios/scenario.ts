@@ -4,6 +4,8 @@
  *     import type { Scenario } from 'swimbench/scenario'
  */
 
+import type { Timeline } from '../../../analysis/records/timeline.ts'
+import type { PeerView } from '../../cluster/reported-views.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 
 /** `Option` is the union of the scenario's option names. */
@@ -39,9 +41,10 @@ export type ScenarioOption = {
 /**
  * `network`: the scenario calls `disturb`. `packet-sizes`: it does so with `largerThanBytes`.
  * `processes`: it kills, pauses or restarts single members. `key`, `name`,
- * `advertise`: it passes that setting to `misconfigure`.
+ * `advertise`: it passes that setting to `misconfigure`. `timeline`: its record includes every process and
+ * reported state change, and traffic over time.
  */
-export type Need = 'network' | 'packet-sizes' | 'processes' | keyof Misconfiguration
+export type Need = 'network' | 'packet-sizes' | 'processes' | 'timeline' | keyof Misconfiguration
 
 export type Misconfiguration = {
   /** A new gossip key that no other member has. */
@@ -52,8 +55,13 @@ export type Misconfiguration = {
   readonly advertise?: string
 }
 
-/** The address of a member, which is also its name. */
+/** The address of a member. */
 export type Member = string
+
+export type StartOptions = {
+  /** The members to join through. Defaults to up to three running members; an empty list starts a separate cluster. */
+  readonly seeds?: readonly Member[]
+}
 
 /** Ends a fault. */
 export type End = () => Promise<void>
@@ -68,6 +76,8 @@ export interface Stage {
 
   /** Waits for the given time, which is virtual in a simulation. */
   wait(durationMs: number): Promise<void>
+  /** The time since the measurement started. */
+  nowMs(): number
   /** The remaining part of --duration, in milliseconds. */
   leftMs(): number
   /** How often each member probes another. */
@@ -87,6 +97,13 @@ export interface Stage {
   /** Makes a member leave and restarts it with wrong settings. The returned function restarts it with the right ones. */
   misconfigure(member: Member, settings: Misconfiguration): Promise<End>
 
+  /** Starts a new member at a new address. Resolves when it is listening, which may be before it has joined. */
+  join(options?: StartOptions): Promise<Member>
+  /** Restarts a member that has crashed or left at a new address, with the same name and data. Returns that address. */
+  move(member: Member, options?: StartOptions): Promise<Member>
+  /** Starts a new member, with a new name and no data, at the address of one that has crashed or left. */
+  replace(member: Member, options?: StartOptions): Promise<void>
+
   /**
    * Injects a network fault: `{ loss: 0.05 }`, `{ from: a, to: b, protocol: 'udp', cut: true }`,
    * `{ to: a, interfaceDown: true }`. The returned function removes it.
@@ -98,6 +115,15 @@ export interface Stage {
   /** Waits until all other members have declared this one dead; false when that takes too long. */
   declaredDead(member: Member): Promise<boolean>
 
+  /** The peers that a member has reported to its application, one entry per address and identity. Empty if it is down. */
+  view(member: Member): readonly PeerView[]
+  /** Waits until the condition holds; false after the timeout. It is evaluated whenever a view changes or a member exits. */
+  until(condition: () => boolean, timeoutMs: number): Promise<boolean>
+  /** The record's `timeline` so far: processes, reported state changes and traffic. Needs `timeline`. */
+  timeline(): Timeline & { readonly nowS: number }
+
+  /** Stores the current time in the record's `marks`, with the members concerned. */
+  mark(name: string, members?: readonly Member[]): void
   /** Prints a progress message. */
   note(text: string): void
 }

@@ -12,8 +12,10 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { conditionsProblems } from '../../network/conditions/conditions.ts'
+import type { Disturbance } from '../../network/virtual-network.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import { packetFaults } from '../recording/packet-faults.ts'
+import type { TimelineLog } from '../recording/timeline-log.ts'
 import {
   checkMisconfiguration,
   misconfigurationFaults,
@@ -21,10 +23,13 @@ import {
 } from './misconfiguration.ts'
 import type { Act } from './perform.ts'
 import type { End, Member, Misconfiguration, Stage } from './scenario.ts'
+import { checkMembers, MemberStarter } from './starting.ts'
+import { waitUntil } from './wait-until.ts'
 
 export type StageParts = {
   readonly cluster: Cluster
   readonly faults: FaultLog
+  readonly timeline: TimelineLog
   readonly protocol: ProtocolConfig
   /** Uniform in [0, 1), from the run's seed. */
   readonly random: () => number
@@ -42,6 +47,7 @@ const FLUSH_MS = 500
 
 export function stageOn(parts: StageParts, act: Act): Stage {
   const { cluster, faults, protocol, random, endsAtNs, signal, note } = parts
+  const starter = new MemberStarter(cluster, faults)
 
   /** Nobody may have noticed what is over now. */
   const agreedStill = () => {
@@ -58,6 +64,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
     const ended = faults.add({ kind, from: null, to: [member], amount: null, startedAtNs })
     return () =>
       act(async () => {
+        if (kind !== 'pause') starter.checkRestartable('restart', member)
         ended(cluster.nowNs())
         try {
           await undo()
@@ -79,10 +86,14 @@ export function stageOn(parts: StageParts, act: Act): Stage {
     })
 
   /** Announces and records faults that start and end together. */
-  const record = (injected: readonly UntimedFault[], startedAtNs: number): EndFault => {
+  const record = (
+    injected: readonly UntimedFault[],
+    startedAtNs: number,
+    disturbance?: Disturbance,
+  ): EndFault => {
     const ends = injected.map((fault) => {
       note(faultText(fault))
-      return faults.add({ ...fault, startedAtNs })
+      return faults.add({ ...fault, startedAtNs }, disturbance)
     })
     return (atNs) => {
       for (const ended of ends) ended(atNs)
@@ -112,6 +123,14 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         })
     })
 
+  const start = <T>(begin: () => Promise<T>, describe: (result: T) => string) =>
+    act(async () => {
+      const result = await begin()
+      note(describe(result))
+      agreedStill()
+      return result
+    })
+
   /** Waits for what members should come to think, and warns when they do not. */
   const expect = (isSo: () => boolean, missing: string, advice: string) =>
     act(async () => {
@@ -128,6 +147,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
     },
     probeIntervalMs: protocol.probeIntervalMs,
     wait: (durationMs) => act(() => cluster.wait(durationMs, signal)),
+    nowMs: () => parts.timeline.nowS() * 1000,
     leftMs: () => (endsAtNs - cluster.nowNs()) / 1e6,
     random,
     pick: (from, count) => sample(from, count, random),
@@ -140,6 +160,21 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         return begun('pause', member, cluster.nowNs(), () => cluster.resume(member))
       }),
     misconfigure,
+    join: (options = {}) =>
+      start(
+        () => starter.join(options),
+        (address) => `started a new member at ${address}`,
+      ),
+    move: (member, options = {}) =>
+      start(
+        () => starter.move(member, options),
+        (address) => `moved ${member} to ${address}`,
+      ),
+    replace: (member, options = {}) =>
+      start(
+        () => starter.replace(member, options),
+        () => `replaced ${member} with a new member`,
+      ),
     disturb: (conditions) =>
       act(async () => {
         if (cluster.disturb === undefined) {
@@ -150,7 +185,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         const [problem] = conditionsProblems(conditions)
         if (problem !== undefined) throw new UserError(problem)
         const disturbance = await cluster.disturb(conditions)
-        const ended = record(packetFaults(conditions), disturbance.atNs)
+        const ended = record(packetFaults(conditions), disturbance.atNs, disturbance)
         return () =>
           act(async () => {
             ended(await disturbance.end())
@@ -169,6 +204,19 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         `not all members had declared ${member} dead`,
         'The views over time in the report show which members detected the failure, and when.',
       ),
+    view: (member) => cluster.viewOf(member),
+    until: (condition, timeoutMs) => act(() => waitUntil(cluster, condition, timeoutMs, signal)),
+    timeline() {
+      const { timeline } = parts
+      if (timeline.isDetailed) return { ...timeline.snapshot(), nowS: timeline.nowS() }
+      throw new UserError('no timeline is being recorded', {
+        suggestion: "Add needs: ['timeline'] to the scenario.",
+      })
+    },
+    mark(name, members = []) {
+      checkMembers(cluster, 'mark', members)
+      if (!signal.aborted) parts.timeline.mark(String(name), members)
+    },
     note,
   }
 }

@@ -46,6 +46,7 @@ export async function performSimulated(
       const open = simulated(options, observer?.spectator !== undefined)
       const cluster = await open({ ...hearing, event }, signal)
       run.measurement.views.table.begin(cluster.addresses, -options.warmupMs / 1000)
+      run.measurement.timeline.startConverged(cluster.addresses)
       return cluster
     },
     ...{ network: undefined, packetStatistics: undefined },

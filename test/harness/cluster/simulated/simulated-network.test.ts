@@ -4,7 +4,7 @@ import type { SimulatedMember } from '../../../../harness/cluster/simulated/simu
 import { SimulatedNetwork } from '../../../../harness/cluster/simulated/simulated-network.ts'
 
 test('each of several packets that are sent at once has luck of its own', () => {
-  const network = new SimulatedNetwork(1)
+  const network = new SimulatedNetwork(1, new Map())
   network.begin({ loss: 0.5 }, 0)
   const [from, to] = ['a', 'b'].map((address, number) => {
     return { address, number } as SimulatedMember

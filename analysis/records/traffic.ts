@@ -1,0 +1,21 @@
+/**
+ * Traffic that members sent, counted at the virtual switch: whole IPv4 packets with their IP and UDP or TCP headers,
+ * whether or not a fault then dropped them. Telemetry, a host's loopback traffic and ICMP are excluded.
+ */
+import { z } from 'zod'
+
+const count = z.number().int().nonnegative()
+const volume = z.object({ packets: count, bytes: count })
+
+export const memberTraffic = z.object({ member: z.string(), udp: volume, tcp: volume })
+
+export const networkTraffic = z.object({
+  /** UDP and TCP together, divided by the total time for which members were running. */
+  packetsPerMemberPerSecond: z.number(),
+  bytesPerMemberPerSecond: z.number(),
+  /** Totals for the measurement. */
+  members: z.array(memberTraffic),
+})
+
+export type MemberTraffic = z.infer<typeof memberTraffic>
+export type NetworkTraffic = z.infer<typeof networkTraffic>

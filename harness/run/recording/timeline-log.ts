@@ -1,0 +1,135 @@
+/** Collects a record's `traffic`, `marks` and, if the scenario needs it, `timeline`. */
+import type { MemberLine } from '../../../agent/contract.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Life, Mark, StateReport, Timeline } from '../../../analysis/records/timeline.ts'
+import type { NetworkTraffic } from '../../../analysis/records/traffic.ts'
+import type { Cluster, MemberLife } from '../../cluster/cluster.ts'
+import type { AgentLife } from './agent-life.ts'
+import { TrafficLog } from './traffic-log.ts'
+
+type Measured = {
+  readonly endedAtNs: number | undefined
+  secondsAt(atNs: number): number
+  livesOf(member: string): readonly AgentLife[]
+}
+
+const REPORTS_MAX = 100_000
+
+export class TimelineLog {
+  /** Whether to keep the timeline, as opposed to totals and marks alone. */
+  isDetailed = false
+  readonly #measured: Measured
+  readonly #reports: MemberLine[] = []
+  readonly #marks: Mark[] = []
+  #isTruncated = false
+  #cluster: Cluster | undefined
+  /** Their exits are part of the harness's shutdown. */
+  #runningAtEnd = new Set<MemberLife>()
+  #trafficLog: TrafficLog | undefined
+  #traffic: NetworkTraffic | undefined
+
+  constructor(measured: Measured) {
+    this.#measured = measured
+  }
+
+  /** Takes an event that a member printed itself. */
+  take(event: MemberLine): void {
+    if (!this.isDetailed || this.#isAfterEnd(event.timeNs)) return
+    if (this.#reports.length < REPORTS_MAX) this.#reports.push(event)
+    else this.#isTruncated = true
+  }
+
+  /** Records the initial views of simulated members, which know each other without reporting it. */
+  startConverged(members: readonly string[]): void {
+    for (const agent of members) {
+      if (!this.isDetailed || this.#isTruncated) return
+      for (const peer of members) {
+        if (peer !== agent) this.take({ event: 'member', agent, peer, state: 'alive', timeNs: 0 })
+      }
+    }
+  }
+
+  nowS(): number {
+    return this.#measured.secondsAt(this.#cluster?.nowNs() ?? 0)
+  }
+
+  mark(name: string, members: readonly string[]): void {
+    this.#marks.push({ name, atS: this.nowS(), members: [...members] })
+  }
+
+  async begin(cluster: Cluster): Promise<void> {
+    this.#cluster = cluster
+    this.#trafficLog = new TrafficLog(cluster, (atNs) => this.#measured.secondsAt(atNs))
+    await this.#trafficLog.start(this.isDetailed)
+  }
+
+  async end(): Promise<void> {
+    this.#runningAtEnd = new Set(this.#cluster?.lives.filter(({ process }) => !process.exit))
+    this.#traffic = await this.#trafficLog?.stop()
+  }
+
+  recorded(): Pick<RunRecord, 'traffic' | 'marks' | 'timeline'> {
+    return {
+      ...(this.#traffic && { traffic: this.#traffic }),
+      ...(this.#marks.length > 0 && { marks: this.#marks }),
+      ...(this.isDetailed && this.#cluster && { timeline: this.snapshot() }),
+    }
+  }
+
+  /** The timeline so far. */
+  snapshot(): Timeline {
+    const { lives = [], traffic } = this.#cluster ?? {}
+    return {
+      lives: lives.map((life) => this.#life(life)),
+      reports: this.#reports.map((line) => this.#report(line)).sort((a, b) => a.atS - b.atS),
+      traffic: traffic === undefined ? null : [...(this.#trafficLog?.samples ?? [])],
+      isTruncated: this.#isTruncated || this.#trafficLog?.isTruncated === true,
+    }
+  }
+
+  #report({ timeNs, agent, peer, id, replaces, state }: MemberLine): StateReport {
+    const atS = this.#measured.secondsAt(timeNs)
+    return {
+      atS,
+      agent,
+      member: peer,
+      identity: id ?? null,
+      status: state,
+      ...(replaces !== undefined && { replaces }),
+    }
+  }
+
+  #life(life: MemberLife): Life {
+    const { member, name, startedAtNs, process } = life
+    const measured = this.#measured
+    const { ready, renewals = [] } =
+      measured.livesOf(member).find((one) => one.process === process) ?? {}
+    return {
+      member,
+      name,
+      identity: ready?.id ?? null,
+      renewals: renewals
+        .filter(({ timeNs }) => !this.#isAfterEnd(timeNs))
+        .map(({ id, timeNs }) => ({ atS: measured.secondsAt(timeNs), identity: id })),
+      startedAtS: measured.secondsAt(startedAtNs),
+      readyAtS: ready === undefined ? null : measured.secondsAt(ready.timeNs),
+      exit: this.#runningAtEnd.has(life) ? null : this.#exit(process),
+    }
+  }
+
+  #exit({ exit, condition }: MemberLife['process']): Life['exit'] {
+    // The condition changes only when the process's last output has been read.
+    const isOver = condition === 'killed' || condition === 'died' || condition === 'stopped'
+    if (exit === undefined || !isOver) return null
+    return {
+      atS: this.#measured.secondsAt(exit.atNs),
+      outcome: condition,
+      code: exit.code ?? null,
+      signal: exit.signal ?? null,
+    }
+  }
+
+  #isAfterEnd(atNs: number): boolean {
+    return atNs > (this.#measured.endedAtNs ?? Number.POSITIVE_INFINITY)
+  }
+}

@@ -1,0 +1,83 @@
+/** The stage's operations that start a member at a new address or under a new name. */
+import type { Cluster } from '../../cluster/cluster.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { EndFault, FaultLog } from '../recording/fault-log.ts'
+import type { Member, StartOptions } from './scenario.ts'
+
+export class MemberStarter {
+  readonly #cluster: Cluster
+  readonly #faults: FaultLog
+  /** Addresses whose member has moved away. */
+  readonly #vacated = new Set<Member>()
+
+  constructor(cluster: Cluster, faults: FaultLog) {
+    this.#cluster = cluster
+    this.#faults = faults
+  }
+
+  async join(options: StartOptions, movedFrom?: Member): Promise<Member> {
+    const cluster = this.#cluster
+    let ended: EndFault | undefined
+    const onStart = (address: Member) => {
+      ended = this.#faults.add({
+        kind: 'join',
+        from: null,
+        to: [address],
+        amount: null,
+        startedAtNs: cluster.nowNs(),
+        ...(movedFrom !== undefined && { value: movedFrom }),
+      })
+    }
+    const member = await cluster.join({ seeds: this.#seeds(options), movedFrom, onStart })
+    ended?.(cluster.nowNs())
+    return member
+  }
+
+  async move(member: Member, options: StartOptions): Promise<Member> {
+    this.checkRestartable('move', member)
+    this.#vacated.add(member)
+    return await this.join(options, member)
+  }
+
+  async replace(member: Member, options: StartOptions): Promise<void> {
+    this.#vacated.delete(member)
+    this.checkRestartable('replace', member)
+    const seeds = this.#seeds(options)
+    this.#faults.restarted(member, this.#cluster.nowNs())
+    await this.#cluster.replace(member, seeds)
+  }
+
+  checkRestartable(action: string, member: Member): void {
+    checkMembers(this.#cluster, action, [member])
+    if (this.#cluster.running.includes(member)) {
+      throw new UserError(`cannot ${action} ${member}: it is already running`, {
+        suggestion: 'Call crash or leave first.',
+        exitCode: 2,
+      })
+    }
+    if (this.#vacated.has(member)) {
+      throw new UserError(`cannot ${action} ${member}: it has moved to another address`, {
+        suggestion: 'Use the address that move returned.',
+        exitCode: 2,
+      })
+    }
+  }
+
+  #seeds({ seeds }: StartOptions): StartOptions['seeds'] {
+    if (seeds !== undefined) checkMembers(this.#cluster, 'seeds', seeds)
+    return seeds
+  }
+}
+
+/** Scenarios may be plain JavaScript, so their arguments are checked at run time. */
+export function checkMembers(cluster: Cluster, subject: string, members: readonly Member[]): void {
+  const known = new Set(cluster.addresses)
+  if (Array.isArray(members) && members.every((member) => known.has(member))) return
+  const problem = Array.isArray(members)
+    ? `there is no member ${members.find((member) => !known.has(member))}`
+    : 'expected an array of members'
+  throw new UserError(`${subject}: ${problem}`, {
+    suggestion: 'Use addresses from stage.members, or those that join and move return.',
+    exitCode: 2,
+  })
+}
