@@ -38,6 +38,8 @@ export function surveyDocument(survey: {
   readonly wish?: Wish | undefined
   /** Number of planned runs, if the sweep was interrupted. */
   readonly planned?: number | undefined
+  /** Implementations that could not be installed or built. */
+  readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
 }): Document {
   const points = measuredPoints(survey.points)
   const records = points.flatMap((point) => point.records)
@@ -49,6 +51,11 @@ export function surveyDocument(survey: {
   const isSimulated = world === 'simulated'
   const advice = survey.wish && adviceOf(points, survey.wish, survey)
   const verdict = advice ? advice.verdict : verdictOn(points)
+  const skipped = (survey.skipped ?? []).map(({ side, reason }) => ({
+    code: 'side-unavailable',
+    message: `${side} was skipped: ${reason}`,
+    advice: `When it is available: swimbench compare --resume ${survey.id}`,
+  }))
   const what = [
     `${plural(records.length, isSimulated ? 'simulated run' : 'run')} of ${hasOneSize ? plural(config.nodes, 'member') : 'clusters'}`,
     ...(isSame((record) => record.config.scenario) ? [config.scenario] : []),
@@ -63,13 +70,19 @@ export function surveyDocument(survey: {
     command: survey.command,
     title: what.join(', '),
     ...(verdict && { verdict }),
-    about: [`seeds from ${seed}`, survey.id],
+    about: [
+      `seeds from ${seed}`,
+      survey.id,
+      ...(records.some(({ parallel }) => parallel)
+        ? ['parallel runs: RTT and CPU not measured']
+        : []),
+    ],
     blocks: presentOf([
       ...(advice?.blocks ?? []),
       ...(advice ? [part('detail', 'figures', 'All metrics', figures)] : figures),
       unfinished(records.length, survey),
       thresholdTable(records),
-      warningsOf(doubtsOf(records)),
+      warningsOf([...skipped, ...doubtsOf(records)]),
       ...chartParts(points, advice === undefined),
     ]),
     note: `Written by swimbench ${environment.swimbench}. Means over runs${isSimulated ? ', on virtual time' : ''}; rates are per 1,000 member-hours.`,

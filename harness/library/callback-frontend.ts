@@ -10,10 +10,11 @@ export function callbackFrontend(
   report: (progress: Progress) => void,
 ): Frontend {
   const note = (text: Text) => report({ kind: 'note', text: [text].flat().map(plainText).join('') })
+  let blocks = 0
   const display: BlocksDisplay & SurveyDisplay & Disposable = {
     note,
     progress: (progress) => report({ kind: 'run', ...progress }),
-    block: ({ block }, { planned }) => report({ kind: 'step', finished: block, planned }),
+    block: (_, { planned }) => report({ kind: 'step', finished: ++blocks, planned }),
     ran({ name }, result, finished, planned) {
       if (typeof result === 'string') note(`${name} failed: ${result}`)
       report({ kind: 'step', finished, planned })

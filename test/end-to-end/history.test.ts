@@ -51,7 +51,7 @@ describe('swimbench history', () => {
       /To investigate: swimbench bisect [0-9a-f]{8} [0-9a-f]{8} --metric rtt\.p50$/m,
     )
     assert.match(stdout, /1 run of 1 commit: agents 7 instead of 3/)
-    assert.match(stderr, /1 run excluded: interrupted or failed/)
+    assert.match(stderr, /1 run excluded/)
     assert.match(stderr, /cut-off: no record/)
   })
 

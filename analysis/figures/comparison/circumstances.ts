@@ -13,7 +13,7 @@ export function circumstancesOf(record: RunRecord): Circumstances {
   const { environment, implementation, measuredUnder } = record
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
   return {
-    world: record.world,
+    world: record.parallel ? `${record.world} (parallel)` : record.world,
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
       Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),

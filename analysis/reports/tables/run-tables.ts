@@ -68,8 +68,8 @@ function probesOf({ record, probes }: RunData): RunTable {
     sent_s: ['number', 'when the ping was sent, in seconds', ({ sentAtS }) => sentAtS],
     answer_s: [
       'number',
-      'seconds until the first ack; null when it timed out',
-      ({ answerS }) => (Number.isNaN(answerS) ? null : answerS),
+      'seconds until the first ack; null when it timed out, and in parallel runs',
+      ({ answerS }) => (Number.isNaN(answerS) || record.parallel ? null : answerS),
     ],
     outcome: [
       'text',

@@ -32,6 +32,11 @@ export default class Compare extends JobCommand {
       command: '<%= config.bin %> compare serf memberlist --scenario crash --duration 30s',
     },
     {
+      description: 'The same, with several clusters at once',
+      command:
+        '<%= config.bin %> compare serf memberlist --scenario crash --duration 30s --jobs auto',
+    },
+    {
       description: 'Detection time and false positives while some members are slow',
       command:
         '<%= config.bin %> compare serf memberlist swimbench --scenario crash-and-starve --nodes 16 --duration 2m --blocks 4',

@@ -1,9 +1,11 @@
 /** The flags of `bisect`, and the request they make. */
+
 import { Errors, Flags, type Interfaces } from '@oclif/core'
 import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { BisectObserver, BisectRequest } from '../../compare/bisect/bisect-request.ts'
+import { refuseParallel } from '../../compare/blocks/refuse-parallel.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { settingsFrom } from './cluster-flags.ts'
 import { withFormerNames } from './former-options.ts'
@@ -46,6 +48,8 @@ export async function bisectRequestFrom(
   const [usual] = usualMetrics(crashMs !== undefined)
   const metric = METRICS.find(({ id }) => id === (flags.metric ?? usual))
   if (metric === undefined) throw new Errors.CLIError(`unknown metric ${flags.metric}`)
+  const runOptions = await blockRunOptionsFrom(flags)
+  await refuseParallel(runOptions, { metrics: [metric.id] })
   return {
     good,
     bad,
@@ -53,7 +57,7 @@ export async function bisectRequestFrom(
     margin: flags.margin,
     blocks: flags.blocks,
     seed: flags.seed,
-    runOptions: await blockRunOptionsFrom(flags),
+    runOptions,
     settingsFor: (implementation) => settingsFrom(flags, implementation),
     ...(flags.resume !== undefined && { resumeFrom: flags.resume }),
     signal,

@@ -4,7 +4,7 @@ import { UserError } from '../../machine/errors.ts'
 import type { Jobs } from '../../run/pool/run-pool.ts'
 
 export const jobsFlag = Flags.custom<Jobs>({
-  summary: 'Most clusters to run at once; auto is as many as CPU and memory allow',
+  summary: 'Most clusters to run at once; auto is as many as CPU and memory allow.',
   helpValue: '<n|auto>',
   async parse(text) {
     if (text === 'auto') return text

@@ -1,10 +1,12 @@
 /** The flags of measurements in interleaved blocks, which `compare --measure` and `bisect` share. */
+
 import { Flags, type Interfaces } from '@oclif/core'
 import type { BlockRunOptions } from '../../compare/blocks/block-run-options.ts'
 import { durationFlag } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { checkedProtocol, clusterFlags, seedFlag, transportFlag } from './cluster-flags.ts'
 import { hostsFlags, hostsFrom } from './hosts-flags.ts'
+import { jobsFlag } from './jobs-flag.ts'
 import { KNOBS, protocolFlags } from './knobs.ts'
 import { networkFlags, networkOptionsFrom } from './network-flags.ts'
 import { projectFlags, projectFrom } from './project-flags.ts'
@@ -39,6 +41,10 @@ export const measureFlags = {
     default: true,
     allowNo: true,
   }),
+  jobs: jobsFlag({
+    char: 'j',
+    description: 'The default is 1. Parallel runs do not measure RTT or CPU use.',
+  }),
   transport: transportFlag,
   seed: seedFlag,
   resume: Flags.string({
@@ -65,7 +71,7 @@ export function saysHow(
   // oclif has an entry for every default, and none for many flags that were given.
   origins: Readonly<Record<string, { readonly setFromDefault?: boolean } | undefined>> = {},
 ): boolean {
-  const { seed: _s, resume: _r, out: _o, quiet: _q, ...how } = measureFlags
+  const { seed: _s, resume: _r, out: _o, quiet: _q, jobs: _j, ...how } = measureFlags
   return ['blocks', ...Object.keys(how)].some(
     (name) => flags[name] !== undefined && origins[name]?.setFromDefault !== true,
   )
@@ -92,6 +98,7 @@ export async function blockRunOptionsFrom(
     spans: flags.spans,
     transport: flags.transport,
     bareRtt: flags['bare-rtt'],
+    jobs: flags.jobs,
     project: projectFrom(flags),
     ...foldersOf(flags.out),
   }

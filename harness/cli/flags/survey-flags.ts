@@ -11,7 +11,7 @@ import { variationsOf } from './sweep-flag.ts'
 export type CompareFlags = Interfaces.InferredFlags<typeof compareFlags>
 export type PlannedPoint = PointOptions & { readonly settings: Readonly<Record<string, string>> }
 
-const { seed: _s, resume: _r, out: _o, quiet: _q, spans: _t, ...SWEPT } = measureFlags
+const { seed: _s, resume: _r, out: _o, quiet: _q, jobs: _j, spans: _t, ...SWEPT } = measureFlags
 /** They ask for a verdict on two sides. */
 const OF_TWO_SIDES = ['aa', 'primary', 'normalize', 'fail-on', 'csv'] as const
 

@@ -1,5 +1,10 @@
 /** `compare`, from arguments to a verdict on two sides, or to a sweep over more. */
+
 import { Args } from '@oclif/core'
+import { implementationNamed } from '../../cluster/implementations/registry.ts'
+import { isParallel } from '../../compare/blocks/block-run-options.ts'
+import { refuseParallel } from '../../compare/blocks/refuse-parallel.ts'
+import { UserError } from '../../machine/errors.ts'
 import type { StoredSurvey } from '../../records/store/survey-store.ts'
 import { shownOn } from '../command-line/live-page.ts'
 import { settingsFrom } from '../flags/cluster-flags.ts'
@@ -69,32 +74,48 @@ async function sweep(
   const points = await pointsFrom(args.sides ?? [], flags, argv, read, (text) =>
     frontend.note(text),
   )
+  const jobs = asked.jobs ?? flags.jobs
+  if (isParallel({ jobs }) !== isParallel(flags)) {
+    throw new UserError('a sweep cannot mix serial and parallel runs', {
+      suggestion: 'Resume it without --jobs, or start again without --resume.',
+      exitCode: 2,
+    })
+  }
+  for (const { runOptions } of points)
+    await refuseParallel(runOptions, { metrics: [], hasLivePage: asked.ui })
   const display = await frontend.sweepDisplay(asked, points)
   const { buildPoints, measureSurvey } = await import('../../compare/survey/measure-survey.ts')
-  const { planSurvey, refuseOthers } = await import('../../compare/survey/plan-survey.ts')
+  const { planSurvey, resumeSurvey } = await import('../../compare/survey/plan-survey.ts')
   const built = await buildPoints(points, signal, display)
   const plan = {
     command: 'compare' as const,
     args: [...argv],
     seed: flags.seed,
     rounds: flags.blocks,
-    points: built.map(({ side, settings, build }) => ({
+    points: built.map(({ side, settings, build, unavailable }) => ({
       side,
       settings,
-      checkout: build.revision.checkout,
+      checkout: build?.revision.checkout,
+      unavailable,
     })),
   }
-  if (resumed !== undefined) refuseOthers(resumed.plan, plan.points)
-  const survey = resumed ?? (await planSurvey(plan, foldersOf(asked.out).resultsDir))
+  const survey = resumed
+    ? await resumeSurvey(resumed, plan.points)
+    : await planSurvey(plan, foldersOf(asked.out).resultsDir)
   const page = await frontend.livePage(asked, READ_ONLY)
-  const problems = await measureSurvey(survey, built, signal, shownOn(page, display))
+  const problems = await measureSurvey(survey, built, signal, shownOn(page, display), jobs)
   if (signal.aborted) display.note(`To continue: --resume ${survey.plan.id}`)
   return await sweepOutcome(survey, problems, asked, signal)
 }
 
 async function parse(argv: readonly string[]) {
   const shapes = { ...compareFlags, ...(await flagsOfOwnScenario(argv, compareFlags)) }
-  return await parseArguments(argv, shapes, compareArgs)
+  const parsed = await parseArguments(argv, shapes, compareArgs)
+  const { args, flags, metadata } = parsed
+  if (metadata.flags['warmup']?.setFromDefault !== true) return parsed
+  // All sides get the longest warm-up that any of them needs, so that their runs stay comparable.
+  const needed = (args.sides ?? []).map((side) => implementationNamed(side)?.warmupMs ?? 0)
+  return { ...parsed, flags: { ...flags, warmup: Math.max(flags.warmup, ...needed) } }
 }
 
 /** Undefined without --resume, and when it names a comparison of two sides. */

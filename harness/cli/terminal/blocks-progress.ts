@@ -62,11 +62,12 @@ export function blocksProgress(stream: LiveStream): BlocksDisplay {
 }
 
 function tellsNothing(run: RunRecord | undefined): boolean {
-  return run?.rtt === null && run.detection.length === 0
+  return run?.rtt === null && run.parallel === undefined && run.detection.length === 0
 }
 
 function metricsOf({ base, candidate }: MeasuredBlock): readonly Metric[] {
   const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
+  if (!hasCrashes && (base ?? candidate)?.parallel) return []
   return METRICS.filter(({ id }) => usualMetrics(hasCrashes).includes(id))
 }
 

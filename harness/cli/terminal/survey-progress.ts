@@ -20,13 +20,17 @@ export function surveyProgress(
   const display = progressDisplay(stream)
   const startedMs = performance.now()
   let here = 0
+  let atOnce = 1
   return {
     ...display,
     // The phases of every run would bury what matters in a log file.
     progress: stream.isTTY === true ? (progress) => display.progress(progress) : () => {},
     ran({ point }, told, finished, planned) {
       here += 1
-      const leftS = ((performance.now() - startedMs) / here / 1000) * (planned - finished)
+      // Parallel runs finish in waves, so the first to finish stands for its whole wave.
+      if (typeof told !== 'string') atOnce = Math.max(atOnce, told.parallel?.clusters ?? 1)
+      const leftS =
+        ((performance.now() - startedMs) / Math.max(here, atOnce) / 1000) * (planned - finished)
       const { side = '', settings = {} } = points[point] ?? {}
       const what = [
         maskCommand(side),

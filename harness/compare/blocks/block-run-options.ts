@@ -2,7 +2,9 @@
  * The options that all runs of a measurement share. They are stored, so that a measurement is resumed with
  * the same ones.
  */
+
 import { maskCommand } from '../../machine/credentials.ts'
+import type { Jobs } from '../../run/pool/run-pool.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import type { ProjectCommands } from '../building/build-project.ts'
 
@@ -12,6 +14,12 @@ export type BlockRunOptions = Omit<
 > & {
   /** Where commits are of a project that nobody here knows. */
   readonly project?: ProjectCommands | undefined
+  /** One when left out. */
+  readonly jobs?: Jobs | undefined
+}
+
+export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean {
+  return jobs !== 1
 }
 
 export type StoredOptions = Readonly<Record<string, unknown>>
@@ -22,8 +30,9 @@ export function storedOptions({
   tracesDir: _traces,
   ...rest
 }: BlockRunOptions): StoredOptions {
+  const options = { ...rest, jobs: isParallel(rest) ? rest.jobs : undefined }
   // As it reads back: undefined is not there.
-  return JSON.parse(JSON.stringify(rest), (_, value: unknown) =>
+  return JSON.parse(JSON.stringify(options), (_, value: unknown) =>
     typeof value === 'string' ? maskCommand(value) : value,
   ) as StoredOptions
 }
@@ -37,6 +46,8 @@ export function renamedOptions({ floor, ...rest }: StoredOptions): StoredOptions
 export function differencesBetween(before: StoredOptions, now: StoredOptions): string[] {
   return [...new Set([...Object.keys(before), ...Object.keys(now)])].flatMap((key) => {
     const [old, young] = [before[key], now[key]]
+    // The number of jobs may change, but serial and parallel runs do not mix.
+    if (key === 'jobs' && old !== undefined && young !== undefined) return []
     // Options that somebody leaves out are the same as none.
     const [olds, youngs] = [old ?? {}, young ?? {}]
     if (isPlainObject(olds) && isPlainObject(youngs)) return differencesBetween(olds, youngs)

@@ -1,10 +1,11 @@
 /**
- * Two builds measured in turns: a block is one run of each, right after one another, so that whatever
- * drifts reaches both. Every run is a cluster of fresh processes. What is finished is on disk before the
- * next begins; an interruption costs the block that it falls into.
+ * Measures two builds in interleaved blocks. A block is one run of each, back to back or (with `--jobs`) side by side,
+ * so that drift affects both. Each finished block is saved; an interruption loses only the blocks under way.
  */
+
 import { join } from 'node:path'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { inParallel } from '../../cluster/in-parallel.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { freeName } from '../../records/store/run-id.ts'
@@ -13,7 +14,7 @@ import { describeRevision } from '../building/revision.ts'
 import { UnmeasurableError } from '../building/unmeasurable-error.ts'
 import { attempt } from './attempt.ts'
 import { planOrder, SIDES, type SideName } from './block-order.ts'
-import type { BlockRunOptions } from './block-run-options.ts'
+import { type BlockRunOptions, isParallel } from './block-run-options.ts'
 import { type BlockSet, writeBlockSet } from './block-set.ts'
 import {
   type BlocksObserver,
@@ -23,6 +24,7 @@ import {
   measuredBlocks,
   readBlocks,
 } from './measured-blocks.ts'
+import { Runner } from './runner.ts'
 import { TimeLeft } from './time-left.ts'
 
 const ATTEMPTS_MAX = 2
@@ -45,12 +47,18 @@ export type SessionParts = {
 
 type FinishedRun = { readonly name: string; readonly record: RunRecord }
 
+/** What the blocks of one `measureUpTo` share. */
+type Batch = { readonly runner: Runner; readonly signal: AbortSignal; readonly count: number }
+
 export class BlockSession {
   readonly #parts: SessionParts
   readonly #order: readonly SideName[]
   readonly #timeLeft: TimeLeft
   #set: BlockSet
   #blocks: MeasuredBlock[]
+  #runsAtOnce = 1
+  /** Blocks that finish together are saved in turn. */
+  #saved = Promise.resolve()
   #isWarm = false
   /** Whether the observer was told of the blocks that had been measured before. */
   #isTold = false
@@ -80,12 +88,12 @@ export class BlockSession {
 
   /** How long it will take to have `count` blocks. */
   leftMs(count: number): number {
-    return this.#timeLeft.of(2 * (count - this.#blocks.length))
+    return this.#timeLeft.of(2 * (count - this.#blocks.length), this.#runsAtOnce)
   }
 
   /** Measures until there are `count` blocks of those planned, or somebody interrupts. */
   async measureUpTo(count: number): Promise<MeasuredBlocks> {
-    const { signal } = this.#parts
+    const { runOptions, observer } = this.#parts
     if (!this.#isTold) for (const block of this.#blocks) this.#tell(block, count)
     this.#isTold = true
     const finished = new Set(this.#blocks.map(({ block }) => block))
@@ -93,20 +101,29 @@ export class BlockSession {
       .map((first, index) => ({ block: index + 1, first }))
       .filter(({ block }) => block <= count && !finished.has(block))
     if (missing.length > 0) await this.#warmUp()
+    await using runner = new Runner(runOptions.jobs, observer)
+    this.#runsAtOnce = runner.width
+    const failed = new AbortController()
+    const signal = AbortSignal.any([this.#parts.signal, failed.signal])
     let incompleteInARow = 0
-    for (const { block, first } of missing) {
-      if (signal.aborted) break
-      const measured = await this.#measureBlock(block, first, count)
-      if (measured === undefined) break
-      incompleteInARow = isWhole(measured) ? 0 : incompleteInARow + 1
-      if (incompleteInARow >= INCOMPLETE_IN_A_ROW_MAX) throw this.#hopeless(measured)
-    }
+    await inParallel(missing, Math.ceil(runner.width / SIDES.length), async ({ block, first }) => {
+      try {
+        const measured = await this.#measureBlock(block, first, { runner, signal, count })
+        if (measured === undefined) return
+        incompleteInARow = isWhole(measured) ? 0 : incompleteInARow + 1
+        if (incompleteInARow >= INCOMPLETE_IN_A_ROW_MAX) throw this.#hopeless(measured)
+      } catch (error) {
+        failed.abort()
+        throw error
+      }
+    })
     return this.measured
   }
 
   /** One discarded run of each build, so that the first block is no different from the others. */
   async #warmUp(): Promise<void> {
-    if (this.#isWarm) return
+    // Only RTT and CPU use depend on it.
+    if (this.#isWarm || isParallel(this.#parts.runOptions)) return
     const { builds, runOptions, signal, observer } = this.#parts
     observer.note('Warming up with one discarded run of each build.')
     for (const side of SIDES) {
@@ -140,18 +157,18 @@ export class BlockSession {
   async #measureBlock(
     block: number,
     first: SideName,
-    count: number,
+    batch: Batch,
   ): Promise<MeasuredBlock | undefined> {
     const before = this.#parts.set.blocks.find((one) => one.block === block)
     const problems = [...(before?.problems ?? [])]
     const runs: Partial<Record<SideName, FinishedRun>> = {}
     const second: SideName = first === 'base' ? 'candidate' : 'base'
-    for (const side of [first, second]) {
-      const run = await this.#measureSide(block, side, problems)
-      if (run === undefined && this.#parts.signal.aborted) return undefined
+    await inParallel([first, second], batch.runner.width, async (side) => {
+      const run = await this.#measureSide(block, side, problems, batch)
       if (run !== undefined) runs[side] = run
-    }
+    })
     const { base, candidate } = runs
+    if (batch.signal.aborted && (base === undefined || candidate === undefined)) return undefined
     const measured = { block, first, base: base?.record, candidate: candidate?.record, problems }
     const entry = {
       ...measured,
@@ -161,8 +178,9 @@ export class BlockSession {
     this.#blocks = [...this.#blocks, measured].sort((a, b) => a.block - b.block)
     const blocks = [...this.#set.blocks, entry].sort((a, b) => a.block - b.block)
     this.#set = { ...this.#set, blocks }
-    await writeBlockSet(this.#parts.folder, this.#set)
-    this.#tell(measured, count)
+    this.#saved = this.#saved.then(() => writeBlockSet(this.#parts.folder, this.#set))
+    await this.#saved
+    this.#tell(measured, batch.count)
     return measured
   }
 
@@ -171,8 +189,9 @@ export class BlockSession {
     block: number,
     side: SideName,
     problems: string[],
+    { runner, signal }: Batch,
   ): Promise<FinishedRun | undefined> {
-    const { builds, runOptions, folder, tracesFolder, signal, observer } = this.#parts
+    const { builds, runOptions, folder, tracesFolder, observer } = this.#parts
     for (let number = 1; number <= ATTEMPTS_MAX && !signal.aborted; number++) {
       const planned = `block-${String(block).padStart(2, '0')}-${side}`
       const name = freeName(planned, [folder, tracesFolder])
@@ -190,10 +209,10 @@ export class BlockSession {
         tracesDir: tracesFolder,
         signal,
       }
-      const told = await attempt(options, observer)
+      const told = await runner.attempt(options)
       if (typeof told !== 'string') {
         this.#timeLeft.took(performance.now() - beganAtMs)
-        return { name, record: told }
+        return { name: told.id, record: told }
       }
       if (signal.aborted) return undefined
       problems.push(`block ${block}, ${side}: ${told}`)

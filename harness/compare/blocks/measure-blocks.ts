@@ -12,7 +12,12 @@ import { checkContract } from '../building/check-contract.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { buildSide, defaultSettings, resolveSide, type SettingsFor } from '../building/side.ts'
 import type { SideName } from './block-order.ts'
-import { type BlockRunOptions, differencesBetween, storedOptions } from './block-run-options.ts'
+import {
+  type BlockRunOptions,
+  differencesBetween,
+  isParallel,
+  storedOptions,
+} from './block-run-options.ts'
 import { BlockSession } from './block-session.ts'
 import { type BlockSet, readBlockSet, settingsKey } from './block-set.ts'
 import type { BlocksObserver, MeasuredBlocks } from './measured-blocks.ts'
@@ -146,12 +151,13 @@ function refuseOther(
   })
 }
 
-function describePlan(set: BlockSet, { durationMs }: BlockRunOptions, leftMs: number): string {
+function describePlan(set: BlockSet, options: BlockRunOptions, leftMs: number): string {
   const { planned, blocks, seed, base, candidate, id } = set
   const names = [describeRevision(base), describeRevision(candidate)]
   const what = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
   const progress = blocks.length === 0 ? '' : `${blocks.length} of `
   const time = formatDurationShort(Math.round(leftMs / 1000))
-  const each = formatDurationShort(durationMs / 1000)
-  return `${what}: ${progress}${plural(planned, 'block')} of two runs of ${each}, about ${time}; seed ${seed}; ${id}`
+  const each = formatDurationShort(options.durationMs / 1000)
+  const pace = isParallel(options) ? `in parallel (about ${time} if serial)` : `about ${time}`
+  return `${what}: ${progress}${plural(planned, 'block')} of two runs of ${each}, ${pace}; seed ${seed}; ${id}`
 }

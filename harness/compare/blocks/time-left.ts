@@ -23,8 +23,10 @@ export class TimeLeft {
     this.#tookMs += ms
   }
 
-  /** The time that so many runs take. */
-  of(runs: number): number {
-    return runs * (this.#runs === 0 ? this.#expectedMs : this.#tookMs / this.#runs)
+  /** The time that so many runs take, `atOnce` at a time. */
+  of(runs: number, atOnce = 1): number {
+    return (
+      Math.ceil(runs / atOnce) * (this.#runs === 0 ? this.#expectedMs : this.#tookMs / this.#runs)
+    )
   }
 }

@@ -2,7 +2,9 @@
  * The whole of `swimbench compare`, from what somebody names to a verdict on disk: the runs of both sides are
  * found or measured, judged, and written as a report.
  */
+
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import { refuseParallel } from '../blocks/refuse-parallel.ts'
 import { findSides } from './find-sides.ts'
 import { type JudgeOptions, judgeSides } from './judge-sides.ts'
 import { keepNoiseFloor } from './noise-floor.ts'
@@ -22,6 +24,11 @@ export async function compare(
 ): Promise<ComparisonResult> {
   const { request, judging } = await withStoredPlan(asked, askedJudging)
   const { margin, primary, normalizeBy } = judging
+  await refuseParallel(request.runOptions, {
+    metrics: primary,
+    isNormalized: normalizeBy !== 'none',
+    hasLivePage: request.observer.spectator !== undefined,
+  })
   const criteria = { margin, primary, normalizeBy }
   const { sides, folder, isInterrupted } = await findSides({ ...request, criteria })
   const findings = await judgeSides(sides, folder, judging)

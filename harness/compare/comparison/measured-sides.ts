@@ -17,6 +17,9 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     design: 'interleaved',
     facts: [
       `${plural(blocks.length, 'interleaved block')} of ${planned} planned`,
+      ...(blocks.some((block) => block.base?.parallel)
+        ? ['parallel runs: RTT and CPU not measured']
+        : []),
       `seed ${seed}`,
       ...transportsOf(measured),
       id,

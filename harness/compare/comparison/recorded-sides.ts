@@ -40,15 +40,42 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
     throw mixed(base, candidate)
   }
   if (candidate.kind === 'samples') throw mixed(candidate, base)
-  const chosen = comparableRuns(base, candidate)
+  const chosen = comparableRuns(withEnoughCpu(base), withEnoughCpu(candidate))
   return {
     base: ofRuns(base, chosen.base),
     candidate: ofRuns(candidate, chosen.candidate),
     design: 'recorded',
     facts: ['recorded runs, not interleaved'],
-    warnings: [...chosen.warnings, ...brokenWarnings(base), ...brokenWarnings(candidate)],
+    warnings: [
+      ...chosen.warnings,
+      ...brokenWarnings(base),
+      ...brokenWarnings(candidate),
+      ...[base, candidate].flatMap(shortageWarnings),
+    ],
     isSelf: false,
   }
+}
+
+function isShortOfCpu({ record }: StoredRun): boolean {
+  return record.cpuDelay?.isShort === true
+}
+
+function withEnoughCpu(side: RecordedSide): RecordedSide {
+  const runs = side.runs.filter((run) => !isShortOfCpu(run))
+  if (runs.length > 0) return { ...side, runs }
+  throw new UserError(`every run of ${side.label} was short of CPU`, {
+    suggestion: 'Measure again with fewer --jobs, or on an idle machine.',
+  })
+}
+
+function shortageWarnings({ label, runs }: RecordedSide): Warning[] {
+  return runs
+    .filter(isShortOfCpu)
+    .map(({ id }) => ({
+      code: 'short-of-cpu',
+      message: `${id} was excluded from ${label}: it was short of CPU`,
+      advice: null,
+    }))
 }
 
 function ofRuns({ label }: RecordedSide, stored: readonly StoredRun[]): ComparedSide {

@@ -32,7 +32,11 @@ export async function withStoredPlan(
       ...(base === undefined ? storedSides(set) : { base }),
       ...(isParticular !== true && {
         blocks: set.planned,
-        runOptions: { ...runOptions, ...set.options },
+        runOptions: {
+          ...runOptions,
+          ...set.options,
+          ...(runOptions.jobs && { jobs: runOptions.jobs }),
+        },
         // A plan without stored settings is resumed by repeating its command.
         ...((set.settings !== undefined || base === undefined) && {
           settingsFor: storedSettings(set),

@@ -28,11 +28,13 @@ async function histogramsOf({ side, stored }: ComparedSide): Promise<RunHistogra
 /** In the order of the runs; undefined where there is none. */
 async function readHistograms(runs: readonly StoredRun[]): Promise<(string | undefined)[]> {
   const texts = await Promise.all(
-    runs.map(({ folder }) =>
-      readText(join(folder, 'rtt.hdr')).catch((error: unknown) => {
-        if (systemCode(error) === 'ENOENT') return ''
-        throw error
-      }),
+    runs.map(({ folder, record }) =>
+      record.parallel
+        ? ''
+        : readText(join(folder, 'rtt.hdr')).catch((error: unknown) => {
+            if (systemCode(error) === 'ENOENT') return ''
+            throw error
+          }),
     ),
   )
   return texts.map((text) => text.trim() || undefined)

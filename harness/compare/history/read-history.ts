@@ -47,9 +47,12 @@ export async function readHistory(options: HistoryOptions): Promise<ReadHistory>
   const metrics = options.metrics && metricsNamed(options.metrics, METRICS)
   const recorded = await recordedRuns(resultsDir)
   const problems = recorded.broken.map(({ folder, problem }) => `${folder}: ${problem}`)
-  const complete = recorded.runs.filter(({ record }) => record.outcome === 'complete')
+  const complete = recorded.runs.filter(
+    ({ record }) => record.outcome === 'complete' && !record.cpuDelay?.isShort,
+  )
   const left = recorded.runs.length - complete.length
-  if (left > 0) problems.push(`${plural(left, 'run')} excluded: interrupted or failed`)
+  if (left > 0)
+    problems.push(`${plural(left, 'run')} excluded: interrupted, failed or short of CPU`)
   const wanted = complete.filter(
     ({ record: { config } }) => scenario === undefined || config.scenario === scenario,
   )

@@ -67,7 +67,8 @@ export async function performSurvey(
       observer.ran(run, told, ++finished, runs.length)
     }
   }
-  await Promise.all(lanes.map(work))
+  // After an error in one lane, the others must not start more runs.
+  await Promise.all(lanes.map(work)).finally(() => left.splice(0))
   return problems
 }
 
@@ -78,7 +79,7 @@ function planRuns(plan: StoredSurvey['plan']): SurveyRun[] {
   return Array.from({ length: most }, (_, round) => {
     const inTurn = points.map((_, point) => ({ point, place: random() }))
     return inTurn
-      .filter(({ point }) => round < roundsOf(plan, point))
+      .filter(({ point }) => round < roundsOf(plan, point) && !points[point]?.unavailable)
       .sort((one, other) => one.place - other.place)
       .map(({ point }) => {
         return { point, name: surveyRunName(point + 1, round + 1), seed: (seed + round) % SEEDS }

@@ -45,15 +45,25 @@ export async function replanRuns(survey: StoredSurvey, runs: number): Promise<St
   return more
 }
 
-/** All runs of a point must be of one source: a branch may have moved since, and a version been upgraded. */
-export function refuseOthers(
-  { id, points }: SurveyPlan,
-  now: readonly SurveyPlan['points'][number][],
-): void {
-  const moved = points.find(({ checkout }, index) => checkout !== now[index]?.checkout)
-  if (moved === undefined) return
-  throw new UserError(`${moved.side} has changed since ${id} was started`, {
-    suggestion: `It was ${moved.checkout}. Restore that version, or start again without --resume.`,
-    exitCode: 2,
+/**
+ * Updates which sides are available. All runs of a point must be of one source, so a branch that has moved or a
+ * version that was upgraded is refused.
+ */
+export async function resumeSurvey(
+  { folder, plan }: StoredSurvey,
+  now: SurveyPlan['points'],
+): Promise<StoredSurvey> {
+  const points = plan.points.map((point, index) => {
+    const { checkout, unavailable } = now[index] ?? {}
+    if (unavailable !== undefined || point.checkout === undefined || point.checkout === checkout) {
+      return { ...point, checkout: point.checkout ?? checkout, unavailable }
+    }
+    throw new UserError(`${point.side} has changed since ${plan.id} was started`, {
+      suggestion: `It was ${point.checkout}. Restore that version, or start again without --resume.`,
+      exitCode: 2,
+    })
   })
+  const survey = { folder, plan: { ...plan, points } }
+  await writeSurveyPlan(survey)
+  return survey
 }

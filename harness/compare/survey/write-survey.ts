@@ -36,6 +36,8 @@ export type SurveySummary = {
     readonly runs: readonly string[]
     readonly figures: MeasuredPoint['figures']
   })[]
+  /** Implementations that could not be installed or built. */
+  readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   /** Where settings were looked for; null when nothing that was tried will do. */
   readonly advice?: Advised | null | undefined
 }
@@ -58,7 +60,9 @@ export async function writeSurvey(
     throw new UserError(`no run completed: ${problem}`)
   }
   const planned = wanted.isInterrupted === true ? plannedRuns(plan) : undefined
-  const document = surveyDocument({ ...plan, points, planned })
+  const reasons = new Map(plan.points.map(({ side, unavailable }) => [side, unavailable]))
+  const skipped = [...reasons].flatMap(([side, reason]) => (reason ? [{ side, reason }] : []))
+  const document = surveyDocument({ ...plan, points, planned, skipped })
   const [html, markdown] = [renderPage(document, readPageAssets()), renderMarkdown(document)]
   const page = join(folder, 'report.html')
   const own = await writeElsewhere([
@@ -78,6 +82,7 @@ export async function writeSurvey(
     points: measuredPoints(points).map(({ side, settings, figures, records: own }) => {
       return { side, settings, runs: own.map(({ id }) => id), figures }
     }),
+    ...(skipped.length > 0 && { skipped }),
     ...(plan.wish && { advice: adviceIn(points, plan.wish) }),
   }
   return { document, files, page, output: others.output, missed, summary }

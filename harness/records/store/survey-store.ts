@@ -36,6 +36,8 @@ const surveyPlan = z.object({
         settings: z.record(z.string(), z.string()),
         /** The very source or version that the side was; left out for simulated members. */
         checkout: z.string().optional(),
+        /** Why the side could not be installed or built. */
+        unavailable: z.string().optional(),
         rounds: z.number().int().positive().optional(),
         /** The settings in the words of several programs, line by line. */
         inOtherWords: z.record(z.string(), z.array(z.string())).optional(),
@@ -104,7 +106,10 @@ export async function readSurvey(folder: string): Promise<StoredSurvey> {
 }
 
 export function plannedRuns(plan: SurveyPlan): number {
-  return plan.points.reduce((sum, _, point) => sum + roundsOf(plan, point), 0)
+  return plan.points.reduce(
+    (sum, { unavailable }, point) => sum + (unavailable ? 0 : roundsOf(plan, point)),
+    0,
+  )
 }
 
 /** How many runs a point is to have. */
@@ -128,7 +133,7 @@ export async function finishedRuns({ folder }: StoredSurvey): Promise<Map<string
   const finished = new Map<string, RunRecord>()
   for (const { id, record } of runs) {
     const [name] = /^point-\d+-run-\d+/.exec(id) ?? []
-    if (name !== undefined && record.outcome === 'complete') {
+    if (name !== undefined && record.outcome === 'complete' && !record.cpuDelay?.isShort) {
       finished.set(name, withoutDetails(record))
     }
   }

@@ -27,7 +27,10 @@ export type Admitted = Candidate & {
 export type Capacity = {
   readonly cores: number
   readonly harnessCores: number
+  /** Unused memory of the machine. */
   readonly availableBytes: number
+  /** What all clusters may use under the cgroup's limit. Its usage counter is no guide: it includes the page cache. */
+  readonly quotaBytes: number
 }
 
 const MIB = 2 ** 20
@@ -56,6 +59,7 @@ export function mayStart(
   const cores = capacity.harnessCores + total(all, ({ cost }) => cost?.cores ?? 0)
   return (
     cores <= capacity.cores * CPU_SHARE_MAX &&
+    total(all, expectedBytes) <= capacity.quotaBytes &&
     total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES
   )
 }

@@ -1,5 +1,5 @@
 /** Holds a pool's runs back until the machine has room for them, in order of arrival. */
-import { freemem } from 'node:os'
+import { freemem, totalmem } from 'node:os'
 import { interrupted } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
 import { type Candidate, type Cost, mayStart } from './admission.ts'
@@ -76,9 +76,9 @@ export class RunQueue implements Disposable {
       return { ...this.#candidate(entry), isStarting, isStrained }
     })
     const { cores, harnessCores } = this.#machine
-    // `availableMemory` respects cgroup limits, but early releases of Node 20 lack it.
-    const availableBytes = process.availableMemory?.() ?? freemem()
-    return mayStart(this.#candidate(next), running, { cores, harnessCores, availableBytes })
+    const quotaBytes = (process.constrainedMemory() || totalmem()) - process.memoryUsage.rss()
+    const capacity = { cores, harnessCores, availableBytes: freemem(), quotaBytes }
+    return mayStart(this.#candidate(next), running, capacity)
   }
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict'
+import { describe, it } from 'node:test'
+import { type Admitted, mayStart } from '../../../../harness/run/pool/admission.ts'
+
+const GIB = 2 ** 30
+const machine = { cores: 2, harnessCores: 0.1, availableBytes: 8 * GIB, quotaBytes: 8 * GIB }
+const cost = { cores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
+const light: Admitted = { nodes: 8, cost, clustersMax: 32, isStarting: false, isStrained: false }
+const jvm = { ...light, cost: { ...cost, startupCpuS: 12 } }
+
+/** How many runs like this one are admitted to an empty pool. */
+function admitted(run: Admitted, capacity = machine): number {
+  const running: Admitted[] = []
+  while (mayStart(run, running, capacity)) running.push(run)
+  return running.length
+}
+
+describe('admission to a pool', () => {
+  it('fills the CPU budget, up to the number of jobs', () => {
+    assert.equal(admitted(light), 5)
+    assert.equal(admitted({ ...light, clustersMax: 3 }), 3)
+  })
+
+  it('respects free memory and the cgroup limit, but always admits one run', () => {
+    assert.equal(admitted(light, { ...machine, availableBytes: 0 }), 1)
+    assert.equal(admitted(light, { ...machine, quotaBytes: 2 * GIB }), 3)
+  })
+
+  it('staggers expensive start-ups', () => {
+    assert.equal(admitted({ ...light, isStarting: true }), 2)
+    assert.equal(admitted({ ...jvm, isStarting: true }), 1)
+    assert.equal(admitted(jvm), 5)
+  })
+
+  it('waits for a run that is delayed, of unknown cost, or being repeated alone', () => {
+    for (const state of [{ isStrained: true }, { cost: undefined }, { clustersMax: 1 }]) {
+      assert.equal(mayStart(light, [{ ...light, ...state }], machine), false)
+    }
+  })
+})

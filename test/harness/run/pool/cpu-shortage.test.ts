@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict'
+import { describe, it } from 'node:test'
+import { delayLimits, judgeCpuDelay } from '../../../../analysis/figures/cpu-shortage.ts'
+import { findCpuQuota } from '../../../../harness/machine/cpu-quota.ts'
+import { DelayLog } from '../../../../harness/run/pool/delay-log.ts'
+import { runQueueDelay } from '../../../../harness/run/pool/member-load.ts'
+
+const LAN = delayLimits({ probeTimeoutS: 0.5, suspicionS: 4 })
+const FAST = delayLimits({ probeTimeoutS: 0.02, suspicionS: 0.6 })
+
+type Second = readonly [usedMs: number, waitedMs: number, slices: number]
+
+function isShort(limits: typeof LAN, ...seconds: Second[]): boolean {
+  const log = new DelayLog()
+  const thread = ([usedMs, waitedMs, slices]: Second) =>
+    new Map([
+      [1, { usedNs: 1e9 + usedMs * 1e6, waitedNs: 9e9 + waitedMs * 1e6, slices: 7 + slices }],
+    ])
+  for (const second of seconds)
+    log.add(runQueueDelay(thread([0, 0, 0]), thread(second)) ?? assert.fail())
+  return judgeCpuDelay(log.delays, limits).isShort
+}
+
+describe('CPU shortage', () => {
+  const quiet: Second = [1, 2, 20]
+
+  it('derives its limits from the timeouts', () => {
+    assert.deepEqual(LAN, { peakS: 0.5, typicalS: 0.25 })
+    assert.deepEqual(FAST, { peakS: 0.3, typicalS: 0.01 })
+  })
+
+  it('is not found in a paused thread, or a busy one that shares its core', () => {
+    assert.equal(isShort(LAN, [0, 0, 0]), false)
+    assert.equal(isShort(LAN, [400, 600, 130]), false)
+  })
+
+  it('is found in a single long stall', () => {
+    assert.equal(isShort(LAN, quiet, [1, 700, 5], quiet), true)
+  })
+
+  it('is found in short waits only if they persist and the timeouts are short', () => {
+    const slow: Second = [1, 200, 10]
+    assert.equal(isShort(FAST, quiet, slow, slow), true)
+    assert.equal(isShort(FAST, quiet, quiet, slow), false)
+    assert.equal(isShort(LAN, slow, slow, slow), false)
+  })
+})
+
+describe('the CPU quota', () => {
+  const quotaIn = (groups: string, files: Record<string, string>) => {
+    const quota = findCpuQuota((path) =>
+      path === '/proc/self/cgroup' ? groups : files[path.replace('/sys/fs/cgroup/', '')],
+    )
+    return quota && [quota.cores, quota.throttledS()]
+  }
+
+  it('is the tightest among the ancestors in cgroup v2', () => {
+    const files = {
+      'a/b/cpu.max': 'max 100000\n',
+      'a/cpu.max': '150000 100000\n',
+      'a/cpu.stat': 'throttled_usec 250000\n',
+      'cpu.max': '400000 100000\n',
+    }
+    assert.deepEqual(quotaIn('0::/a/b\n', files), [1.5, 0.25])
+  })
+
+  it('is at the mount point in a cgroup v1 container, unless unlimited', () => {
+    const groups = '3:cpuset:/\n2:cpu,cpuacct:/docker/1\n0::/\n'
+    const files = {
+      'cpu/cpu.cfs_period_us': '100000\n',
+      'cpu/cpu.stat': 'throttled_time 2000000000\n',
+    }
+    assert.deepEqual(quotaIn(groups, { ...files, 'cpu/cpu.cfs_quota_us': '50000\n' }), [0.5, 2])
+    assert.equal(quotaIn(groups, { ...files, 'cpu/cpu.cfs_quota_us': '-1\n' }), undefined)
+  })
+})
