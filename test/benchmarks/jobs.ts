@@ -94,7 +94,7 @@ function compareDetection(title: string, key: 'firstDeadS' | 'allDeadS'): void {
     records.map(({ detection }) => mean(detection.map((crash) => crash[key] ?? Number.NaN)))
   const [base, candidate] = [perRun(serial), perRun(parallel)]
   const effect = welchEffect(base, candidate, 0.05)
-  if (effect === undefined || [...base, ...candidate].some(Number.isNaN)) {
+  if (!effect?.interval || [...base, ...candidate].some(Number.isNaN)) {
     conclude(`${title}: too few runs, or an undetected crash`, 'inconclusive')
     return
   }

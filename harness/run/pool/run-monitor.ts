@@ -16,6 +16,8 @@ const SAMPLE_MS = 1000
 const SMOOTHING = 0.5
 /** How long a delay near its limit keeps further runs from starting. */
 const STRAIN_MS = 2000
+/** The threads of a member that starts during the run compete with each other for about this long. */
+const STARTUP_MS = 5000
 
 export class RunMonitor implements Disposable {
   readonly isParallel: boolean
@@ -29,6 +31,8 @@ export class RunMonitor implements Disposable {
   #log = new DelayLog()
   #pids: () => readonly number[] = () => []
   #schedules: Schedules = new Map()
+  /** By pid: from when its delays count. */
+  #settlesAtMs = new Map<number, number>()
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
@@ -53,6 +57,7 @@ export class RunMonitor implements Disposable {
   /** The members have started. `pids` is called for each sample, because processes come and go. */
   watch(pids: () => readonly number[]): void {
     this.#pids = pids
+    this.#settlesAtMs = new Map(pids().map((pid) => [pid, 0]))
     this.#read()
     this.#startupCpuS = cpuUsedS(new Map(), this.#schedules)
     this.#timer = setInterval(() => this.#sample(), SAMPLE_MS)
@@ -98,10 +103,14 @@ export class RunMonitor implements Disposable {
   }
 
   #read(): void {
-    const before = this.#schedules
-    this.#schedules = readTreeSchedules(this.#pids())
-    this.#sampledAtMs = performance.now()
-    const delay = runQueueDelay(before, this.#schedules)
+    const [pids, nowMs] = [this.#pids(), performance.now()]
+    const settlesAtMs = (pid: number) => this.#settlesAtMs.get(pid) ?? nowMs + STARTUP_MS
+    const settled = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) <= nowMs))
+    const starting = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) > nowMs))
+    const delay = runQueueDelay(this.#schedules, settled)
+    this.#settlesAtMs = new Map(pids.map((pid) => [pid, settlesAtMs(pid)]))
+    this.#schedules = new Map([...settled, ...starting])
+    this.#sampledAtMs = nowMs
     if (delay !== undefined) this.add(delay)
   }
 }

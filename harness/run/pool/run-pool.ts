@@ -44,11 +44,12 @@ export class RunPool implements AsyncDisposable {
    * Like `recordRun`, once there is room. Every attempt stays on disk, and a repeat gets a new id. The result is the
    * last attempt, which may still be short of CPU: see `cpuShortage`.
    */
-  run(options: RunOptions, observer: PoolObserver): Promise<RunRecord> {
+  run(options: RunOptions, observer: PoolObserver, attemptsMax = ATTEMPTS_MAX): Promise<RunRecord> {
     const signal = AbortSignal.any([options.signal, this.#closed.signal])
     const run = this.#repeat(
       { ...options, ...(this.clustersMax > 1 && IN_PARALLEL), signal },
       observer,
+      attemptsMax,
     )
     const forget = () => this.#unfinished.delete(run)
     this.#unfinished.add(run)
@@ -63,7 +64,11 @@ export class RunPool implements AsyncDisposable {
     this.#queue[Symbol.dispose]()
   }
 
-  async #repeat(options: RunOptions, observer: PoolObserver): Promise<RunRecord> {
+  async #repeat(
+    options: RunOptions,
+    observer: PoolObserver,
+    attemptsMax: number,
+  ): Promise<RunRecord> {
     let { name } = options
     let { clustersMax } = this
     for (let attempt = 1; ; attempt++) {
@@ -76,7 +81,7 @@ export class RunPool implements AsyncDisposable {
       })
       const result = await this.#record({ ...options, name }, observer, monitor).catch(userError)
       const shortage = cpuShortage(monitor)
-      if (shortage === undefined || attempt === ATTEMPTS_MAX || options.signal.aborted) {
+      if (shortage === undefined || attempt >= attemptsMax || options.signal.aborted) {
         if (result instanceof UserError) throw result
         return result
       }
