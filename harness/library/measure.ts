@@ -7,7 +7,9 @@ import { simulateFlags } from '../cli/flags/simulate-flags.ts'
 import { compareJob } from '../cli/jobs/compare-job.ts'
 import { runJob } from '../cli/jobs/run-job.ts'
 import { simulateJob } from '../cli/jobs/simulate-job.ts'
+import type { Adapter } from '../cluster/implementations/adapter.ts'
 import type { SurveySummary } from '../compare/survey/write-survey.ts'
+import { adapterNames } from './adapter-arguments.ts'
 import { callJob } from './call-job.ts'
 import type { CompareOptions, RunOptions, SimulateOptions } from './options.ts'
 import { invalidOption, positionalArguments, requireObject } from './to-arguments.ts'
@@ -18,7 +20,9 @@ type NoSweep = { readonly sweep?: undefined; readonly resume?: undefined }
 export async function run(options: RunOptions = {}): Promise<RunRecord> {
   requireObject('options', options)
   const { implementation, ...rest } = options
-  return await callJob(runJob, runFlags, rest, positionalArguments({ implementation }))
+  using scope = new DisposableStack()
+  const named = positionalArguments({ implementation: adapterNames(implementation, scope) })
+  return await callJob(runJob, runFlags, rest, named)
 }
 
 /** Simulates one run on virtual time. */
@@ -38,7 +42,7 @@ export async function simulate(options: SimulateOptions = {}): Promise<RunRecord
 
 /** Compares two sides and gives a verdict. */
 export function compare(
-  options: CompareOptions & NoSweep & { readonly candidate?: string | undefined },
+  options: CompareOptions & NoSweep & { readonly candidate?: string | Adapter | undefined },
 ): Promise<Comparison>
 /** With `sweep` or several candidates, resolves to a summary, which has `points`. */
 export function compare(options: CompareOptions): Promise<Comparison | SurveySummary>
@@ -46,6 +50,10 @@ export async function compare(options: CompareOptions): Promise<Comparison | Sur
   requireObject('options', options)
   const { base, candidate, ...rest } = options
   if (base === undefined && candidate !== undefined) throw invalidOption('base', 'a string', base)
-  const sides = positionalArguments({ base, candidate })
+  using scope = new DisposableStack()
+  const sides = positionalArguments({
+    base: adapterNames(base, scope),
+    candidate: adapterNames(candidate, scope),
+  })
   return await callJob<Comparison | SurveySummary>(compareJob, compareFlags, rest, sides)
 }

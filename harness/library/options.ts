@@ -3,6 +3,7 @@ import type { Interfaces } from '@oclif/core'
 import type { compareFlags } from '../cli/flags/compare-flags.ts'
 import type { runFlags } from '../cli/flags/run-flags.ts'
 import type { simulateFlags } from '../cli/flags/simulate-flags.ts'
+import type { Adapter } from '../cluster/implementations/adapter.ts'
 import type { RunProgress } from '../run/run-options.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'
 
@@ -54,8 +55,8 @@ export type SweepOption = {
 
 export type RunOptions = OptionsOf<typeof runFlags> &
   JobOptions & {
-    /** The argument of `swimbench run`: a name such as `serf`, or a command. Default: the built-in agent. */
-    readonly implementation?: string | undefined
+    /** The argument of `swimbench run`: a name such as `serf`, an adapter or its file, or a command. Default: the built-in agent. */
+    readonly implementation?: string | Adapter | undefined
   }
 
 export type SimulateOptions = OptionsOf<typeof simulateFlags> & JobOptions & SweepOption
@@ -64,7 +65,7 @@ export type CompareOptions = OptionsOf<typeof compareFlags> &
   JobOptions &
   SweepOption & {
     /** A git ref, an implementation, stored runs, or `label=file` with samples. */
-    readonly base?: string | undefined
+    readonly base?: string | Adapter | undefined
     /** Default: the working tree. Several candidates give a sweep instead of a verdict. */
-    readonly candidate?: string | readonly string[] | undefined
+    readonly candidate?: string | Adapter | readonly (string | Adapter)[] | undefined
   }

@@ -1,9 +1,10 @@
 /** `swimbench cluster`: a cluster to play with. */
 
+import { Args } from '@oclif/core'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
-import { checkedProtocol, clusterFlags, seedFlag, transportFlag } from '../flags/cluster-flags.ts'
+import { clusterFlags, seedFlag, transportFlag } from '../flags/cluster-flags.ts'
 import { protocolFlags } from '../flags/knobs.ts'
 
 export default class ClusterCommand extends BaseCommand {
@@ -12,7 +13,7 @@ export default class ClusterCommand extends BaseCommand {
     'State changes appear as the agents report them. Type help for a list of commands, and press ' +
     'Tab to complete them. You can also pipe commands in, one per line; use wait 2s to pause ' +
     'between them.'
-  static override usage = 'cluster [FLAGS]'
+  static override usage = 'cluster [IMPLEMENTATION] [FLAGS]'
   static override examples = [
     '<%= config.bin %> cluster',
     {
@@ -20,6 +21,13 @@ export default class ClusterCommand extends BaseCommand {
       command: "printf 'kill 1\\nwait 5s\\nstatus\\n' | <%= config.bin %> cluster --base-port 0",
     },
   ]
+  static override args = {
+    implementation: Args.string({
+      description:
+        'A name, an adapter file or a quoted command, as for run. Default: the built-in agent.',
+      ignoreStdin: true,
+    }),
+  }
   static override flags = {
     ...clusterFlags,
     transport: transportFlag,
@@ -28,8 +36,11 @@ export default class ClusterCommand extends BaseCommand {
   }
 
   override async run(): Promise<void> {
-    const { flags } = await this.parse(ClusterCommand)
-    const { protocol } = checkedProtocol(flags)
+    const { args, flags } = await this.parse(ClusterCommand)
+    const { measuredProgram } = await import('../flags/measured-program.ts')
+    const { protocol, program } = await measuredProgram(args.implementation, flags, (text) =>
+      this.log(text),
+    )
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption
     const { runClusterPrompt } = await import('../interactive/run-cluster-prompt.ts')
@@ -40,6 +51,7 @@ export default class ClusterCommand extends BaseCommand {
         seed: flags.seed,
         transport: flags.transport,
         protocol,
+        ...(program && { program }),
         signal,
       })
       if (failures > 0 && process.stdin.isTTY !== true) process.exitCode = 1

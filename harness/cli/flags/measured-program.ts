@@ -8,7 +8,7 @@ import { settingsFrom } from './cluster-flags.ts'
 
 type Flags = Readonly<Record<string, unknown>> & {
   readonly transport: string
-  readonly realtime: boolean
+  readonly realtime?: boolean
 }
 
 export async function measuredProgram(

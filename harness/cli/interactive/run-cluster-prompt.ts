@@ -2,8 +2,10 @@
 
 import type { ClusterOptions } from '../../cluster/cluster-options.ts'
 import { makeKeyFile } from '../../cluster/key-file.ts'
+import { virtualHosts } from '../../cluster/place.ts'
 import { ProcessCluster } from '../../cluster/process-cluster.ts'
 import { reserveDefaultPorts } from '../../machine/ports.ts'
+import { VirtualNetwork } from '../../network/virtual-network.ts'
 import { ClusterPrompt } from './cluster-prompt.ts'
 
 /** After this the prompt comes anyhow: a cluster that does not meet is worth looking at. */
@@ -13,15 +15,24 @@ const MEETING_MS_MAX = 15_000
 export async function runClusterPrompt(
   options: Pick<
     ClusterOptions,
-    'nodes' | 'basePort' | 'seed' | 'protocol' | 'transport' | 'signal'
+    'nodes' | 'basePort' | 'seed' | 'protocol' | 'transport' | 'signal' | 'program'
   >,
 ): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${options.nodes} agents.\n`)
   await using key = await makeKeyFile()
   const agents = { agentsPerProcess: 1, spans: false, environment: {} }
-  using ports = await reserveDefaultPorts(options.basePort)
-  const everything = { ...options, ...agents, basePort: ports.basePort, keyFile: key.path }
+  // Members of other implementations need a host each.
+  await using network = options.program && (await VirtualNetwork.open({ seed: options.seed }))
+  const place = network && { place: virtualHosts(network, options.basePort || undefined) }
+  using ports = await reserveDefaultPorts(network ? 0 : options.basePort)
+  const everything = {
+    ...options,
+    ...agents,
+    ...place,
+    basePort: ports.basePort,
+    keyFile: key.path,
+  }
   await using cluster = await ProcessCluster.start(everything, {
     line() {},
     event() {},
@@ -35,9 +46,11 @@ export async function runClusterPrompt(
   output.write(
     `Agents 0 to ${options.nodes - 1} are running, the first on ${first}.\nType help for a list of commands.\n`,
   )
-  output.write(
-    `To join from another terminal:\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${key.path}\n`,
-  )
+  if (network === undefined) {
+    output.write(
+      `To join from another terminal:\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${key.path}\n`,
+    )
+  }
   const prompt = new ClusterPrompt(cluster, { input, output }, options.signal)
   await prompt.run()
   return prompt.failures

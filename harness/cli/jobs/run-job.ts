@@ -1,5 +1,6 @@
 /** `run`, from arguments to the stored record. */
 import { Args } from '@oclif/core'
+import { writeDuration } from '../../machine/duration.ts'
 import { networkToPlayWith, shownOn } from '../command-line/live-page.ts'
 import { withConfigFile } from '../flags/config-file.ts'
 import { runFlags, runOptionsFrom } from '../flags/run-flags.ts'
@@ -14,7 +15,7 @@ const UI_DURATION_MS = 600_000
 export const runArgs = {
   what: Args.string({
     description:
-      "Implementation to measure: serf, memberlist, or a command such as './mine --bind {address} --join {seeds}'. Default: the built-in agent.",
+      "Implementation to measure: a name that doctor lists (NAME or NAME@version), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: the built-in agent.",
     ignoreStdin: true,
   }),
 }
@@ -26,11 +27,17 @@ export async function runJob(argv: readonly string[], frontend: Frontend): Promi
   const display = frontend.runDisplay(flags)
   const { measuredProgram } = await import('../flags/measured-program.ts')
   const measured = await measuredProgram(parsed.args.what, flags, (text) => display.note(text))
-  const isTimed =
-    parsed.metadata.flags['duration']?.setFromDefault !== true ||
-    flags.duration !== parsed.flags.duration
-  const duration = flags.ui && !isTimed ? UI_DURATION_MS : flags.duration
-  const options = await runOptionsFrom({ ...flags, duration }, frontend.signal, measured)
+  const isGiven = (name: 'duration' | 'warmup') =>
+    parsed.metadata.flags[name]?.setFromDefault !== true || flags[name] !== parsed.flags[name]
+  const duration = flags.ui && !isGiven('duration') ? UI_DURATION_MS : flags.duration
+  const neededMs = measured.program?.warmupMs ?? 0
+  const warmup = isGiven('warmup') ? flags.warmup : Math.max(flags.warmup, neededMs)
+  if (warmup < neededMs) {
+    display.note(
+      `Warning: ${measured.program?.name} needs --warmup ${writeDuration(neededMs)} to reach its steady state.`,
+    )
+  }
+  const options = await runOptionsFrom({ ...flags, duration, warmup }, frontend.signal, measured)
   const { recordRun } = await import('../../run/run.ts')
   const page = await frontend.livePage(flags, { command: 'run', hasHands: true })
   const network = flags.ui ? await networkToPlayWith(options) : options.network

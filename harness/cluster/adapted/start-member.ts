@@ -36,7 +36,9 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   const start = (one: Program) => run(one, { ...launch.environment, ...environment })
   const command = program.start(options)
   const variables = Object.entries(environment).map((pair) => pair.join('='))
-  const access = new MemberAccess(member, ([file = '', ...args]) => start({ file, args }))
+  const access = new MemberAccess(member, ([file = '', ...args]) =>
+    start({ ...command, file, args }),
+  )
   return {
     command: await start(speaksContract(adapter) ? command : withStderr(command)),
     redact: redactor([command.args.join(' '), ...variables, ...Object.values(files)]),

@@ -80,6 +80,8 @@ export type Prepared = {
   readonly version?: string | undefined
   /** The git checkout that it was built from. Records name its commit. */
   readonly checkout?: string | undefined
+  /** The members' working directory. Default: that of swimbench. */
+  readonly cwd?: string | undefined
   /** Local files that remote hosts need. */
   readonly files?: readonly string[] | undefined
 }

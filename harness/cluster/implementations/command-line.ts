@@ -9,9 +9,9 @@ import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { findProgram } from '../../machine/command.ts'
 import { commandWords } from '../../machine/command-words.ts'
 import { UserError } from '../../machine/errors.ts'
-import type { CommandLine } from '../../machine/namespaces.ts'
-import { identityOf } from './identity.ts'
-import type { Implementation, MemberOptions, Overridable, Setting } from './implementation.ts'
+import type { Member } from './adapter.ts'
+import { fromAdapter } from './from-adapter.ts'
+import type { Implementation, Overridable, Setting } from './implementation.ts'
 
 const PLACES = /\{(\w+)\}/g
 const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
@@ -27,22 +27,17 @@ export function commandLine(text: string, folder?: string): Implementation {
   const name = basename(words[0] ?? '')
   const file = words.find((word) => word.includes('/') && existsSync(word))
   const clusterKey = randomBytes(KEY_BYTES).toString('base64')
-  return {
+  return fromAdapter({
     name,
-    presets: [],
-    knobs: settings,
-    open: async () => ({
-      name,
-      isOurs: false,
-      overridable: OVERRIDABLE.filter((setting) => places.includes(setting)),
-      settings,
+    settings,
+    overridable: OVERRIDABLE.filter((setting) => places.includes(setting)),
+    prepare: () => ({
+      program: words,
+      cwd: folder,
       ...(file !== undefined && { files: [file], checkout: dirname(file) }),
-      start: (member) => ({
-        ...filled(words, member, clusterKey),
-        ...(folder !== undefined && { cwd: folder }),
-      }),
     }),
-  }
+    command: (member) => filled(member, clusterKey),
+  })
 }
 
 /** A file there under its whole name, by which other hosts know it, too. */
@@ -53,24 +48,19 @@ function inFolder(word: string, folder: string | undefined): string {
 }
 
 /** A word with `{seeds}` is there once for each of them, and an option before it, too: the first member has none. */
-function filled(words: readonly string[], member: MemberOptions, clusterKey: string): CommandLine {
-  const { join, protocol, overrides } = member
-  const { address, advertise, name } = identityOf(member)
-  const key = overrides?.key?.base64 ?? clusterKey
-  const colon = address.lastIndexOf(':')
-  const [host, port] = [address.slice(0, colon), address.slice(colon + 1)]
-  const values = new Map(Object.entries({ ...protocol, address, host, port, advertise, name, key }))
+function filled(member: Member, clusterKey: string): string[] {
+  const { program: words, seeds, protocol, key = clusterKey } = member
+  const values = new Map(Object.entries({ ...protocol, ...member, key, seeds: undefined }))
   const fill = (word: string, seed = '') =>
     word.replaceAll(PLACES, (_, place) => String(values.get(place) ?? seed))
-  const [file = '', ...args] = words.flatMap((word, index) => {
+  return words.flatMap((word, index) => {
     const next = words[index + 1]
     if (word.startsWith('-') && next === '{seeds}') return []
     if (!word.includes('{seeds}')) return [fill(word)]
     const before = words[index - 1] ?? ''
     const option = word === '{seeds}' && before.startsWith('-') ? [before] : []
-    return join.flatMap((seed) => [...option, fill(word, seed)])
+    return seeds.flatMap((seed) => [...option, fill(word, seed)])
   })
-  return { file, args }
 }
 
 /** A file that lies here and not on the PATH, where a command without a folder is looked for. */
@@ -87,6 +77,7 @@ function refuseUnusable(text: string, places: readonly string[]): void {
     'host',
     'port',
     'seeds',
+    'dataDir',
     ...OVERRIDABLE,
     ...Object.keys(PRESETS.default),
   ])
@@ -100,7 +91,7 @@ function refuseUnusable(text: string, places: readonly string[]): void {
   if (problem === undefined) return
   throw new UserError(`the command ${JSON.stringify(text)} ${problem}`, {
     suggestion:
-      "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {name}, {advertise}, {key} and settings such as {probeIntervalMs}.",
+      "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
     exitCode: 2,
   })
 }

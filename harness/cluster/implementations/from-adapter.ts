@@ -27,7 +27,7 @@ export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementati
   const { packages, isIn, examine } = adapter
   return {
     ...fromAdapter(adapter, at),
-    packages,
+    ...(packages && { packages }),
     ...(isIn && { isIn }),
     ...(examine && { examine }),
     findVersion: (machine) => adapter.findVersion(machine, at),
@@ -47,7 +47,7 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
     configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
     async open(preset, note, changed = []) {
       const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
-      const { program, version, checkout, files = [] } = prepared
+      const { program, version, checkout, cwd, files = [] } = prepared
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed })
       const protocol = configure(preset, { ...defaults })
@@ -59,12 +59,12 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
         ...{ name, version, checkout, files, overridable },
         isOurs: false,
         localOnly: localFeature(adapter, sample),
-        settings: [...fixedSettings, ...settings],
+        settings: [...new Set([...fixedSettings, ...settings])],
         adapted: { adapter, member },
         ...(decoder && { decoder: decoderOf(decoder) }),
         start(options) {
           const [file = '', ...args] = adapter.command(member(options))
-          return { file, args }
+          return { file, args, ...(cwd !== undefined && { cwd }) }
         },
       }
     },

@@ -37,7 +37,7 @@ export interface KnownImplementation extends Implementation {
   /** Undefined where it is not installed. */
   findVersion(machine: Machine): Promise<string | undefined>
   /** The Debian packages that it takes. */
-  readonly packages: string
+  readonly packages?: string
   /** Its line in `doctor`, if the version or the packages do not say enough. */
   examine?(machine: Machine): Promise<Finding>
   /** The same, made of the source in a folder, or of a release or a commit. Left out where it cannot be built. */

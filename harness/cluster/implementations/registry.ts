@@ -1,4 +1,4 @@
-/** What can be measured: implementations that are known by name, and commands. */
+/** What can be measured: implementations that are known by name, adapter files, and commands. */
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 import { commandLine } from './command-line.ts'
@@ -6,10 +6,20 @@ import type { Implementation, KnownImplementation } from './implementation.ts'
 import { memberlist } from './memberlist.ts'
 import { swimbench } from './own-agent.ts'
 import { serf } from './serf.ts'
+import { alertmanager } from './servers/alertmanager.ts'
+import { consul } from './servers/consul.ts'
+import { valkey } from './servers/valkey.ts'
+import { userAdapter } from './user/find-adapter.ts'
 import { installedVersion } from './versions.ts'
 
 /** Those of others. */
-export const KNOWN: readonly KnownImplementation[] = [serf, memberlist]
+export const KNOWN: readonly KnownImplementation[] = [
+  serf,
+  memberlist,
+  consul,
+  alertmanager,
+  valkey,
+]
 
 const ALL: readonly Implementation[] = [swimbench, ...KNOWN]
 /** No name has one of these. */
@@ -18,13 +28,15 @@ const OF_COMMANDS = /[\s/{]/
 const AT = /^([a-z]+)@(.+)$/
 const HAS_PLACES = /\{(?:address|port)\}/
 
-/** By its name, or the command that starts its members; undefined for anything else, such as a file or a commit. */
+/** By name, adapter file or command; undefined for anything else, such as a stored run or a commit. */
 export function implementationNamed(asked: string): Implementation | undefined {
   const known = ALL.find(({ name }) => name === asked)
   if (known !== undefined) return known
   if (HAS_PLACES.test(asked)) return commandLine(asked)
   const [, name, place] = AT.exec(asked) ?? []
-  return place === undefined ? undefined : KNOWN.find((one) => one.name === name)?.at?.(place)
+  const versioned =
+    place === undefined ? undefined : KNOWN.find((one) => one.name === name)?.at?.(place)
+  return versioned ?? userAdapter(asked)
 }
 
 /** The one whose source a folder has. */
@@ -50,7 +62,7 @@ export function findImplementation(asked: string): Implementation {
   throw new UserError(`unknown implementation ${asked}`, {
     suggestion:
       near === undefined
-        ? `Use ${names.join(', ')}, or a command such as './mine --bind {address} --join {seeds}'.`
+        ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
         : `Did you mean ${near}?`,
     exitCode: 2,
   })
