@@ -40,7 +40,8 @@ export class PacketCounts {
       return
     }
     this.datagrams.understood += 1
-    this.products.add(decoded.framedBy === undefined ? decoder.product : 'dskit')
+    const product = decoded.framedBy === undefined ? decoder.product : 'dskit'
+    if (product !== 'custom') this.products.add(product)
   }
 
   /** Takes a connection to a gossip port. Returns whether the client's message was read. */

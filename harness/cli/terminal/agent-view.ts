@@ -56,6 +56,7 @@ export class AgentView {
           `${plural(probesSent, 'probe')} sent: ${probesAcked} acked, ${probesAckedIndirect} through relays, ${probesTimedOut} timed out`,
         ]
       }
+      case 'identity':
       case 'suspicion':
       case 'answers':
         return []

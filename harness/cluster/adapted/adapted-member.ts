@@ -150,7 +150,7 @@ export class AdaptedMember implements AsyncDisposable {
     // A member lists itself before it hears of an earlier life at its address.
     if (peer === agent && state === 'alive' && id !== undefined && this.#id === undefined) {
       this.#id = id
-      if (this.#early === undefined) this.#listener.event({ event: 'identity', agent, timeNs, id })
+      this.#directory.identify(agent, id)
     }
     if (this.#early !== undefined) {
       this.#early.push(report)
