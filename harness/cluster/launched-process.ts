@@ -18,6 +18,7 @@ import { type Heard, type MemberProcess, type StartProgram, startHere } from './
 import { type HeardEvent, memberLines } from './member-rows.ts'
 import { type ParsedLine, parseAgentLine } from './parse-agent-line.ts'
 import { PeerLives } from './peer-lives.ts'
+import { startupAdvice } from './startup-advice.ts'
 
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
@@ -152,6 +153,16 @@ export class LaunchedProcess {
 
   get stderrTail(): string {
     return this.#redact([...this.#lastLines, this.#command.stderrTail].join('\n'))
+  }
+
+  get adapterFailure(): string | undefined {
+    return this.#lastError?.code === 'adapter' ? this.#lastError.message : undefined
+  }
+
+  /** The adapter's pattern for dead peers, as long as it has matched for no member of the cluster. */
+  get unmatchedDeadPattern(): RegExp | undefined {
+    const pattern = this.program.adapted?.adapter.patterns?.dead
+    return this.#directory.reportedStates.has('dead') ? undefined : pattern
   }
 
   /** Whether its member lists more than one living identity at this address. */
@@ -318,50 +329,32 @@ export class LaunchedProcess {
     if (this.problems.length < PROBLEMS_KEPT_MAX) this.problems.push(this.#redact(problem))
   }
 
-  /** How the process ended and its last words, for an error or a warning. */
+  /** How the process ended and its last output, for an error or a warning. */
   describeEnd(): string {
-    const exit = this.exit
-    const how =
-      exit === undefined
-        ? 'still running'
-        : exit.signal === undefined
-          ? `exit code ${exit.code}`
-          : `killed by ${exit.signal}`
     const error = this.#lastError
-    if (error?.code === 'adapter') return error.message
-    const speaker = error === undefined || this.addresses.length === 1 ? '' : `${error.agent}: `
-    const said = error === undefined ? undefined : `${speaker}${error.message}`
-    const words = said ?? this.stderrTail.trim().split('\n').slice(-LAST_LINES).join('\n')
-    return words === '' ? how : `${how}: ${words}`
+    const speaker = this.addresses.length === 1 ? '' : `${error?.agent}: `
+    const words = error
+      ? this.#redact(`${speaker}${error.message}`)
+      : this.stderrTail.trim().split('\n').slice(-LAST_LINES).join('\n')
+    const how = describeExit(this.exit)
+    return this.adapterFailure ?? (words === '' ? how : `${how}: ${words}`)
   }
 
   #failure(what: string): UserError {
     const said = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
-    return new UserError(`${what} (${this.describeEnd()})${said}`, { suggestion: this.#advice() })
+    const { program, exit, stderrTail } = this
+    const suggestion = startupAdvice({
+      program,
+      exit,
+      stderrTail,
+      errorCode: this.#lastError?.code,
+      hasSpoken: this.#hasSpoken,
+    })
+    return new UserError(`${what} (${this.describeEnd()})${said}`, { suggestion })
   }
+}
 
-  #advice(): string | undefined {
-    if (this.program.isOurs) {
-      // That agent asked for real-time priority; one started by hand would not, and would show nothing.
-      if (this.#lastError?.code === 'realtime-refused') return undefined
-      return 'Start an agent manually to see its output: swimbench agent --bind 127.0.0.1:0'
-    }
-    if (this.exit?.code === 0) {
-      return 'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
-    }
-    if (!this.isRunning || this.program.translate !== undefined) return undefined
-    if (!this.#speaksContract) {
-      const ready = this.program.adapted?.adapter.ready
-      return (
-        ready &&
-        `No line matched the adapter's ready pattern ${ready}. Check the pattern, and that the program flushes its output.`
-      )
-    }
-    if (this.stderrTail.includes('"event"')) {
-      return 'The member wrote its events to stderr. Write them to stdout instead.'
-    }
-    return this.#hasSpoken
-      ? undefined
-      : 'The member printed nothing on stdout. Check that it flushes after each line.'
-  }
+function describeExit(exit: Exit | undefined): string {
+  if (exit === undefined) return 'still running'
+  return exit.signal === undefined ? `exit code ${exit.code}` : `killed by ${exit.signal}`
 }

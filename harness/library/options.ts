@@ -8,7 +8,7 @@ import type { RunProgress } from '../run/run-options.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'
 
 /** Flags about the terminal, the browser and the exit code have no option. */
-export const CLI_ONLY = ['open', 'ui', 'ui-at', 'quiet', 'fail-on'] as const
+export const CLI_ONLY = ['open', 'ui', 'ui-at', 'quiet', 'fail-on', 'list'] as const
 
 /** A number (milliseconds, bytes, a fraction or a count), or text with a unit: `'30s'`, `'5%'`. */
 export type Amount = number | `${number}${string}`
@@ -25,7 +25,7 @@ type Input<Parsed> = Parsed extends boolean | string | undefined
 
 type NotDerived = (typeof CLI_ONLY)[number] | 'json' | 'scenario' | 'sweep'
 
-type OptionsOf<Flags, Parsed = Interfaces.InferredFlags<Flags>> = {
+export type OptionsOf<Flags, Parsed = Interfaces.InferredFlags<Flags>> = {
   readonly [Name in Exclude<keyof Parsed, NotDerived> as CamelCase<Name>]?:
     | Input<Parsed[Name]>
     | undefined

@@ -1,6 +1,6 @@
 /**
- * What a program still lacks to be measured, and what it would gain by telling more: three of its members are started,
- * one is told to leave and one is killed, and what they say of it is held to the contract.
+ * Tries a program in a small cluster, where one member leaves and one is killed, and lists what its output or its
+ * adapter lacks.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
@@ -10,9 +10,13 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { VirtualNetwork } from '../../network/virtual-network.ts'
 import { virtualHosts } from '../place.ts'
 import { ProcessCluster } from '../process-cluster.ts'
+import type { Adapter } from './adapter.ts'
+import { defaultProtocol, speaksContract } from './from-adapter.ts'
 import type { MemberProgram } from './implementation.ts'
 
 const MEMBERS = 3
+/** A server may need a majority to declare a failure, and two members will be gone. */
+const SERVERS = 5
 /** As long as the slowest of memberlist's presets takes for a crash among so few. */
 const PATIENCE_MS = 30_000
 
@@ -31,15 +35,20 @@ export async function examineProgram(
   program: MemberProgram,
   signal: AbortSignal,
 ): Promise<Finding[]> {
+  const adapter = program.adapted?.adapter
+  const server = adapter && !speaksContract(adapter) ? adapter : undefined
+  const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
+  const nodes = server ? SERVERS : MEMBERS
+  const patienceMs = PATIENCE_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
   const texts: string[] = []
   let isOtherClock = false
   await using network = await VirtualNetwork.open({ seed: 1 })
   const options = {
-    nodes: MEMBERS,
+    nodes,
     agentsPerProcess: 1,
     basePort: undefined,
     place: virtualHosts(network),
-    protocol: PRESETS.lan,
+    protocol,
     seed: 1,
     spans: false,
     transport: 'auto',
@@ -60,11 +69,13 @@ export async function examineProgram(
     cluster = await ProcessCluster.start(options, observer)
   } catch (error) {
     const advice = error instanceof UserError ? error.suggestion : undefined
-    return [needed('ready', false, messageOf(error), advice ?? '{"event": "ready"}')]
+    const fallback = server ? 'See docs/adapters.md.' : '{"event": "ready"}'
+    return [needed('ready', false, messageOf(error), advice ?? fallback)]
   }
   await using _ = cluster
   const findings = [needed('ready', true, 'members report that they are listening', '')]
-  findings.push(...(await examineVerdicts(cluster, signal)))
+  findings.push(...(await examineVerdicts(cluster, server, patienceMs, signal)))
+  if (server !== undefined) return findings
   const [unread] = cluster.processes.flatMap(({ problems }) => problems)
   if (unread !== undefined) {
     const advice = 'Write one JSON object per line to stdout, and everything else to stderr.'
@@ -85,22 +96,30 @@ export async function examineProgram(
 }
 
 /** Whether members notice who comes, who leaves and who crashes, and whether they do as they are told. */
-async function examineVerdicts(cluster: ProcessCluster, signal: AbortSignal): Promise<Finding[]> {
-  const member = (state: string) =>
-    `{"event": "member", "peer": "10.77.0.2:9000", "state": "${state}"}`
+async function examineVerdicts(
+  cluster: ProcessCluster,
+  server: Adapter | undefined,
+  patienceMs: number,
+  signal: AbortSignal,
+): Promise<Finding[]> {
+  const member = (state: string) => cluster.brokenBy ?? howToReport(state, server)
+  const until = async (condition: () => boolean) => {
+    await cluster.until(() => condition() || cluster.brokenBy !== undefined, patienceMs, signal)
+    return condition()
+  }
   const { views, addresses } = cluster
   const [first = '', crashing = '', leaving = ''] = addresses
   const isSeen = (peer: string, ...states: string[]) =>
     states.includes(views.of(first, peer)?.state ?? '')
-  const agreed = await cluster.until(() => cluster.convergedAtNs !== undefined, PATIENCE_MS, signal)
+  const agreed = await until(() => cluster.convergedAtNs !== undefined)
   const alive = needed('alive', agreed, 'every member sees every other', member('alive'))
   if (!agreed) return [alive]
   await cluster.leave(leaving)
-  const hasObeyed =
-    cluster.slots.find(({ address }) => address === leaving)?.process.exit?.code === 0
-  const isGone = await cluster.until(() => isSeen(leaving, 'left', 'dead'), PATIENCE_MS, signal)
+  const exit = cluster.slots.find(({ address }) => address === leaving)?.process.exit
+  const hasObeyed = server ? exit?.signal !== 'SIGKILL' : exit?.code === 0
+  const isGone = await until(() => isSeen(leaving, 'left', 'dead'))
   await cluster.kill(crashing)
-  const isDead = await cluster.until(() => isSeen(crashing, 'dead'), PATIENCE_MS, signal)
+  const isDead = await until(() => isSeen(crashing, 'dead'))
   return [
     alive,
     needed('dead', isDead, 'a member that is killed is declared dead', member('dead')),
@@ -113,9 +132,19 @@ async function examineVerdicts(cluster: ProcessCluster, signal: AbortSignal): Pr
           'commands',
           'warn',
           'a member does not leave when it is told to, and is killed',
-          'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
+          server
+            ? "Set the adapter's leave to the signal that makes the program exit."
+            : 'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
         ),
   ]
+}
+
+function howToReport(state: string, server: Adapter | undefined): string {
+  if (server === undefined)
+    return `{"event": "member", "peer": "10.77.0.2:9000", "state": "${state}"}`
+  return server.poll
+    ? `If the program lists such peers, return them from poll.members with state '${state}'.`
+    : `If the program logs this, make patterns.${state} match the line. swimbench run saves the output in events.jsonl.`
 }
 
 function needed(name: string, isThere: boolean, detail: string, line: string): Finding {

@@ -1,4 +1,5 @@
 /** Turns an adapter into the implementation that the harness runs. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import type { Finding, Machine } from '../../machine/doctor/finding.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -50,7 +51,7 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       const { program, version, checkout, cwd, files = [] } = prepared
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed })
-      const protocol = configure(preset, { ...defaults })
+      const protocol = defaultProtocol(adapter)
       await using folder = await temporaryFolder()
       const home = { index: 1, dataDir: folder.path }
       const sample = memberOf({ ...SAMPLE, home, protocol }, { program, version, preset, changed })
@@ -69,6 +70,11 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       }
     },
   }
+}
+
+export function defaultProtocol(adapter: Adapter): ProtocolConfig {
+  const { presets: [preset = 'lan'] = [], configure = configFrom, defaults = {} } = adapter
+  return configure(preset, defaults)
 }
 
 export function speaksContract({ patterns, poll }: Adapter): boolean {
