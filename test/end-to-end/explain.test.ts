@@ -8,7 +8,7 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/index.ts'
 
-import { memberlist } from '../../harness/cluster/implementations/memberlist.ts'
+import { memberlist } from '../../harness/cluster/implementations/memberlist/memberlist.ts'
 import { diagnoseInputs, explainInputs } from '../../harness/inspect/explain/explain-inputs.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { takePorts } from '../../harness/machine/ports.ts'

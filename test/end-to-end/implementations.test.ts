@@ -11,8 +11,8 @@ import type {
   MemberOptions,
   MemberProgram,
 } from '../../harness/cluster/implementations/implementation.ts'
-import { memberlist } from '../../harness/cluster/implementations/memberlist.ts'
-import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
+import { memberlist } from '../../harness/cluster/implementations/memberlist/memberlist.ts'
+import { serf } from '../../harness/cluster/implementations/serf/serf.ts'
 import { buildSide, resolveSide } from '../../harness/compare/building/side.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
 import { recordRun } from '../../harness/run/run.ts'
@@ -37,7 +37,7 @@ const ALONE: MemberOptions = {
   transport: 'auto',
 }
 
-for (const implementation of KNOWN) {
+for (const implementation of [serf, memberlist]) {
   const skip = await implementationMissing(implementation)
   test(`a crash among members of ${implementation.name} is seen by all, and nobody else is declared dead`, {
     skip,

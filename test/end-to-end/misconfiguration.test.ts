@@ -7,9 +7,9 @@ import type {
   Implementation,
   MemberProgram,
 } from '../../harness/cluster/implementations/implementation.ts'
-import { memberlist } from '../../harness/cluster/implementations/memberlist.ts'
+import { memberlist } from '../../harness/cluster/implementations/memberlist/memberlist.ts'
 import { swimbench } from '../../harness/cluster/implementations/own-agent.ts'
-import { serf } from '../../harness/cluster/implementations/serf.ts'
+import { serf } from '../../harness/cluster/implementations/serf/serf.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
 import { networkMissing } from '../support/network-missing.ts'

@@ -1,4 +1,4 @@
-/** What `swimbench doctor` says of implementations: which are here, or what one of them lacks. */
+/** The findings of `swimbench doctor` about implementations: which can be run, or what one of them lacks. */
 import { type Finding, finding, type Machine } from '../../machine/doctor/finding.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 import { examineProgram } from './examine-program.ts'
@@ -7,9 +7,15 @@ import { findImplementation, KNOWN } from './registry.ts'
 export function examineImplementations(machine: Machine): Promise<Finding[]> {
   return Promise.all(
     KNOWN.map(async (one) => {
+      if (one.examine !== undefined) return one.examine(machine)
       const version = await one.findVersion(machine)
       return version === undefined
-        ? finding(one.name, 'missing', 'not installed', installCommand(machine, one.packages))
+        ? finding(
+            one.name,
+            'missing',
+            'not installed',
+            installCommand(machine, one.packages ?? one.name),
+          )
         : finding(one.name, 'ok', version)
     }),
   )
@@ -18,8 +24,9 @@ export function examineImplementations(machine: Machine): Promise<Finding[]> {
 export async function examineImplementation(
   asked: string,
   signal: AbortSignal,
+  note: (text: string) => void = () => {},
 ): Promise<Finding[]> {
   const implementation = findImplementation(asked)
   const [preset = 'lan'] = implementation.presets
-  return examineProgram(await implementation.open(preset, () => {}), signal)
+  return examineProgram(await implementation.open(preset, note), signal)
 }

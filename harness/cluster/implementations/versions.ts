@@ -21,7 +21,9 @@ export async function installedVersion(implementation: KnownImplementation): Pro
   const machine = thisMachine()
   const version = await implementation.findVersion(machine)
   if (version !== undefined) return version
-  throw new ToolUnavailableError(`${implementation.name} is not installed`, {
-    suggestion: installCommand(machine, implementation.packages),
+  const { name, packages = name } = implementation
+  const examined = await implementation.examine?.(machine)
+  throw new ToolUnavailableError(`${name} is not installed`, {
+    suggestion: examined?.advice ?? installCommand(machine, packages),
   })
 }

@@ -9,7 +9,7 @@ import { configFrom } from '../../../agent/protocol/presets.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import type { Candidate } from '../../../analysis/figures/advising/search.ts'
-import { configure } from '../../cluster/implementations/memberlist.ts'
+import { configure } from '../../cluster/implementations/memberlist/settings.ts'
 import { writeDuration } from '../../machine/duration.ts'
 
 export type AdvisableSettings = Candidate & {

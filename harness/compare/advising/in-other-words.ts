@@ -1,5 +1,5 @@
 /** The same settings as options of swimbench, memberlist and Serf. */
-import { turnedSettings } from '../../cluster/implementations/memberlist.ts'
+import { turnedSettings } from '../../cluster/implementations/memberlist/settings.ts'
 import type { AdvisableSettings } from './candidates.ts'
 
 const DEFAULTS = { wan: 'DefaultWANConfig', lan: 'DefaultLANConfig', local: 'DefaultLocalConfig' }

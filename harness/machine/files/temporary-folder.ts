@@ -5,18 +5,25 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { writeFailure } from './capture.ts'
 
+const existing = new Set<string>()
+
+function removeExisting(): void {
+  for (const path of existing) rmSync(path, { recursive: true, force: true })
+}
+
 /** When it is disposed of, or this process exits, it is removed with everything in it. */
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const parent = tmpdir()
   const path = await mkdtemp(join(parent, 'swimbench-')).catch((error: unknown) => {
     throw writeFailure(parent, error)
   })
-  const remove = () => rmSync(path, { recursive: true, force: true })
-  process.on('exit', remove)
+  if (existing.size === 0) process.on('exit', removeExisting)
+  existing.add(path)
   return {
     path,
     async [Symbol.asyncDispose]() {
-      process.off('exit', remove)
+      existing.delete(path)
+      if (existing.size === 0) process.off('exit', removeExisting)
       await rm(path, { recursive: true, force: true })
     },
   }

@@ -21,21 +21,25 @@ export class BuildError extends UserError {
 
 export type BuildTarget = { readonly library: Library; readonly version: string }
 
-/** Only the pinned version's minimum is known in advance. Other versions state theirs when their build fails. */
+/** A compiler's minimum is known only for the pinned version. Other versions state theirs when their build fails. */
 export async function toolchainProblem(
   { library, version }: BuildTarget,
   machine: Machine,
+  purpose: 'build' | 'run' = 'build',
 ): Promise<BuildError | undefined> {
   const { name, pinned, toolchain, toolchainMin } = library
+  if (purpose === 'run' && !toolchain.isRuntime) return undefined
   const found = await toolchain.findVersion(machine)
-  if (found === undefined) {
+  const tool = found && purpose === 'build' ? await toolchain.missingTool?.(machine) : undefined
+  if (found === undefined || tool !== undefined) {
     return new BuildError(
       'missing-toolchain',
-      `${name} ${version} needs ${toolchain.name}, which is not installed`,
+      `${name} ${version} needs ${tool ?? toolchain.name}, which is not installed`,
       toolchain.install(machine, toolchainMin),
     )
   }
-  if (version !== pinned || isAtLeast(found, toolchainMin)) return undefined
+  const isMinimumKnown = version === pinned || toolchain.isRuntime
+  if (!isMinimumKnown || isAtLeast(found, toolchainMin)) return undefined
   if (await toolchain.upgradesItself?.(machine)) return undefined
   return tooOld({ library, version }, found, toolchainMin, machine)
 }

@@ -35,11 +35,11 @@ export async function buildMember(
   const source = await resolveSource(library, place, machine)
   const { version } = source
   const folder = await cachePath(library, source)
+  const target = { library, version }
+  const problem = await toolchainProblem(target, machine, existsSync(folder) ? 'run' : 'build')
+  if (problem !== undefined) throw problem
   await cachedFolder(folder, async ({ output, scratch }) => {
-    const target = { library, version }
-    const problem = await toolchainProblem(target, machine)
-    if (problem !== undefined) throw problem
-    await copyFiles(memberFolder(library), scratch, library.files)
+    for (const [from, files] of memberFiles(library)) await copyFiles(from, scratch, files)
     await withProgress(`${library.name} ${version}`, note, () =>
       library.compile({ source, output, scratch, run: stepRunner(target, scratch) }),
     )
@@ -49,18 +49,19 @@ export async function buildMember(
 
 /** Whether the pinned version can be run, for `doctor`. Builds and downloads nothing. */
 export async function examineLibrary(library: Library, machine: Machine): Promise<Finding> {
-  const { name, pinned: version, toolchain } = library
+  const { name, pinned: version } = library
   const isBuilt = existsSync(await cachePath(library, { from: 'release', version, isPinned: true }))
-  const needsToolchain = !isBuilt || toolchain.isRuntime
-  const problem = needsToolchain && (await toolchainProblem({ library, version }, machine))
+  const problem = await toolchainProblem({ library, version }, machine, isBuilt ? 'run' : 'build')
   if (problem) return finding(name, 'missing', problem.message, problem.suggestion)
   return finding(name, 'ok', `${version}, ${isBuilt ? 'cached' : 'built on first use'}`)
 }
 
-/** The same in a clone and in the installed package: these files are not compiled into `dist`. */
-function memberFolder({ name }: Library): string {
+/** By folder. These files are not compiled into `dist`, so the installed package has them at the same place. */
+function memberFiles({ name, files, toolchain }: Library): [string, readonly string[]][] {
   const root = dirname(findPackageJSON(import.meta.url) ?? '.')
-  return join(root, 'harness/cluster/implementations', name)
+  return Object.entries({ building: toolchain.sharedFiles ?? [], [name]: files }).map(
+    ([folder, names]) => [join(root, 'harness/cluster/implementations', folder), names],
+  )
 }
 
 async function cachePath(library: Library, source: Source): Promise<string> {
@@ -68,7 +69,10 @@ async function cachePath(library: Library, source: Source): Promise<string> {
     RECIPE_VERSION,
     process.platform,
     process.arch,
-    await digestOf(memberFolder(library), library.files),
+    Object.entries(process.env)
+      .filter(([name]) => library.toolchain.buildVariables?.test(name))
+      .sort(),
+    await Promise.all(memberFiles(library).map(([folder, files]) => digestOf(folder, files))),
     source.from === 'checkout' &&
       (await digestOf(source.folder, await checkoutFiles(source.folder))),
   ]

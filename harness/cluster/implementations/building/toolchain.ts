@@ -5,8 +5,14 @@ export interface Toolchain {
   readonly name: string
   /** Whether members also need it to run, as with an interpreter. */
   readonly isRuntime?: boolean
-  /** Undefined if it, or a part that builds need, is not installed. */
+  /** Source files in this folder that all its members use. They are copied next to a library's `files`. */
+  readonly sharedFiles?: readonly string[]
+  /** Matches the names of environment variables that change a build. They are part of the cache key. */
+  readonly buildVariables?: RegExp
+  /** Undefined if it is not installed. */
   findVersion(machine: Machine): Promise<string | undefined>
+  /** A further tool that builds need and that is not installed. */
+  missingTool?(machine: Machine): Promise<string | undefined>
   /** Whether it downloads a newer version of itself when a build needs one. */
   upgradesItself?(machine: Machine): Promise<boolean>
   /** A command that installs version `minimum` or later. */

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { configProblems, PRESETS } from '../../../../agent/index.ts'
+import { configProblems, PRESETS } from '../../../../../agent/index.ts'
 import {
   configure,
   turnedSettings,
-} from '../../../../harness/cluster/implementations/memberlist.ts'
-import { UserError } from '../../../../harness/machine/errors.ts'
+} from '../../../../../harness/cluster/implementations/memberlist/settings.ts'
+import { UserError } from '../../../../../harness/machine/errors.ts'
 
 describe("memberlist's settings", () => {
   test('are those of our presets as long as none is turned', () => {

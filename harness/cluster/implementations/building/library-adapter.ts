@@ -1,0 +1,33 @@
+/** The parts of an adapter that are the same for every library. */
+import { join } from 'node:path'
+import type { Prepared } from '../adapter.ts'
+import type { BuiltInAdapter } from '../from-adapter.ts'
+import { buildMember, examineLibrary } from './build-member.ts'
+import type { Library } from './library.ts'
+import { resolveSource } from './source.ts'
+
+type Launch = (folder: string) => Promise<Pick<Prepared, 'program' | 'files'>>
+type LibraryParts = Required<
+  Pick<BuiltInAdapter, 'name' | 'isIn' | 'findVersion' | 'examine' | 'prepare'>
+>
+
+/** `launch` says how to start a build. By default it is one executable, named after the library. */
+export function libraryAdapter(
+  library: Library,
+  launch: Launch = executable(library.name),
+): LibraryParts {
+  return {
+    name: library.name,
+    isIn: library.isIn,
+    findVersion: async (machine, at) => (await resolveSource(library, at, machine)).version,
+    examine: (machine) => examineLibrary(library, machine),
+    async prepare({ at, note }) {
+      const { folder, version, checkout } = await buildMember(library, at, note)
+      return { ...(await launch(folder)), version, checkout }
+    },
+  }
+}
+
+function executable(name: string): Launch {
+  return async (folder) => ({ program: [join(folder, name)], files: [join(folder, name)] })
+}

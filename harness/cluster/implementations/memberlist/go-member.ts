@@ -1,0 +1,37 @@
+/** The parts of an adapter that the members built with contract.go share. */
+import type { Adapter } from '../adapter.ts'
+import { swimDetection } from '../swim-detection.ts'
+import { CHANGEABLE_SETTINGS, configure, FIXED_SETTINGS, turnedSettings } from './settings.ts'
+
+export const JOIN_NOTE =
+  'The first join is retried every second until a seed answers. The adapter never joins again.'
+
+export const GO_MEMBER: Omit<Adapter, 'name'> = {
+  presets: ['lan', 'wan', 'local'],
+  settings: CHANGEABLE_SETTINGS,
+  fixedSettings: FIXED_SETTINGS,
+  overridable: ['key', 'name', 'advertise'],
+  decoder: 'memberlist',
+  configure,
+  predictDetection: swimDetection,
+  command: ({
+    program,
+    version = '',
+    address,
+    advertise,
+    name,
+    key,
+    seeds,
+    preset,
+    protocol,
+    changed,
+  }) => [
+    ...program,
+    ...['--version', version, '--preset', preset],
+    ...['--bind', address, '--advertise', advertise, '--name', name],
+    ...(key === undefined ? [] : ['--key', key]),
+    ...['--config', JSON.stringify(turnedSettings(preset, protocol, changed))],
+    ...['--leave', `${protocol.leaveMs}ms`],
+    ...seeds,
+  ],
+}

@@ -1,0 +1,142 @@
+import io.scalecube.cluster.Cluster;
+import io.scalecube.cluster.ClusterConfig;
+import io.scalecube.cluster.ClusterImpl;
+import io.scalecube.cluster.ClusterMessageHandler;
+import io.scalecube.cluster.Member;
+import io.scalecube.cluster.membership.MembershipEvent;
+import io.scalecube.transport.netty.tcp.TcpTransportFactory;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * A scalecube-cluster member for swimbench. It reports membership events as agent contract lines.
+ * Options are the system properties {@code member.*}, and the arguments are the seeds.
+ */
+public final class ScalecubeMember implements ClusterMessageHandler {
+  private final Set<String> leaving = new HashSet<>();
+  private boolean hasJoined;
+
+  public static void main(String[] seeds) throws IOException {
+    ClusterConfig config = configure(seeds);
+    Cluster cluster =
+        new ClusterImpl(config)
+            .transportFactory(TcpTransportFactory::new)
+            .handler(bound -> new ScalecubeMember(bound.member(), config))
+            .startAwait();
+    if (awaitLeaveCommand()) {
+      cluster.shutdown();
+      cluster.onShutdown().block();
+    }
+    // Skips shutdown hooks, so that only the leave command announces a departure.
+    Runtime.getRuntime().halt(0);
+  }
+
+  /** scalecube creates its handler after it has bound its port and before it contacts the seeds. */
+  private ScalecubeMember(Member self, ClusterConfig config) {
+    var detector = config.failureDetectorConfig();
+    emit(
+        """
+        {"event":"ready","id":%s,"implementation":{"name":"scalecube","version":%s},"settings":{\
+        "probeIntervalMs":%d,"probeTimeoutMs":%d,"relayCount":%d,"suspicionMs":%d,\
+        "antiEntropyMs":%d,"gossipIntervalMs":%d,"gossipFanout":%d}}""",
+        quote(self.id()),
+        quote(option("version")),
+        detector.pingInterval(),
+        detector.pingTimeout(),
+        detector.pingReqMembers(),
+        (long) detector.pingInterval() * config.membershipConfig().suspicionMult(),
+        config.membershipConfig().syncInterval(),
+        config.gossipConfig().gossipInterval(),
+        config.gossipConfig().gossipFanout());
+    if (config.membershipConfig().seedMembers().isEmpty()) {
+      reportJoined();
+    }
+  }
+
+  @Override
+  public synchronized void onMembershipEvent(MembershipEvent event) {
+    Member peer = event.member();
+    if (event.isAdded()) {
+      report(peer, "alive");
+      reportJoined();
+    } else if (event.isLeaving()) {
+      leaving.add(peer.id());
+      report(peer, "left");
+    } else if (event.isRemoved() && !leaving.remove(peer.id())) {
+      // REMOVED also follows LEAVING, one suspicion timeout later. That is not a failure.
+      report(peer, "dead");
+    }
+  }
+
+  private void reportJoined() {
+    if (!hasJoined) {
+      hasJoined = true;
+      emit("{\"event\":\"joined\"}");
+    }
+  }
+
+  private static void report(Member peer, String state) {
+    emit(
+        "{\"event\":\"member\",\"peer\":%s,\"id\":%s,\"state\":%s}",
+        quote(peer.address()), quote(peer.id()), quote(state));
+  }
+
+  private static ClusterConfig configure(String[] seeds) {
+    ClusterConfig preset =
+        switch (option("preset")) {
+          case "wan" -> ClusterConfig.defaultWanConfig();
+          case "local" -> ClusterConfig.defaultLocalConfig();
+          default -> ClusterConfig.defaultLanConfig();
+        };
+    return preset
+        .memberAlias(option("name"))
+        .externalHost(option("externalHost"))
+        .externalPort(Integer.valueOf(option("externalPort")))
+        .transport(c -> c.port(option("port", c.port())))
+        .failureDetector(
+            c ->
+                c.pingInterval(option("pingInterval", c.pingInterval()))
+                    .pingTimeout(option("pingTimeout", c.pingTimeout()))
+                    .pingReqMembers(option("pingReqMembers", c.pingReqMembers())))
+        .gossip(
+            c ->
+                c.gossipInterval(option("gossipInterval", (int) c.gossipInterval()))
+                    .gossipFanout(option("gossipFanout", c.gossipFanout())))
+        .membership(
+            c ->
+                c.seedMembers(seeds)
+                    .suspicionMult(option("suspicionMult", c.suspicionMult()))
+                    .syncInterval(option("syncInterval", c.syncInterval())));
+  }
+
+  /** Returns false after a shutdown command or at the end of stdin. */
+  private static boolean awaitLeaveCommand() throws IOException {
+    var stdin = new BufferedReader(new InputStreamReader(System.in));
+    for (String line; (line = stdin.readLine()) != null && !line.contains("\"shutdown\""); ) {
+      if (line.contains("\"leave\"")) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String option(String name) {
+    return System.getProperty("member." + name);
+  }
+
+  private static int option(String name, int fallback) {
+    return option(name) == null ? fallback : Integer.parseInt(option(name));
+  }
+
+  private static String quote(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+
+  private static void emit(String format, Object... values) {
+    System.out.println(String.format(Locale.ROOT, format, values));
+  }
+}

@@ -1,0 +1,12 @@
+/** Builds the Serf member. */
+import { goModule } from '../building/go.ts'
+import type { Library } from '../building/library.ts'
+
+export const library: Library = {
+  ...goModule('github.com/hashicorp/serf'),
+  name: 'serf',
+  pinned: 'v0.11.0',
+  supported: 'v0.10.0 to v0.11.0',
+  toolchainMin: '1.26',
+  files: ['member.go', 'go.mod', 'go.sum'],
+}
