@@ -1,0 +1,103 @@
+/** foca: a Rust SWIM library without Lifeguard. The member program is `main.rs`. */
+import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
+import { configFrom, PRESETS, type PresetName } from '../../../../agent/protocol/presets.ts'
+import type { Guarantees } from '../../../../analysis/conformance/guarantees.ts'
+import { UserError } from '../../../machine/errors.ts'
+import type { Member, Setting } from '../adapter.ts'
+import { crateCommand, crateLibrary } from '../building/crate.ts'
+import { libraryAdapter } from '../building/library-adapter.ts'
+import { builtIn } from '../from-adapter.ts'
+import { swimDetection } from '../swim-detection.ts'
+import { swimGuarantees } from '../swim-guarantees.ts'
+
+/** The period of `periodic_announce_to_down_members`, which heals partitions. No flag changes it. */
+const ANNOUNCE_TO_DOWN_MS = { lan: 65_000, wan: 125_000 }
+
+const DEFAULTS = {
+  suspicionStretch: 1,
+  confirmationCount: 0,
+  localHealthMax: 0,
+  buddy: false,
+  nack: false,
+  reapMs: 86_400_000,
+}
+
+const SETTINGS: readonly Setting[] = [
+  'probeIntervalMs',
+  'probeTimeoutMs',
+  'relayCount',
+  'suspicionMs',
+  'gossipIntervalMs',
+  'gossipFanout',
+  'antiEntropyMs',
+  'reapMs',
+  'datagramBytesMax',
+]
+
+export const focaCrate = crateLibrary({
+  name: 'foca',
+  pinned: '2.0.0',
+  oldest: '0.11.0',
+  toolchainMin: '1.88',
+  sources: ['main.rs', 'identity.rs', 'runtime.rs', 'settings.rs', 'view.rs'],
+  legacyFeatures: { 'before-0-17': '0.17.0' },
+  publicDependencies: ['rand'],
+})
+
+export const foca = builtIn({
+  ...libraryAdapter(focaCrate),
+  command: (member) => crateCommand(member, { preset: member.preset, ...changedSettings(member) }),
+  overridable: ['advertise'],
+  presets: ['lan', 'wan'],
+  settings: SETTINGS,
+  fixedSettings: ['suspicionGrows', 'suspicionStretch', 'localHealthMax', 'buddy', 'nack'],
+  defaults: DEFAULTS,
+  configure,
+  notes: [
+    'foca does no I/O: the adapter supplies a UDP socket and timers, and uses the postcard codec.',
+    'An identity is an address, a start time and a counter, and renews itself when it is declared down.',
+    'A member announces itself to its seeds every second until it first joins, and never afterwards.',
+    'The preset is sized for the most members seen so far, and for at least 10.',
+    'Suspicions are read from the member list after each packet and timer.',
+  ],
+  predictDetection: swimDetection,
+  guarantees,
+})
+
+/** As in foca's presets, the suspicion timeout follows the probe interval unless it is set too. */
+function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
+  if (changed.relayCount === 0) {
+    throw new UserError('foca cannot run without indirect probes', {
+      suggestion: 'Set --relays to 1 or more.',
+      exitCode: 2,
+    })
+  }
+  const { suspicionMs, probeIntervalMs } = PRESETS[preset]
+  const intervals = suspicionMs / probeIntervalMs
+  return configFrom(preset, {
+    suspicionMs: intervals * (changed.probeIntervalMs ?? probeIntervalMs),
+    ...changed,
+  })
+}
+
+/** The settings that the user changed, and those that follow from them. */
+function changedSettings({ preset, protocol, changed }: Member): object {
+  const usual = configure(preset, DEFAULTS)
+  const keys = SETTINGS.filter((key) => changed.includes(key) || protocol[key] !== usual[key])
+  return Object.fromEntries(keys.map((key) => [key, protocol[key]]))
+}
+
+function guarantees(protocol: ProtocolConfig): Guarantees {
+  const swim = swimGuarantees(protocol)
+  const announceMs =
+    ANNOUNCE_TO_DOWN_MS[protocol.probeIntervalMs < PRESETS.wan.probeIntervalMs ? 'lan' : 'wan']
+  return {
+    ...swim,
+    repairMs: 2 * Math.max(announceMs, protocol.antiEntropyMs) + swim.detectionMs,
+    retentionMs: undefined,
+    notGuaranteed: {
+      'graceful-leave': 'foca reports a member that left as down, like one that failed.',
+      'udp-blocked': 'foca has no fallback transport, and the adapter uses UDP.',
+    },
+  }
+}
