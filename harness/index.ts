@@ -1,8 +1,11 @@
 /** The public API of `swimbench`. See docs/library.md. */
+
+export type { CheckResult } from '../analysis/conformance/result.ts'
 export type { Comparison } from '../analysis/records/comparison.ts'
 export type { RunRecord } from '../analysis/records/run-record.ts'
 export type { ExplainResult } from '../analysis/reports/diagnosis/explain-result.ts'
 export type { SurveySummary as SweepSummary } from './compare/survey/write-survey.ts'
+export { type CheckOptions, check } from './library/check.ts'
 export { type ExplainOptions, explain } from './library/explain.ts'
 export { compare, run, simulate } from './library/measure.ts'
 export type { CompareOptions, Progress, RunOptions, SimulateOptions } from './library/options.ts'

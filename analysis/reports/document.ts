@@ -39,7 +39,8 @@ export type Text = Piece | readonly Piece[]
 export type Block =
   | Part
   | Table
-  | { readonly kind: 'text'; readonly text: Text }
+  /** `isUnbroken` keeps a command on one line in a terminal, so that it can be copied. */
+  | { readonly kind: 'text'; readonly text: Text; readonly isUnbroken?: boolean }
   /** The figures that a reader looks for first. */
   | { readonly kind: 'numbers'; readonly numbers: readonly HeadlineNumber[] }
   | { readonly kind: 'facts'; readonly facts: readonly Fact[] }

@@ -1,4 +1,5 @@
 /** How a command ends by what it found out. What was asked to fail does; an interruption comes before every verdict. */
+import { type CheckResult, overallResult } from '../../../analysis/conformance/result.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import {
@@ -20,4 +21,11 @@ export function comparisonExitCode(
 export function bisectionExitCode({ outcome }: Pick<Bisection, 'outcome'>): number {
   if (outcome === 'found') return 0
   return outcome === 'interrupted' ? INTERRUPTED_EXIT_CODE : INCONCLUSIVE_EXIT_CODE
+}
+
+export function checkExitCode({ interrupted, cases }: CheckResult): number {
+  if (interrupted) return INTERRUPTED_EXIT_CODE
+  return { passed: 0, failed: MISSED_EXIT_CODE, inconclusive: INCONCLUSIVE_EXIT_CODE }[
+    overallResult(cases)
+  ]
 }

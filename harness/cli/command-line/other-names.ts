@@ -28,7 +28,7 @@ const PROMPT = 'Run swimbench cluster, then type this command at its prompt.'
 const MEANT: Readonly<Record<string, string>> = {
   start: START,
   up: START,
-  test: START,
+  test: 'swimbench check tests an implementation for correctness; swimbench run measures a cluster.',
   init: 'There is nothing to set up: swimbench run measures a cluster.',
   install: 'swimbench doctor lists missing tools and how to install them.',
   crash: 'swimbench run --scenario crash measures how crashes are detected.',

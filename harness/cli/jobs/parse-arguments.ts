@@ -4,7 +4,7 @@ import { Flags, type Interfaces, Parser } from '@oclif/core'
 /** They only affect how a command prints its result. */
 const OUTPUT_FLAGS = { json: Flags.boolean(), full: Flags.boolean() }
 
-type Parsed<F, A> = Pick<Interfaces.ParserOutput, 'metadata'> & {
+type Parsed<F, A> = Pick<Interfaces.ParserOutput, 'metadata' | 'raw'> & {
   readonly flags: Interfaces.InferredFlags<F>
   readonly args: Interfaces.InferredArgs<A>
 }

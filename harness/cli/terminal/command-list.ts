@@ -9,7 +9,7 @@ type Described = {
 }
 
 const GROUPS: readonly { readonly title: string; readonly ids: readonly string[] }[] = [
-  { title: 'Getting started', ids: ['run', 'compare', 'report', 'doctor', 'explain'] },
+  { title: 'Getting started', ids: ['run', 'compare', 'check', 'report', 'doctor', 'explain'] },
   {
     title: 'Trace and profile',
     ids: ['trace-syscalls', 'flamegraph', 'perf-stat', 'clinic'],

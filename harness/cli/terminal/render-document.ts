@@ -68,6 +68,7 @@ function blockLines(block: Block, layout: Layout): string[] {
     case 'part':
       return partLines(block, layout)
     case 'text':
+      if (block.isUnbroken) return [INDENT + paintText(block.text, paint)]
       return wrap(paintText(block.text, paint), columns, INDENT)
     case 'numbers':
       return numberLines(block.numbers, layout)

@@ -12,6 +12,8 @@ export const BLOCKS_FILE = 'blocks.json'
 export const BISECTION_FILE = 'bisection.json'
 /** Stands for a folder that holds the runs of a survey. */
 export const SURVEY_FILE = 'survey.json'
+/** Marks a folder that holds the runs of a conformance check. */
+export const CHECK_FILE = 'check.json'
 /** The folder of reports of comparisons: derived from runs, and none itself. */
 export const COMPARISONS = 'comparisons'
 
@@ -31,7 +33,7 @@ export function isCapture(folder: string): boolean {
 
 /** Also a folder with no record yet: runs are what leaves most of those. */
 export function isRun(folder: string): boolean {
-  const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE]
+  const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
   return !others.some((file) => existsSync(join(folder, file)))
 }
 

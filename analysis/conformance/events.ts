@@ -1,0 +1,58 @@
+/** The faults and reports of a case as one list. */
+import { faultText } from '../figures/fault-text.ts'
+import type { Fault, FaultKind } from '../records/fault.ts'
+import type { StateReport } from '../records/timeline.ts'
+import type { CaseEvent } from './result.ts'
+import type { Verdict } from './verdict.ts'
+
+const KEY_FAULTS = 3
+const KEY_REPORTS = 4
+
+/** What the start and the end of a fault do to its member. */
+const PROCESS_EVENTS: Partial<Record<FaultKind, readonly [string, string]>> = {
+  crash: ['is killed', 'is started again'],
+  died: ['exits unexpectedly', 'is started again'],
+  leave: ['is told to leave', 'is started again'],
+  pause: ['is paused', 'is resumed'],
+  join: ['is started', 'is listening'],
+}
+
+export function allEvents(faults: readonly Fault[], reports: readonly StateReport[]): CaseEvent[] {
+  return [...faults.flatMap(faultEvents), ...reports.map(reportEvent)].sort(byTime)
+}
+
+/** The last faults before a violation, and the last reports of the views that show it. */
+export function keyEvents(
+  faults: readonly Fault[],
+  reports: readonly StateReport[],
+  { atS, pairs = [] }: Verdict,
+): CaseEvent[] {
+  const last = (events: CaseEvent[], count: number) =>
+    events.filter((event) => event.atS <= atS).slice(-count)
+  const relevant = reports.filter((report) =>
+    pairs.some(({ agent, member }) => agent === report.agent && member === report.member),
+  )
+  return [
+    ...last(allEvents(faults, []), KEY_FAULTS),
+    ...last(allEvents([], relevant), KEY_REPORTS),
+  ].sort(byTime)
+}
+
+function faultEvents(fault: Fault): CaseEvent[] {
+  const { kind, to, startedAtS, endedAtS } = fault
+  const [start = faultText(fault), end = `end of ${faultText(fault)}`] =
+    PROCESS_EVENTS[kind]?.map((text) => `${to?.join(', ')} ${text}`) ?? []
+  return [
+    { atS: startedAtS, text: start },
+    ...(endedAtS === null ? [] : [{ atS: endedAtS, text: end }]),
+  ]
+}
+
+function reportEvent({ atS, agent, member, identity, status }: StateReport): CaseEvent {
+  const peer = identity === null || identity === member ? member : `${member} (${identity})`
+  return { atS, text: `${agent} reports ${peer} ${status}` }
+}
+
+function byTime(one: CaseEvent, other: CaseEvent): number {
+  return one.atS - other.atS
+}

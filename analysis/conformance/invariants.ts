@@ -1,0 +1,70 @@
+/** What must hold throughout every case. */
+import { formatCount } from '../figures/format.ts'
+import type { Finding } from './expectations.ts'
+import type { Limits } from './limits.ts'
+import { type History, MARKS } from './verdict.ts'
+import { isListed, runningAt, transitionsOf } from './views.ts'
+
+/** Shorter bursts are normal, for example when held packets are released. */
+const FLOOD_S = 3
+
+export function brokenInvariant(history: History, limits: Limits): Finding | undefined {
+  return flood(history, limits) ?? unexpectedExit(history) ?? bystanderRemoved(history)
+}
+
+function unexpectedExit({ lives }: History): Finding | undefined {
+  const [first] = lives
+    .flatMap(({ member, exit }) => (exit?.outcome === 'died' ? { member, ...exit } : []))
+    .sort((one, other) => one.atS - other.atS)
+  if (first === undefined) return undefined
+  const { member, signal, code, atS } = first
+  return {
+    state: 'violated',
+    reason: 'exited',
+    expected: 'no member exits unless it is stopped',
+    observed: `${member} exited with ${signal === null ? `code ${code}` : `signal ${signal}`}`,
+    atS,
+  }
+}
+
+function bystanderRemoved(history: History): Finding | undefined {
+  const affected = history.marks.filter(({ name }) => name === MARKS.affected)
+  const isBystander = (member: string, atS: number) =>
+    runningAt(history, atS).includes(member) &&
+    !affected.some((mark) => mark.atS <= atS && mark.members.includes(member))
+  const removal = transitionsOf(history, history.endS).find(
+    ({ atS, agent, member, before, after }) =>
+      atS >= 0 &&
+      isListed(before) &&
+      !isListed(after) &&
+      isBystander(agent, atS) &&
+      isBystander(member, atS),
+  )
+  if (removal === undefined) return undefined
+  return {
+    state: 'violated',
+    reason: 'false-positive',
+    expected: 'members that no fault affects keep listing each other',
+    observed: `${removal.agent} reported the healthy member ${removal.member} as ${removal.after}`,
+    atS: removal.atS,
+    pairs: [removal],
+  }
+}
+
+function flood({ traffic }: History, { floodPacketsPerS }: Limits): Finding | undefined {
+  const floodedS = new Map<string, number>()
+  for (const { member, fromS, toS, udp, tcp } of traffic ?? []) {
+    const rate = (udp.packets + tcp.packets) / (toS - fromS)
+    const durationS = rate > floodPacketsPerS ? (floodedS.get(member) ?? 0) + toS - fromS : 0
+    floodedS.set(member, durationS)
+    if (durationS < FLOOD_S) continue
+    return {
+      state: 'violated',
+      reason: 'flood',
+      expected: `no member sends more than ${formatCount(floodPacketsPerS)} packets/s for ${FLOOD_S} s`,
+      observed: `${member} sent ${formatCount(rate)} packets/s`,
+      atS: toS,
+    }
+  }
+  return undefined
+}

@@ -1,0 +1,49 @@
+/** The deadlines and observation periods of a check, in seconds. They scale with the declared guarantees. */
+import type { Guarantees } from './guarantees.ts'
+
+export type Limits = {
+  readonly detectionS: number
+  readonly repairS: number
+  /** Null if undeclared; `short-pause` then derives it from a measured detection. */
+  readonly toleratedOutageS: number | null
+  /** Null if departed members are kept for longer than a case can wait. */
+  readonly retentionS: number | null
+  /** How long a condition must hold before a wait ends. */
+  readonly settleS: number
+  /** A period long enough to include all routine traffic. */
+  readonly trafficWindowS: number
+  /** A member that keeps sending more than this is flooding, whatever its baseline. */
+  readonly floodPacketsPerS: number
+}
+
+export type StatedGuarantees = Omit<Guarantees, 'toleratedOutageMs'> & {
+  readonly toleratedOutageMs: number | undefined
+}
+
+const SETTLE_S = { min: 1, max: 5 }
+const TRAFFIC_WINDOW_S = { min: 2, max: 120 }
+const RETENTION_S_MAX = 300
+const FLOOD_PACKETS_PER_S = 1000
+const FLOOD_PACKETS_PER_PROBE = 50
+
+export function limitsOf(guarantees: StatedGuarantees, probeIntervalMs: number): Limits {
+  const { detectionMs, repairMs, toleratedOutageMs, syncIntervalMs = 0 } = guarantees
+  const retentionS = (guarantees.retentionMs ?? Number.POSITIVE_INFINITY) / 1000
+  const settleS = clamp(detectionMs / 4000, SETTLE_S)
+  return {
+    detectionS: detectionMs / 1000,
+    repairS: repairMs / 1000,
+    toleratedOutageS: toleratedOutageMs === undefined ? null : toleratedOutageMs / 1000,
+    retentionS: retentionS > RETENTION_S_MAX ? null : retentionS,
+    settleS,
+    trafficWindowS: clamp(Math.max(settleS, syncIntervalMs / 1000), TRAFFIC_WINDOW_S),
+    floodPacketsPerS: Math.max(
+      FLOOD_PACKETS_PER_S,
+      (FLOOD_PACKETS_PER_PROBE * 1000) / probeIntervalMs,
+    ),
+  }
+}
+
+function clamp(value: number, { min, max }: { min: number; max: number }): number {
+  return Math.min(max, Math.max(min, value))
+}

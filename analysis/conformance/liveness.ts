@@ -1,0 +1,164 @@
+/** Expectations that views reach a state by a deadline. */
+import { formatDurationShort, plural } from '../figures/format.ts'
+import type { Expectation, History, Pair, Period, Verdict } from './verdict.ts'
+import { isListed, lifeAt, pairsOf, runningAt, Views } from './views.ts'
+
+type Goal = {
+  readonly expected: string
+  /** Followed by the time taken. */
+  readonly reached: string
+  readonly deadlineS: number
+  /** How long the state must last. It may be lost and regained until the deadline. */
+  readonly settleS: number
+  readonly pairs: readonly Pair[]
+  /** How many views must be right; all by default. */
+  readonly quorum?: number
+  /** Describes what is wrong with one view, if anything. */
+  problem(views: Views, pair: Pair): string | undefined
+}
+
+export const detected: Expectation = (history, period, { detectionS }) =>
+  eventually(history, period, {
+    ...removal(pairsOf(runningAt(history, period.fromS), period.members), detectionS),
+    expected: `every member removes ${period.members.join(', ')}`,
+    reached: 'removed by all',
+  })
+
+export const detectedByAny: Expectation = (history, period, { detectionS }) =>
+  eventually(history, period, {
+    ...removal(pairsOf(runningAt(history, period.fromS), period.members), detectionS),
+    quorum: 1,
+    expected: `some member declares ${period.members.join(' or ')} dead`,
+    reached: 'first declared dead',
+  })
+
+export const isolationNoticed: Expectation = (history, period, { detectionS }) =>
+  eventually(history, period, {
+    ...removal(pairsOf(period.members, runningAt(history, period.fromS)), detectionS),
+    expected: `${period.members.join(', ')} declares all its peers dead`,
+    reached: 'the isolated member removed all peers',
+  })
+
+/** The first member was killed, and the others listed it until then. One that misses this has hung or gone silent. */
+export const responsive: Expectation = (history, period, { detectionS }) => {
+  const [victim = '', ...observers] = period.members
+  return eventually(history, period, {
+    ...removal(pairsOf(observers, [victim]), detectionS),
+    expected: `members are still responsive: each reports a final crash of ${victim}`,
+    reached: 'final crash detected',
+  })
+}
+
+export const joined: Expectation = (history, period, { repairS }) =>
+  eventually(history, period, {
+    expected: `every member reports the new member ${period.members.join(', ')} alive`,
+    reached: 'joined',
+    deadlineS: repairS,
+    settleS: 0,
+    pairs: pairsOf(runningAt(history, period.fromS), period.members),
+    problem: unlessAlive,
+  })
+
+export const formed: Expectation = (history, period, { repairS }) =>
+  eventually(history, period, agreement(history, period, repairS, 0))
+
+export const converged: Expectation = (history, period, { repairS, settleS }) =>
+  eventually(history, period, agreement(history, period, repairS, settleS))
+
+/** Convergence that may first need a failure to be detected. */
+export const recovered: Expectation = (history, period, { detectionS, repairS, settleS }) =>
+  eventually(history, period, agreement(history, period, detectionS + repairS, settleS))
+
+function removal(pairs: readonly Pair[], deadlineS: number): Omit<Goal, 'expected' | 'reached'> {
+  return { pairs, deadlineS, settleS: 0, problem: unlessRemoved }
+}
+
+function agreement(history: History, { fromS }: Period, deadlineS: number, settleS: number): Goal {
+  const running = runningAt(history, fromS)
+  const former = new Map(
+    running.map((member) => [member, formerIdentities(history, member, fromS)]),
+  )
+  return {
+    expected: 'every member lists exactly the running members',
+    reached: 'views converged',
+    deadlineS,
+    settleS,
+    pairs: pairsOf(running, [...new Set(history.lives.map(({ member }) => member))]),
+    problem(views, pair) {
+      if (!running.includes(pair.member)) return unlessRemoved(views, pair)
+      const listed = views.listedIdentities(pair)
+      const stale = listed.find((identity) => former.get(pair.member)?.has(identity))
+      if (stale !== undefined) return `still listed ${stale}, the former member at ${pair.member}`
+      if (listed.length > 1) return `listed both ${listed.join(' and ')} at ${pair.member}`
+      return unlessAlive(views, pair)
+    },
+  }
+}
+
+/** Identities that are known to belong to earlier processes at an address. */
+function formerIdentities(history: History, member: string, atS: number): Set<string | null> {
+  const life = lifeAt(history, member, atS)
+  if (life === undefined || life.identity === null) return new Set()
+  const earlier = history.reports.filter(
+    (one) => one.member === member && one.atS < life.startedAtS,
+  )
+  return new Set(earlier.map(({ identity }) => identity).filter((one) => one !== life.identity))
+}
+
+function unlessRemoved(views: Views, pair: Pair): string | undefined {
+  const status = views.status(pair)
+  return isListed(status) ? `still listed ${pair.member} as ${status}` : undefined
+}
+
+function unlessAlive(views: Views, pair: Pair): string | undefined {
+  const status = views.status(pair)
+  if (status === 'alive') return undefined
+  return status === 'unknown'
+    ? `had never reported ${pair.member}`
+    : `had the running member ${pair.member} as ${status}`
+}
+
+function eventually(history: History, { fromS, toS }: Period, goal: Goal): Verdict {
+  const expected = `${goal.expected} within ${formatDurationShort(goal.deadlineS)}`
+  const after = (atS: number) => `after ${formatDurationShort(atS - fromS)}`
+  const dueS = fromS + goal.deadlineS
+  let rightSinceS: number | undefined
+  for (const span of spansOf(history, fromS, toS, goal)) {
+    const [first, ...others] = span.wrong
+    if (first === undefined) {
+      rightSinceS ??= span.fromS
+      if (span.toS - rightSinceS < goal.settleS) continue
+      const observed = `${goal.reached} ${rightSinceS === fromS ? 'at once' : after(rightSinceS)}`
+      return { state: 'met', expected, observed, atS: rightSinceS }
+    }
+    rightSinceS = undefined
+    if (span.toS <= dueS) continue
+    const atS = Math.max(dueS, span.fromS)
+    const more = others.length === 0 ? '' : ` (and ${plural(others.length, 'more wrong view')})`
+    const observed = `${after(atS)}, ${first.agent} ${first.problem}${more}`
+    return { state: 'violated', expected, observed, atS, pairs: span.wrong }
+  }
+  return { state: 'pending', expected, observed: `undecided ${after(toS)}`, atS: toS }
+}
+
+type WrongView = Pair & { readonly problem: string }
+type Span = { readonly fromS: number; readonly toS: number; readonly wrong: readonly WrongView[] }
+
+/** The intervals between reports, each with the views that keep the goal from being reached. */
+function* spansOf(history: History, fromS: number, toS: number, goal: Goal): Generator<Span> {
+  const { pairs, quorum = pairs.length } = goal
+  const views = new Views(history, fromS)
+  const wrongViews = () => {
+    const wrong = pairs.flatMap((pair) => {
+      const problem = goal.problem(views, pair)
+      return problem === undefined ? [] : { ...pair, problem }
+    })
+    return pairs.length - wrong.length >= quorum ? [] : wrong
+  }
+  let open = { fromS, wrong: wrongViews() }
+  for (const { atS } of views.advance(toS)) {
+    yield { ...open, toS: atS }
+    open = { fromS: atS, wrong: wrongViews() }
+  }
+  yield { ...open, toS }
+}

@@ -1,0 +1,80 @@
+/** Expectations that something is never reported. */
+import { formatDurationShort } from '../figures/format.ts'
+import type { Expectation, History, Period, Verdict } from './verdict.ts'
+import { isListed, lifeAt, runningAt, type Transition, transitionsOf } from './views.ts'
+
+type Rule = {
+  readonly expected: string
+  readonly kept: string
+  /** Describes how a report breaks the rule, if it does. */
+  problem(transition: Transition): string | undefined
+}
+
+export const stable: Expectation = (history, period) => {
+  const running = runningAt(history, period.fromS)
+  const earlier = history.reports.filter(({ atS }) => atS < period.fromS)
+  const known = new Set([null, ...[...earlier, ...history.lives].map(({ identity }) => identity)])
+  return never(history, period, {
+    expected: 'no running member is declared dead or has to change its identity',
+    kept: `no member removed in ${formatDurationShort(period.toS - period.fromS)}`,
+    problem({ member, identity, before, after }) {
+      if (!running.includes(member)) return undefined
+      if (!known.has(identity)) return `reported ${member} under the new identity ${identity}`
+      return isListed(before) && !isListed(after) ? `reported ${member} as ${after}` : undefined
+    },
+  })
+}
+
+export const staysRemoved: Expectation = (history, period) =>
+  never(history, period, {
+    expected: `${period.members.join(', ')} stays removed`,
+    kept: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
+    problem: ({ member, after }) =>
+      period.members.includes(member) && isListed(after)
+        ? `reported the stopped member ${member} as ${after} again`
+        : undefined,
+  })
+
+export const reportedAsDead: Expectation = (history, period) =>
+  never(history, sinceStart(history, period), {
+    expected: `the crash of ${period.members.join(', ')} is not reported as a graceful leave`,
+    kept: 'reported as dead',
+    problem: ({ member, before, after }) =>
+      period.members.includes(member) && isListed(before) && after === 'left'
+        ? `reported the killed member ${member} as left`
+        : undefined,
+  })
+
+export const reportedAsLeft: Expectation = (history, period) =>
+  never(history, sinceStart(history, period), {
+    expected: `every member reports ${period.members.join(', ')} as left, not as dead`,
+    kept: 'reported as left',
+    problem: ({ member, before, after }) =>
+      period.members.includes(member) &&
+      (after === 'dead' || (isListed(before) && after === 'reaped'))
+        ? `reported ${member} as ${after} after it was told to leave`
+        : undefined,
+  })
+
+/** Extends a period back to the start of its member, or of the case: peers can learn of a leave before the process exits. */
+function sinceStart(history: History, period: Period): Period {
+  const life = lifeAt(history, period.members[0] ?? '', period.fromS)
+  return { ...period, fromS: Math.max(0, life?.startedAtS ?? 0) }
+}
+
+function never(history: History, { fromS, toS }: Period, rule: Rule): Verdict {
+  const { expected, kept } = rule
+  for (const transition of transitionsOf(history, toS)) {
+    const { atS, agent } = transition
+    const problem = atS < fromS ? undefined : rule.problem(transition)
+    if (problem === undefined) continue
+    return {
+      state: 'violated',
+      expected,
+      observed: `${agent} ${problem}`,
+      atS,
+      pairs: [transition],
+    }
+  }
+  return { state: 'met', expected, observed: kept, atS: toS }
+}

@@ -1,0 +1,103 @@
+/** Expectations that traffic returns to its level from before the first fault. */
+import { formatBytes, formatDurationShort, formatNumber } from '../figures/format.ts'
+import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
+import { runningAt } from './views.ts'
+
+/** Per member and second. */
+type Rate = { packets: number; bytes: number }
+type Rates = Readonly<Record<'udp' | 'tcp' | 'all', Rate>>
+
+type Bound = {
+  readonly expected: string
+  readonly windowS: number
+  /** The latest start of a normal window. */
+  readonly deadlineS: number
+  /** Describes how a window exceeds the baseline, if it does. */
+  excess(rates: Rates, baseline: Rates): string | undefined
+}
+
+const PROTOCOLS = ['udp', 'tcp'] as const
+/** Traffic is sampled once a second, so the newest part of a running case is incomplete. */
+const SAMPLE_LAG_S = 1.25
+/** Leaves room for reconnecting to dead members. */
+const STORM = { factor: 3, packets: 50, bytes: 20_000 }
+const LEAK = { factor: 2, packets: 1, bytes: 100 }
+/** Leaked state makes sync packets larger long before it doubles the total traffic. */
+const PACKET_GROWTH_MAX = 1.5
+
+export const quiet: Expectation = (history, period, { settleS, repairS }) =>
+  returnsToBaseline(history, period, {
+    expected: 'traffic subsides after the fault',
+    windowS: settleS,
+    deadlineS: repairS,
+    excess: (rates, baseline) => excessRate(rates.all, baseline.all, STORM),
+  })
+
+export const forgotten: Expectation = (history, period, { trafficWindowS, retentionS, settleS }) =>
+  returnsToBaseline(history, period, {
+    expected: 'departed members are forgotten: traffic and packet sizes return to normal',
+    windowS: trafficWindowS,
+    deadlineS: (retentionS ?? 0) + 2 * settleS,
+    excess: (rates, baseline) =>
+      excessRate(rates.all, baseline.all, LEAK) ?? excessSize(rates, baseline),
+  })
+
+function returnsToBaseline(history: History, { fromS, toS }: Period, bound: Bound): Verdict {
+  const { windowS, deadlineS } = bound
+  const expected = `${bound.expected} within ${formatDurationShort(deadlineS)}`
+  const firstFaultS = history.marks.find(({ name }) => name === MARKS.affected)?.atS ?? fromS
+  const baseline = ratesIn(history, Math.max(0, firstFaultS - windowS), firstFaultS)
+  for (let waitedS = 0; fromS + waitedS + windowS + SAMPLE_LAG_S <= toS; waitedS++) {
+    const atS = fromS + waitedS + windowS
+    const excess = bound.excess(ratesIn(history, atS - windowS, atS), baseline)
+    if (excess === undefined)
+      return { state: 'met', expected, observed: 'traffic back to normal', atS }
+    if (waitedS < deadlineS) continue
+    const observed = `after ${formatDurationShort(waitedS)}, ${excess}`
+    return { state: 'violated', expected, observed, atS }
+  }
+  return {
+    state: 'pending',
+    expected,
+    observed: 'traffic was not observed for long enough',
+    atS: toS,
+  }
+}
+
+function ratesIn(history: History, fromS: number, toS: number): Rates {
+  const running = runningAt(history, fromS)
+  const zero = (): Rate => ({ packets: 0, bytes: 0 })
+  const rates = { udp: zero(), tcp: zero(), all: zero() }
+  for (const sample of history.traffic ?? []) {
+    const overlapS = Math.min(toS, sample.toS) - Math.max(fromS, sample.fromS)
+    if (overlapS <= 0 || !running.includes(sample.member)) continue
+    const weight = overlapS / (sample.toS - sample.fromS) / (toS - fromS) / running.length
+    for (const protocol of PROTOCOLS) {
+      for (const rate of [rates[protocol], rates.all]) {
+        rate.packets += weight * sample[protocol].packets
+        rate.bytes += weight * sample[protocol].bytes
+      }
+    }
+  }
+  return rates
+}
+
+function excessRate(rate: Rate, baseline: Rate, allowed: typeof STORM): string | undefined {
+  const exceeds = (unit: keyof Rate) => rate[unit] > allowed.factor * baseline[unit] + allowed[unit]
+  const text = ({ packets, bytes }: Rate) =>
+    `${formatNumber(packets)} packets/s (${formatBytes(bytes)}/s)`
+  return exceeds('packets') || exceeds('bytes')
+    ? `the average member sent ${text(rate)}, up from ${text(baseline)}`
+    : undefined
+}
+
+function excessSize(rates: Rates, baseline: Rates): string | undefined {
+  for (const protocol of PROTOCOLS) {
+    const [now, before] = [rates[protocol], baseline[protocol]]
+    if (now.packets === 0 || before.packets === 0) continue
+    const [size, usual] = [now.bytes / now.packets, before.bytes / before.packets]
+    if (size <= PACKET_GROWTH_MAX * usual) continue
+    return `${protocol.toUpperCase()} packets averaged ${formatBytes(size)}, up from ${formatBytes(usual)}`
+  }
+  return undefined
+}

@@ -1,0 +1,62 @@
+/** The report of `swimbench check`: a line per case, then the details of those that did not pass. */
+import {
+  type CaseResult,
+  type CheckResult,
+  overallResult,
+  RESULTS,
+} from '../../conformance/result.ts'
+import { formatDurationShort } from '../../figures/format.ts'
+import { asideOf, type Block, type Document, part, presentOf, tableOf } from '../document.ts'
+import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
+
+/** `linkTo` makes a path relative to the document. */
+export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
+  const { implementation, cases, limits } = check
+  const having = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
+  const counts = RESULTS.filter((result) => having(result).length > 0).map(
+    (result) => `${having(result).length} ${result}`,
+  )
+  const rows = cases.map(({ name, result, runs, durationS }) => [
+    `${LOOKS[result].mark} ${name}`,
+    { text: resultText(result, runs), tone: LOOKS[result].tone },
+    formatDurationShort(durationS > 0 ? durationS : null),
+  ])
+  const detailed = [...having('not-guaranteed'), ...having('inconclusive'), ...having('failed')]
+  const passed = having('passed').map(({ name, observed }) => [name, observed] as const)
+  return {
+    command: 'check',
+    title: `Conformance of ${implementation.name} ${implementation.version ?? ''}`.trim(),
+    verdict: {
+      tone: LOOKS[overallResult(cases)].tone ?? 'attention',
+      text: `${counts.join(', ')} in ${formatDurationShort(check.durationS)}${check.interrupted ? ' (interrupted)' : ''}`,
+    },
+    about: [check.id, `seed ${check.seed}`],
+    blocks: presentOf([
+      tableOf('Cases', { columns: ['case', 'result', 'time'], rows }, { texts: [0, 1] }),
+      ...detailed
+        .filter(({ reason }) => reason !== 'interrupted')
+        .map((one) => casePart(one, linkTo)),
+      part(
+        'detail',
+        'passed',
+        'Passed cases',
+        passed.length === 0 ? [] : [{ kind: 'facts', facts: passed }],
+      ),
+      asideOf(
+        `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${having('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
+      ),
+    ]),
+  }
+}
+
+function casePart(one: CaseResult, linkTo: (path: string) => string): Block | undefined {
+  const { name, result, runs, timeline } = one
+  const isExempt = result === 'not-guaranteed'
+  return part('answer', name, `${name}: ${resultText(result, runs)}`, [
+    { kind: 'facts', facts: caseFacts(isExempt ? { ...one, expected: null, events: [] } : one) },
+    timeline === null
+      ? undefined
+      : { kind: 'links', links: [{ label: 'Timeline', path: linkTo(timeline) }] },
+    isExempt ? undefined : repeatBlock(one),
+  ])
+}

@@ -1,0 +1,55 @@
+/** Turns a case into a scenario by adding the steps that all cases share. */
+import { EXPECTATIONS } from '../../analysis/conformance/expectations.ts'
+import { exemptionFor } from '../../analysis/conformance/judge.ts'
+import type { Limits } from '../../analysis/conformance/limits.ts'
+import { MARKS } from '../../analysis/conformance/verdict.ts'
+import { Views } from '../../analysis/conformance/views.ts'
+import type { Scenario } from '../run/scenarios/scenario.ts'
+import type { Case } from './cases/case.ts'
+import { Trial, Violation } from './trial.ts'
+
+export function caseScenario(
+  testCase: Case,
+  limits: Limits,
+  exemption: string | undefined,
+): Scenario {
+  const isExempt = (error: unknown) =>
+    error instanceof Violation &&
+    error.expectation !== undefined &&
+    exemptionFor(EXPECTATIONS[error.expectation].reason, limits, exemption) !== undefined
+  return {
+    summary: testCase.summary,
+    needs: ['network', 'processes', 'timeline'],
+    async run(stage) {
+      const trial = new Trial(stage, limits)
+      // The run has already waited for the cluster to form.
+      if (trial.history().reports.length === 0) return stage.mark(MARKS.end)
+      try {
+        await trial.expect('formed')
+        // Gives the traffic baseline.
+        await trial.wait(limits.settleS)
+        await testCase.run(trial).catch((error: unknown) => {
+          if (!isExempt(error)) throw error
+        })
+        await trial.heal()
+        await trial.expect('quiet')
+        await expectResponsive(trial)
+        stage.mark(MARKS.finished)
+      } catch (error) {
+        if (!(error instanceof Violation)) throw error
+      }
+    },
+  }
+}
+
+/** A hung member looks like one with nothing to report, so kill a member of the largest connected group. */
+async function expectResponsive(trial: Trial): Promise<void> {
+  const history = trial.history()
+  const views = new Views(history, history.endS)
+  const peersOf = (member: string) => views.peersOf(member, trial.stage.members)
+  const candidates = trial.others(...trial.victims)
+  const most = Math.max(...candidates.map((member) => peersOf(member).length))
+  const victim = trial.victim(candidates.filter((member) => peersOf(member).length === most))
+  await trial.stage.crash(victim)
+  await trial.expect('responsive', victim, ...peersOf(victim))
+}

@@ -1,0 +1,67 @@
+/** Cases in which members stop, for good or for a moment. */
+import type { Trial } from '../trial.ts'
+import type { Case } from './case.ts'
+
+/** Covers one state sync of common implementations. */
+const RESURRECTION_WATCH_S_MAX = 30
+/** A single pause may fall between probes. */
+const PAUSES = 4
+/** Detection includes the wait for a probe, which a pause may not get, so stay well below it. */
+const PAUSE_SHARE_OF_DETECTION = 0.4
+
+export const crash: Case = {
+  summary: 'A killed member is declared dead by all, and stays dead.',
+  async run(trial) {
+    const victim = trial.victim()
+    await trial.stage.crash(victim)
+    await trial.expect('detected', victim)
+    await trial.expect('reported-as-dead', victim)
+    await expectNoResurrection(trial, victim)
+  },
+}
+
+export const gracefulLeave: Case = {
+  summary: 'A member that leaves is reported as left, not dead.',
+  async run(trial) {
+    const victim = trial.victim()
+    await trial.stage.leave(victim)
+    await trial.expect('detected', victim)
+    await expectNoResurrection(trial, victim)
+    await trial.expect('reported-as-left', victim)
+  },
+}
+
+export const shortPause: Case = {
+  summary: 'A briefly paused member stays alive and keeps its identity.',
+  async run(trial) {
+    const { stage, limits } = trial
+    const pauseS =
+      limits.toleratedOutageS ?? PAUSE_SHARE_OF_DETECTION * (await measureDetection(trial))
+    const victim = trial.victim()
+    trial.affectAll()
+    await trial.expectFor(limits.settleS, 'stable', [], async () => {
+      for (let count = 0; count < PAUSES; count++) {
+        const resume = await stage.pause(victim)
+        await stage.wait(pauseS * 1000)
+        await resume()
+        await trial.wait(Math.max(limits.settleS, 2 * pauseS))
+      }
+    })
+    await trial.expect('converged')
+  },
+}
+
+export function expectNoResurrection(trial: Trial, victim: string): Promise<void> {
+  const { detectionS, repairS } = trial.limits
+  const watchS = Math.min(Math.max(detectionS, repairS), RESURRECTION_WATCH_S_MAX)
+  return trial.expectFor(watchS, 'stays-removed', [victim])
+}
+
+/** The seconds from a crash until the first member declares it. */
+async function measureDetection(trial: Trial): Promise<number> {
+  const victim = trial.victim()
+  await trial.stage.crash(victim)
+  const firstS = await trial.expect('detected-by-any', victim)
+  await trial.allow('detected', victim)
+  return firstS
+}

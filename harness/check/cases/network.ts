@@ -1,0 +1,91 @@
+/** Cases in which the network fails. */
+import type { Conditions } from '../../network/conditions/conditions.ts'
+import type { Trial } from '../trial.ts'
+import type { Case } from './case.ts'
+import { expectNoResurrection } from './departures.ts'
+
+/** For implementations that never forget a dead member. */
+const LONG_PARTITION_S = 30
+
+export const cutLink: Case = {
+  summary: 'One cut link gets no member declared dead.',
+  run: (trial) => expectTolerated(trial, trial.victim(), [trial.victim()], { cut: true }),
+}
+
+export const udpBlocked: Case = {
+  summary: 'A member that is reachable only over TCP stays alive.',
+  run(trial) {
+    const victim = trial.victim()
+    return expectTolerated(trial, victim, trial.others(victim), { cut: true, protocol: 'udp' })
+  },
+}
+
+export const interfaceDown: Case = {
+  summary: 'A member whose sends fail notices that it is alone.',
+  async run(trial) {
+    const victim = trial.victim()
+    await trial.disturb({ to: victim, interfaceDown: true })
+    await trial.expect('detected', victim)
+    await trial.expect('isolation-noticed', victim)
+  },
+}
+
+export const shortPartition: Case = {
+  summary: 'Views converge after a split that ends at the first death.',
+  async run(trial) {
+    const minority = [trial.victim(), trial.victim()]
+    await trial.separate(minority, trial.others(...minority), { cut: true })
+    await trial.expect('detected-by-any', ...minority)
+    await trial.heal()
+    await trial.expect('recovered')
+  },
+}
+
+export const longPartition: Case = {
+  summary: 'Views converge after both sides have given each other up.',
+  isSlow: true,
+  async run(trial) {
+    const { retentionS, repairS, settleS } = trial.limits
+    await isolateUntilDead(trial, { cut: true })
+    await trial.wait((retentionS ?? Math.min(repairS, LONG_PARTITION_S)) + settleS)
+    await trial.heal()
+    await trial.expect('converged')
+  },
+}
+
+export const stalePackets: Case = {
+  summary: 'Late packets cause no lasting resurrection and no flood.',
+  isSlow: true,
+  async run(trial) {
+    // The victim still hears that it is suspected, so its refutations are among the held packets.
+    const victim = trial.victim()
+    await trial.disturb({ from: victim, hold: true })
+    await trial.expect('detected', victim)
+    await trial.stage.crash(victim)
+    await trial.heal()
+    await trial.expect('recovered')
+    await expectNoResurrection(trial, victim)
+    // On release, each side hears from members that it has declared dead. The shared final steps detect a flood.
+    await isolateUntilDead(trial, { hold: true })
+  },
+}
+
+function expectTolerated(
+  trial: Trial,
+  victim: string,
+  peers: readonly string[],
+  fault: Conditions,
+): Promise<void> {
+  trial.affectAll()
+  return trial.expectFor(trial.limits.detectionS, 'stable', [], () =>
+    trial.separate([victim], peers, fault),
+  )
+}
+
+async function isolateUntilDead(trial: Trial, fault: Conditions): Promise<void> {
+  const victim = trial.victim()
+  await trial.separate([victim], trial.others(victim), fault)
+  await trial.expect('detected', victim)
+  // A protocol that needs a majority never declares deaths on the minority side.
+  await trial.allow('isolation-noticed', victim)
+}

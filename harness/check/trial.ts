@@ -1,0 +1,141 @@
+/**
+ * One run of a case. It marks each expectation in the record, and waits until the code that later judges the record
+ * can decide it.
+ */
+import { EXPECTATIONS, type ExpectationName } from '../../analysis/conformance/expectations.ts'
+import { brokenInvariant } from '../../analysis/conformance/invariants.ts'
+import type { Limits } from '../../analysis/conformance/limits.ts'
+import { type History, MARKS, type Verdict } from '../../analysis/conformance/verdict.ts'
+import type { Mark } from '../../analysis/records/timeline.ts'
+import type { Conditions } from '../network/conditions/conditions.ts'
+import type { End, Member, Stage } from '../run/scenarios/scenario.ts'
+
+const POLL_MS = 250
+
+/** Ends a scenario whose next steps would be meaningless. */
+export class Violation extends Error {
+  /** Undefined if an invariant was broken. */
+  readonly expectation: ExpectationName | undefined
+
+  constructor(expectation?: ExpectationName) {
+    super(expectation)
+    this.expectation = expectation
+  }
+}
+
+export class Trial {
+  readonly stage: Stage
+  readonly limits: Limits
+  /** The members that the case chose for its faults. */
+  readonly victims = new Set<Member>()
+  readonly #marks: Mark[] = []
+  #networkFaults: End[] = []
+
+  constructor(stage: Stage, limits: Limits) {
+    this.stage = stage
+    this.limits = limits
+  }
+
+  history(): History {
+    const { nowS, ...timeline } = this.stage.timeline()
+    return { ...timeline, marks: this.#marks, endS: nowS }
+  }
+
+  /** Chooses a member for a fault, at random. */
+  victim(candidates = this.others(...this.victims)): Member {
+    const [member] = this.stage.pick(candidates, 1)
+    if (member === undefined) throw new Violation()
+    this.victims.add(member)
+    this.#mark(MARKS.affected, [member])
+    return member
+  }
+
+  others(...members: readonly Member[]): Member[] {
+    return this.stage.members.filter((member) => !members.includes(member))
+  }
+
+  /** Declares that no member is a bystander any more, because a victim's wrong view can now spread by gossip. */
+  affectAll(): void {
+    this.#mark(MARKS.affected, this.stage.members)
+  }
+
+  /** Injects network faults that last until `heal`. */
+  async disturb(...faults: readonly Conditions[]): Promise<void> {
+    this.#networkFaults.push(...(await Promise.all(faults.map((one) => this.stage.disturb(one)))))
+  }
+
+  /** Applies a fault in both directions between two groups. */
+  separate(one: readonly Member[], other: readonly Member[], fault: Conditions): Promise<void> {
+    return this.disturb({ ...fault, from: one, to: other }, { ...fault, from: other, to: one })
+  }
+
+  async heal(): Promise<void> {
+    if (this.#networkFaults.length > 0) this.affectAll()
+    await Promise.all(this.#networkFaults.splice(0).map((end) => end()))
+  }
+
+  /** Waits until the expectation is decided, and throws if it is violated. Returns the seconds that it took to be met. */
+  async expect(name: ExpectationName, ...members: readonly Member[]): Promise<number> {
+    const fromS = this.#mark(name, members)
+    return this.#conclude(name, await this.#decision(name, members, fromS)) - fromS
+  }
+
+  /** Expects something to hold for a duration, which starts after the optional action. */
+  async expectFor(
+    durationS: number,
+    name: ExpectationName,
+    members: readonly Member[] = [],
+    action?: () => Promise<void>,
+  ): Promise<void> {
+    const fromS = this.#mark(name, members)
+    await action?.()
+    this.#conclude(
+      name,
+      await this.#decision(name, members, fromS, this.history().endS + durationS),
+    )
+  }
+
+  /** Like `expect`, but missing the deadline is no violation. */
+  async allow(name: ExpectationName, ...members: readonly Member[]): Promise<void> {
+    await this.#decision(name, members, this.history().endS)
+  }
+
+  async wait(durationS: number): Promise<void> {
+    const untilS = this.history().endS + durationS
+    while (this.#checkedHistory().endS < untilS) await this.stage.wait(POLL_MS)
+  }
+
+  async #decision(
+    name: ExpectationName,
+    members: readonly Member[],
+    fromS: number,
+    untilS = fromS,
+  ): Promise<Verdict> {
+    for (;;) {
+      const history = this.#checkedHistory()
+      const toS = history.endS
+      const verdict = EXPECTATIONS[name].judge(history, { members, fromS, toS }, this.limits)
+      if (verdict.state === 'violated' || (verdict.state === 'met' && toS >= untilS)) return verdict
+      await this.stage.wait(POLL_MS)
+    }
+  }
+
+  #conclude(name: ExpectationName, { state, atS }: Verdict): number {
+    this.#mark(MARKS.end, [])
+    if (state === 'violated') throw new Violation(name)
+    return atS
+  }
+
+  #checkedHistory(): History {
+    const history = this.history()
+    if (history.isTruncated || brokenInvariant(history, this.limits)) throw new Violation()
+    return history
+  }
+
+  #mark(name: string, members: readonly Member[]): number {
+    this.stage.mark(name, members)
+    const atS = this.history().endS
+    this.#marks.push({ name, atS, members: [...members] })
+    return atS
+  }
+}
