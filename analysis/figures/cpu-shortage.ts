@@ -21,13 +21,13 @@ const LABELS: Readonly<Record<Delay['source'], string>> = {
 
 /**
  * One stall matters if it can expire a probe or use up much of the time for a refutation. A lasting delay matters at
- * half the probe timeout, because both the ping and the ack suffer it.
+ * half the probe timeout, because both the ping and the ack suffer it. A stall of the harness delays only
+ * timestamps and faults, so it is held against the suspicion timeout.
  */
 export function delayLimits({ probeTimeoutS, suspicionS }: Timeouts): CpuDelay['limits'] {
-  return {
-    peakS: Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2)),
-    typicalS: probeTimeoutS / 2,
-  }
+  const peakS = Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2))
+  const harnessPeakS = suspicionS / 4
+  return { peakS, typicalS: probeTimeoutS / 2, ...(harnessPeakS > peakS && { harnessPeakS }) }
 }
 
 export function judgeCpuDelay(delays: readonly Delay[], limits: CpuDelay['limits']): CpuDelay {
@@ -46,7 +46,8 @@ function excesses(delays: readonly Delay[], limits: CpuDelay['limits']): string[
   return delays.flatMap(({ source, peakS, typicalS }) => {
     const describe = (verb: string, valueS: number, limitS: number) =>
       `${LABELS[source]} ${verb} ${formatDuration(valueS)} (limit ${formatDuration(limitS)})`
-    if (peakS > limits.peakS) return describe('reached', peakS, limits.peakS)
+    const limitS = source === 'harness' ? (limits.harnessPeakS ?? limits.peakS) : limits.peakS
+    if (peakS > limitS) return describe('reached', peakS, limitS)
     if (typicalS === null || typicalS <= limits.typicalS) return []
     return describe('was typically', typicalS, limits.typicalS)
   })

@@ -19,7 +19,12 @@ const delay = z.object({
 export const cpuDelay = z.object({
   /** Sources that could not be measured are absent. */
   delays: z.array(delay),
-  limits: z.object({ peakS: z.number(), typicalS: z.number() }),
+  limits: z.object({
+    peakS: z.number(),
+    typicalS: z.number(),
+    /** Replaces `peakS` for the harness, if that may be later than the members. */
+    harnessPeakS: z.number().optional(),
+  }),
   /** Whether a delay exceeded its limit, so that the run was short of CPU. */
   isShort: z.boolean(),
 })

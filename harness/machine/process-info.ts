@@ -28,6 +28,13 @@ export function listPids(): number[] {
   return namesIn('/proc').map(Number).filter(Number.isInteger)
 }
 
+/** Changes whenever a process or thread starts or ends. Undefined if the kernel does not provide the counters. */
+export function readProcessTableVersion(): string | undefined {
+  const lastPid = Number(readText('/proc/sys/kernel/ns_last_pid'))
+  const tasks = Number(/\/(\d+)/.exec(readText('/proc/loadavg'))?.[1])
+  return lastPid > 0 && tasks > 0 ? `${lastPid} ${tasks}` : undefined
+}
+
 /** One variable of the environment that a process started with. Undefined for other users' processes. */
 export function readVariable(pid: number, name: string): string | undefined {
   const entries = readText(`/proc/${pid}/environ`).split('\0')

@@ -10,6 +10,7 @@ import {
   listPids,
   type ProcessInfo,
   readProcess,
+  readProcessTableVersion,
   readVariable,
 } from './process-info.ts'
 
@@ -26,6 +27,7 @@ const KILL_WAIT_MS_MAX = 2000
 const trees = new Map<number, ProcessTree>()
 /** Each process on the machine is examined only once. */
 let examined: ReadonlySet<number> = new Set()
+let scannedVersion: string | undefined
 let scannedAtMs = Number.NEGATIVE_INFINITY
 
 /** The pids in the tree whose root is `pid`, root first. Just `pid` if it is not the root of a tree. */
@@ -126,12 +128,20 @@ export class ProcessTree {
     )
   }
 
-  /** Assigns new processes to their trees, and forgets those that are gone. */
+  /** With hundreds of members, listing /proc for each signal would block the event loop. */
   static #scan(): void {
+    const version = readProcessTableVersion()
+    if (version === undefined || version !== scannedVersion) ProcessTree.#update()
+    scannedVersion = version
+    scannedAtMs = performance.now()
+  }
+
+  /** Assigns new processes to their trees, and forgets those that are gone. */
+  static #update(): void {
     const present = new Set(listPids())
     const all = [...trees.values()]
     const fresh = [...present]
-      .filter((pid) => !examined.has(pid))
+      .filter((pid) => !examined.has(pid) && !trees.has(pid))
       .flatMap((pid) => readProcess(pid) ?? [])
     for (const one of fresh.sort((a, b) => a.startTicks - b.startTicks)) {
       const marker = readVariable(one.pid, TREE_MARKER)
@@ -142,6 +152,5 @@ export class ProcessTree {
       for (const pid of tree.#processes.keys()) if (!present.has(pid)) tree.#processes.delete(pid)
     }
     examined = present
-    scannedAtMs = performance.now()
   }
 }

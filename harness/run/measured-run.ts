@@ -162,7 +162,9 @@ export class MeasuredRun {
         ? null
         : (formation.convergedAtNs - cluster.startedAtNs) / 1e9
     if (options.program?.isOurs === false && parts.hosts === undefined) {
-      this.warnings.push(...(await unreachedMembers(cluster)))
+      // Socket tables are expensive to read, and all members are started in the same way.
+      const pids = this.monitor?.isParallel ? cluster.pids.slice(0, 1) : cluster.pids
+      this.warnings.push(...(await unreachedMembers({ pids, addresses: cluster.addresses })))
     }
     await this.#setWeather(cluster, options)
     phases.enter('warming-up', options.warmupMs)
@@ -250,7 +252,7 @@ export class MeasuredRun {
     const hasProcesses = cluster.pids.length > 0
     if (hasProcesses) await sampler.start()
     // Processes of other hosts have no number here.
-    if (hasProcesses && hosts === undefined) this.#cpuWaits.start()
+    if (hasProcesses && hosts === undefined && !this.monitor?.isParallel) this.#cpuWaits.start()
     const durationMs = scenario.endsRun ? undefined : options.durationMs
     phases.enter('measuring', durationMs)
     const parts = {

@@ -36,6 +36,8 @@ export type Capacity = {
 const MIB = 2 ** 20
 /** The rest is for the virtual switches, start-ups, and bursts of gossip. */
 const CPU_SHARE_MAX = 0.6
+/** However many cores there are, the harness has one event loop. */
+const HARNESS_CORES_MAX = 0.6
 const MEMORY_RESERVE_BYTES = 512 * MIB
 const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
@@ -58,6 +60,7 @@ export function mayStart(
   if (starting.length > 1 && total(starting, startupCores) > capacity.cores) return false
   const cores = capacity.harnessCores + total(all, ({ cost }) => cost?.cores ?? 0)
   return (
+    capacity.harnessCores <= HARNESS_CORES_MAX &&
     cores <= capacity.cores * CPU_SHARE_MAX &&
     total(all, expectedBytes) <= capacity.quotaBytes &&
     total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES

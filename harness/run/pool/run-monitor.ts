@@ -12,6 +12,8 @@ import { DelayLog } from './delay-log.ts'
 import { cpuUsedS, runQueueDelay, type Schedules } from './member-load.ts'
 
 const SAMPLE_MS = 1000
+/** Members do the same work at the same priority, and reading all their threads would itself cause delays. */
+const SAMPLED_MEMBERS = 5
 /** The weight of the newest sample in the moving average of CPU use. */
 const SMOOTHING = 0.5
 /** How long a delay near its limit keeps further runs from starting. */
@@ -59,7 +61,7 @@ export class RunMonitor implements Disposable {
     this.#pids = pids
     this.#settlesAtMs = new Map(pids().map((pid) => [pid, 0]))
     this.#read()
-    this.#startupCpuS = cpuUsedS(new Map(), this.#schedules)
+    this.#startupCpuS = this.#clusterCpuS(new Map())
     this.#timer = setInterval(() => this.#sample(), SAMPLE_MS)
   }
 
@@ -94,7 +96,7 @@ export class RunMonitor implements Disposable {
   #sample(): void {
     const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
     this.#read()
-    const cores = (cpuUsedS(before, this.#schedules) * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
+    const cores = (this.#clusterCpuS(before) * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
     this.cost = {
       cores: SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores),
       rssBytes: this.cost?.rssBytes ?? readTreeRssBytes(this.#pids()),
@@ -102,8 +104,13 @@ export class RunMonitor implements Disposable {
     }
   }
 
+  /** Extrapolates from the sampled members. */
+  #clusterCpuS(since: Schedules): number {
+    return cpuUsedS(since, this.#schedules) * Math.max(1, this.#pids().length / SAMPLED_MEMBERS)
+  }
+
   #read(): void {
-    const [pids, nowMs] = [this.#pids(), performance.now()]
+    const [pids, nowMs] = [this.#pids().slice(0, SAMPLED_MEMBERS), performance.now()]
     const settlesAtMs = (pid: number) => this.#settlesAtMs.get(pid) ?? nowMs + STARTUP_MS
     const settled = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) <= nowMs))
     const starting = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) > nowMs))

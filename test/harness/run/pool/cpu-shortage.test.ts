@@ -25,13 +25,25 @@ describe('CPU shortage', () => {
   const quiet: Second = [1, 2, 20]
 
   it('derives its limits from the timeouts', () => {
-    assert.deepEqual(LAN, { peakS: 0.5, typicalS: 0.25 })
+    assert.deepEqual(LAN, { peakS: 0.5, typicalS: 0.25, harnessPeakS: 1 })
     assert.deepEqual(FAST, { peakS: 0.3, typicalS: 0.01 })
   })
 
   it('is not found in a paused thread, or a busy one that shares its core', () => {
     assert.equal(isShort(LAN, [0, 0, 0]), false)
     assert.equal(isShort(LAN, [400, 600, 130]), false)
+  })
+
+  it('allows the harness a longer stall than the switch', () => {
+    const stalls = [
+      ['switch', 0.7],
+      ['harness', 0.7],
+      ['harness', 1.1],
+    ] as const
+    const judged = stalls.map(
+      ([source, peakS]) => judgeCpuDelay([{ source, peakS, typicalS: 0 }], LAN).isShort,
+    )
+    assert.deepEqual(judged, [true, false, true])
   })
 
   it('is found in a single long stall', () => {
