@@ -54,6 +54,12 @@ export const RUNS_FIGURES = {
   bytes: each('bytes per member per second', 'sent/s', 'bytes', ({ messages }) => {
     return messages?.bytesPerMemberPerSecond
   }),
+  ipPackets: each('IP packets per member per second', 'IP packets/s', 'count', ({ traffic }) => {
+    return traffic?.packetsPerMemberPerSecond
+  }),
+  ipBytes: each('IP bytes per member per second', 'IP bytes/s', 'bytes', ({ traffic }) => {
+    return traffic?.bytesPerMemberPerSecond
+  }),
 } as const satisfies Readonly<
   Record<string, (records: readonly RunRecord[]) => RunsFigure | undefined>
 >

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { type RunningCommand, startCommand } from '../machine/command.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
+import { compileCache } from '../machine/files/user-cache.ts'
 import { namespaceAdvice, withOwnNetworks } from '../machine/namespaces.ts'
 import { type Gateway, openGateway } from './gateway.ts'
 import type { Replies, Reply, Request, WireOptions } from './messages.ts'
@@ -35,6 +36,8 @@ export class WireProcess implements Wire {
     const program = [process.execPath, ENTRY, JSON.stringify(options)]
     const { file, args } = withOwnNetworks(isRoot, program)
     const command = await startCommand(file, args, {
+      // Compiling dominates the switch's start-up time and memory.
+      environment: { NODE_COMPILE_CACHE: compileCache() },
       stdin: 'pipe',
       bound: true,
       fourth: 'pipe',

@@ -11,6 +11,10 @@ export function refuseUndecidable(
   isPlayedWith = false,
 ): void {
   const { thresholds = [], nodes, protocol, durationMs, bareRtt } = options
+  refuseUncountedTraffic(
+    thresholds.map(({ metric }) => metric),
+    planned,
+  )
   const crashS = planned.crashMs === undefined ? undefined : planned.crashMs / 1000
   const crashes = planned.endsRun ? planned.options['crashes'] : undefined
   const undecidable = findUndecidable(thresholds, {
@@ -26,6 +30,19 @@ export function refuseUndecidable(
   })
   if (undecidable === undefined) return
   throw new UserError(undecidable.problem, { suggestion: undecidable.advice, exitCode: 2 })
+}
+
+/** Only the virtual switch counts traffic. */
+function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedScenario): void {
+  const metric = metrics.find((id) => id.startsWith('traffic.'))
+  if (metric === undefined || world === 'virtual-network') return
+  throw new UserError(`${metric} is measured only in a virtual network`, {
+    suggestion:
+      world === 'simulated'
+        ? 'Use messages.perAgent or messages.bytesPerAgent.'
+        : 'Add --network virtual.',
+    exitCode: 2,
+  })
 }
 
 /** A crash that has begun is seen through, whatever the duration. */

@@ -8,7 +8,7 @@ import type { Distribution, RunRecord } from '../../records/run-record.ts'
 export type MeasuredFigures = Pick<
   RunRecord,
   | ('rtt' | 'lag' | 'witnessed' | 'probes' | 'convergenceS' | 'bareRtt')
-  | ('detection' | 'falsePositives' | 'cpu' | 'memory' | 'messages')
+  | ('detection' | 'falsePositives' | 'cpu' | 'memory' | 'messages' | 'traffic')
 >
 
 export type Metric = Quantity & {
@@ -91,6 +91,18 @@ export const METRICS: readonly Metric[] = [
     marginAbsolute: RARE_EVENT,
   },
   cost('bareRtt.p50', 'baseline RTT p50', 'seconds', bareRttP50S),
+  cost(
+    'traffic.packetsPerMember',
+    'IP packets sent per member',
+    'per-second',
+    ({ traffic }) => traffic?.packetsPerMemberPerSecond ?? null,
+  ),
+  cost(
+    'traffic.bytesPerMember',
+    'IP bytes sent per member per second',
+    'bytes',
+    ({ traffic }) => traffic?.bytesPerMemberPerSecond ?? null,
+  ),
 ]
 
 /** A run's baseline RTT: the mean of the medians measured before and after it, or whichever exists. */

@@ -9,6 +9,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-words.ts'
 import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
+import { trafficNumbers } from './traffic.ts'
 
 type Headline = {
   /** Numbers that only this scenario has. */
@@ -18,7 +19,7 @@ type Headline = {
 
 export function headlineNumbers(record: RunRecord): HeadlineNumber[] {
   const { specific, groups } = headlineOf(record)
-  return [...specific, ...groupNumbers(record, groups)]
+  return [...specific, ...groupNumbers(record, groups), ...trafficNumbers(record)]
 }
 
 /** The common metrics that the headline shows, so that the rest of the report can omit them. */

@@ -95,7 +95,9 @@ export function otherNumbers(record: RunRecord, shown: readonly MetricGroup[]): 
       label: 'Messages',
       value: messages === null ? ABSENT : `${formatNumber(messages.sentPerMemberPerSecond)} /s`,
       note:
-        messages === null ? '' : `${formatBytes(messages.bytesPerMemberPerSecond)}/s per member`,
+        messages === null
+          ? ''
+          : `${formatBytes(messages.bytesPerMemberPerSecond)}/s of payload per member`,
       alarming: false,
     },
     {

@@ -9,7 +9,7 @@ import { userInfo } from 'node:os'
 import { dirname, extname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
-import { userCache } from '../../machine/files/user-cache.ts'
+import { compileCache } from '../../machine/files/user-cache.ts'
 import { copyToFormerFolder } from '../compat/former-folders.ts'
 import { ownWordsFor } from './other-names.ts'
 
@@ -57,7 +57,7 @@ function tellWhereHomeIs(): void {
 
 /** Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it. */
 function cacheCompiledCode(): void {
-  process.getBuiltinModule('node:module').enableCompileCache?.(join(userCache(), 'compiled'))
+  process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())
 }
 
 async function answer(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {

@@ -7,3 +7,8 @@ export function userCache(environment: NodeJS.ProcessEnv = process.env): string 
   const base = asked !== undefined && isAbsolute(asked) ? asked : join(homedir(), '.cache')
   return join(base, 'swimbench')
 }
+
+/** The folder for Node's compile cache. */
+export function compileCache(): string {
+  return join(userCache(), 'compiled')
+}

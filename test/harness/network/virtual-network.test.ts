@@ -10,14 +10,13 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { type RunningCommand, runCommand, startCommand } from '../../../harness/machine/command.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
-import { takePorts } from '../../../harness/machine/ports.ts'
 import { PacketReader, type SeenPacket } from '../../../harness/network/packet-reader.ts'
-import { type StartWires, VirtualNetwork } from '../../../harness/network/virtual-network.ts'
+import { VirtualNetwork } from '../../../harness/network/virtual-network.ts'
 import type { VirtualHost, Wire } from '../../../harness/network/wire.ts'
-import { WireProcess } from '../../../harness/network/wire-process.ts'
 import { COUNT, ECHO, HELLO } from '../../support/host-programs.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { twoWires } from '../../support/two-wires.ts'
 
 const skip = await networkMissing()
 const HARNESS = fileURLToPath(new URL('../../support/network-harness.ts', import.meta.url))
@@ -44,18 +43,6 @@ async function echoes(
   { count, gapMs = 1, patienceMs = 300 }: { count: number; gapMs?: number; patienceMs?: number },
 ): Promise<readonly (readonly [number, number])[]> {
   return JSON.parse(await runIn(one, [...COUNT, other.address, count, gapMs, patienceMs]))
-}
-
-/** Two wires, as if each were on a machine of its own. */
-const twoWires: StartWires = async (options) => {
-  const ports = await takePorts('127.0.0.1', 0, 2)
-  const wires = ports.map((port) => ({ address: '127.0.0.1', port }))
-  const started = await Promise.all(
-    wires.map((listensAt) => WireProcess.start({ ...options, listensAt })),
-  )
-  const key = '000102030405060708090a0b0c0d0e0f'
-  await Promise.all(started.map((wire, own) => wire.ask({ ask: 'join', wires, own, key })))
-  return started
 }
 
 /** The process that carries a host's packets. */
