@@ -17,10 +17,20 @@ function completed(own: PacketDecoder): Decoder {
     product: 'custom',
     defaultPorts: [],
     countsPings: own.countsPings ?? false,
-    datagram: (payload, from, to) => orProblem(() => own.datagram(payload, from, to)),
-    stream: (bytes, context) => orProblem(() => own.stream?.(bytes, context)),
+    datagram: (payload, from, to) => orProblem(() => checked(own.datagram(payload, from, to))),
+    stream: (bytes, context) =>
+      orProblem(() => {
+        const decoded = own.stream?.(bytes, context)
+        return decoded === undefined || decoded === 'incomplete' ? decoded : checked(decoded)
+      }),
     supersedes: own.supersedes?.bind(own) ?? supersedes,
   }
+}
+
+/** Users' files are loaded without a type check. */
+function checked(decoded: Decoded): Decoded {
+  if (Array.isArray(decoded?.messages) && decoded.messages.every((one) => one?.kind)) return decoded
+  throw new Error('the decoder must return { messages: [{ kind, … }] }')
 }
 
 /** A packet that makes the decoder throw is counted as unreadable, with the reason. */

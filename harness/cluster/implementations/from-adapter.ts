@@ -82,6 +82,8 @@ export function speaksContract({ patterns, poll }: Adapter): boolean {
 }
 
 function localFeature(adapter: Adapter, sample: Member): string | undefined {
+  // Called for its errors, which should come before any member starts.
+  adapter.files?.(sample)
   const words = [...adapter.command(sample), ...Object.values(adapter.environment?.(sample) ?? {})]
   if (words.some((word) => word.includes(sample.dataDir))) return 'a data folder'
   return (['files', 'poll', 'join'] as const).find((feature) => adapter[feature] !== undefined)

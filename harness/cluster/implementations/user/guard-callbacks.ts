@@ -12,6 +12,8 @@ export type Limits = { readonly callMs: number; readonly prepareMs: number }
 
 const LIMITS: Limits = { callMs: 10_000, prepareMs: 600_000 }
 const PREPARE_NOTE_MS = 5000
+/** What a template literal makes of a misspelt field. */
+const UNDEFINED_VALUE = /^(?:\S*[=:])?undefined(?:$|[:/])/
 
 const text = z.string().refine((value) => !value.includes('\0'), 'contains a NUL character')
 const duration = z.number().nonnegative()
@@ -25,7 +27,14 @@ const RESULTS = {
     cwd: optionalText,
     files: z.array(text).optional(),
   }),
-  command: z.array(text).refine(([file]) => file, 'the executable is missing'),
+  command: z
+    .array(
+      text.refine(
+        (word) => !UNDEFINED_VALUE.test(word),
+        'contains "undefined"; check the names of the member fields',
+      ),
+    )
+    .refine(([file]) => file, 'the executable is missing'),
   environment: z.record(text, text),
   files: z
     .record(text, z.string())

@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { alertmanager } from '../../../../../harness/cluster/implementations/servers/alertmanager.ts'
+import { parseNodes } from '../../../../../harness/cluster/implementations/servers/valkey.ts'
+
+test('a server is found under either name, by version and by path', async () => {
+  const versions = {
+    alertmanager: '0.35.1',
+    'prometheus-alertmanager': '0.25.0',
+    '/opt/am': '0.28.0',
+  }
+  const machine = {
+    run: async (file) =>
+      versions[file] && { code: 0, text: `alertmanager, version ${versions[file]} (` },
+  }
+  const versionAt = (place: string) => alertmanager.at(place).findVersion(machine)
+  assert.equal(await alertmanager.findVersion(machine), '0.35.1')
+  assert.equal(await versionAt('v0.25'), '0.25.0')
+  assert.equal(await versionAt('/opt/am'), '0.28.0')
+  await assert.rejects(versionAt('0.2'), /0\.35\.1 and 0\.25\.0/)
+  await assert.rejects(versionAt('/opt/other'), { exitCode: 2 })
+})
+
+test('CLUSTER NODES gives states by node id', () => {
+  const [a, b, c, d, e] = [...'abcde'].map((letter) => letter.repeat(40))
+  const text = `$512\r
+${a} 10.77.0.2:9000@19000,host master,fail? - 1 1 2 disconnected 1
+${b} :9000@19000 myself,master - 0 0 1 connected 0
+${c} :0@0 master,fail,noaddr - 1 1 3 disconnected 2
+${d} 10.77.0.4:9000@19000 handshake - 0 0 0 connected
+${e} 10.77.0.5:9000@19000 master,nofailover - 0 1 4 connected 3
+\r\n+OK\r\n`
+  assert.deepEqual(parseNodes(text, '10.77.0.1:9000'), [
+    { id: b, state: 'alive', address: '10.77.0.1:9000' },
+    { id: a, state: 'suspect', address: '10.77.0.2:9000' },
+    { id: c, state: 'dead', address: undefined },
+    { id: e, state: 'alive', address: '10.77.0.5:9000' },
+  ])
+})

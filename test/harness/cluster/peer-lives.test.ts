@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PeerLives } from '../../../harness/cluster/peer-lives.ts'
+
+/** Reports are `id state [replaces]`. A dash in the result means that the address did not change. */
+function statesAfter(reports: string, currentId?: string): string {
+  const lives = new PeerLives()
+  const states = reports.split(', ').map((report, timeNs) => {
+    const [id, state, replaces] = report.split(' ')
+    const line = { event: 'member', agent: 'a:1', peer: 'b:1', timeNs, id, state, replaces }
+    return lives.take(line, currentId)?.state ?? '-'
+  })
+  return states.join(' ')
+}
+
+test("an old life's late death leaves the address alive", () => {
+  for (const currentId of [undefined, 'new']) {
+    assert.equal(
+      statesAfter('old alive, new alive, old suspect, old dead, new dead', currentId),
+      'alive alive - - dead',
+    )
+  }
+})
+
+test('so it does for an observer that heard of the new life first', () => {
+  assert.equal(statesAfter('new alive, old alive, old dead'), 'alive alive -')
+})
+
+test('an old life that is never removed does not hide the death of the current one', () => {
+  assert.equal(statesAfter('old alive, new alive, new dead', 'new'), 'alive alive dead')
+  assert.equal(statesAfter('old alive, new alive old, new dead'), 'alive alive dead')
+})
+
+test('a suspicion shows once the healthier life is gone', () => {
+  assert.equal(statesAfter('old alive, new suspect, old dead'), 'alive - suspect')
+})
