@@ -234,10 +234,7 @@ export class LaunchedProcess {
 
   /** Undefined if it leaves on a command. */
   get #leaveSignal(): NodeJS.Signals | undefined {
-    const leave =
-      this.program.adapted?.adapter.leave ??
-      this.program.signals?.leave ??
-      (this.#speaksContract ? undefined : 'none')
+    const leave = this.program.adapted?.adapter.leave ?? (this.#speaksContract ? undefined : 'none')
     return leave === 'none' ? 'SIGTERM' : leave
   }
 
@@ -252,9 +249,7 @@ export class LaunchedProcess {
         continue
       }
       const parsed = this.#read(heard)
-      const isEvent = parsed?.ok === true && this.program.translate === undefined
-      await this.#observer.line(this, text, isEvent && text === heard.text)
-      if (parsed === undefined) continue
+      await this.#observer.line(this, text, parsed.ok && text === heard.text)
       if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
       else
         this.#distrust(
@@ -268,14 +263,9 @@ export class LaunchedProcess {
     this.#observer.ended(this)
   }
 
-  /** Undefined when it says nothing to us. */
-  #read({ text, atNs: timeNs }: Heard): ParsedLine | undefined {
+  #read({ text, atNs: timeNs }: Heard): ParsedLine {
     const [agent = ''] = this.addresses
-    if (this.program.translate === undefined) {
-      return parseAgentLine(text, this.addresses.length === 1 ? { agent, timeNs } : { timeNs })
-    }
-    const event = this.program.translate(text, { agent, timeNs })
-    return event && { ok: true, event }
+    return parseAgentLine(text, this.addresses.length === 1 ? { agent, timeNs } : { timeNs })
   }
 
   /** Events from patterns and polling are captured like contract lines. */

@@ -51,7 +51,7 @@ const scenario: Scenario = {
     },
   },
   async run(stage) {
-    const [observer, victim] = stage.members
+    const [observer, victim] = stage.members()
     const isAlive = () =>
       stage.view(observer).some(({ member, status }) => member === victim && status === 'alive')
     for (const comeBack of [stage.restart, stage.replace]) {

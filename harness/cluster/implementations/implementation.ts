@@ -2,7 +2,6 @@
  * The harness's view of a membership implementation. `from-adapter.ts` derives it from an adapter; only our own agent,
  * which can host many members in a process, implements it directly.
  */
-import type { AgentEvent } from '../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { PresetName } from '../../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
@@ -68,19 +67,12 @@ export interface MemberProgram extends Traits {
   readonly localOnly?: string | undefined
   /** The adapter behind it, and the argument for that adapter's callbacks. */
   readonly adapted?: { readonly adapter: Adapter; member(options: MemberOptions): Member }
-  /** What a line of its output says; undefined when that is nothing. Left out where members speak the contract. */
-  translate?(line: string, said: Said): AgentEvent | undefined
-  /** What it listens to instead of commands on its stdin. */
-  readonly signals?: { readonly leave: NodeJS.Signals; readonly stop: NodeJS.Signals }
   /**
    * Reads what its members say to each other: from their packets a packet observer tells what they do not say to us.
    * Left out where those are words that we do not know.
    */
   readonly decoder?: () => Decoder
 }
-
-/** Who said it, and when that was heard. */
-export type Said = { readonly agent: string; readonly timeNs: number }
 
 /** Settings in which a deliberately misconfigured member differs from its cluster. */
 export type MemberOverrides = {

@@ -4,12 +4,24 @@ import { agentNodeFlags } from '../../../agent/process/node-flags.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
+import type { Traits } from './adapter.ts'
 import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
+import { swimDetection } from './swim-detection.ts'
+import { swimGuarantees } from './swim-guarantees.ts'
 
 const DAY_MS = 86_400_000
 const ALL_SETTINGS = Object.keys(PRESETS.default) as Setting[]
 
+const TRAITS: Traits = {
+  notes: [
+    'The agent records and prints every probe cycle, which counts in its CPU time and memory.',
+  ],
+  predictDetection: swimDetection,
+  guarantees: swimGuarantees,
+}
+
 export const swimbench: Implementation = {
+  ...TRAITS,
   name: 'swimbench',
   presets: Object.keys(PRESETS) as PresetName[],
   knobs: ALL_SETTINGS,
@@ -24,6 +36,7 @@ export function ownAgent(
   build?: string | (CommandLine & { readonly cwd?: string }),
 ): MemberProgram {
   return {
+    ...TRAITS,
     name: 'swimbench',
     isOurs: true,
     // An agent's identity is its address: with another name or advertise address it would be another member.

@@ -3,9 +3,8 @@ import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 import { commandLine } from './command-line.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'
-import { memberlist } from './memberlist.ts'
+import { LIBRARIES } from './libraries.ts'
 import { swimbench } from './own-agent.ts'
-import { serf } from './serf.ts'
 import { alertmanager } from './servers/alertmanager.ts'
 import { consul } from './servers/consul.ts'
 import { valkey } from './servers/valkey.ts'
@@ -13,13 +12,7 @@ import { userAdapter } from './user/find-adapter.ts'
 import { installedVersion } from './versions.ts'
 
 /** Those of others. */
-export const KNOWN: readonly KnownImplementation[] = [
-  serf,
-  memberlist,
-  consul,
-  alertmanager,
-  valkey,
-]
+export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, alertmanager, valkey]
 
 const ALL: readonly Implementation[] = [swimbench, ...KNOWN]
 /** No name has one of these. */

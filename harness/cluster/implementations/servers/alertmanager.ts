@@ -1,8 +1,12 @@
 /** Prometheus Alertmanager in high-availability mode: memberlist, with a new random name at every start. */
 import { builtIn } from '../from-adapter.ts'
-import { configure } from '../memberlist.ts'
-import { MEMBERLIST_SETTINGS } from '../memberlist-settings.ts'
+import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
+import { swimDetection } from '../swim-detection.ts'
+import { swimGuarantees } from '../swim-guarantees.ts'
 import { installedServer } from './installed-server.ts'
+
+/** --cluster.reconnect-interval, plus the TCP timeout of an attempt that fails. */
+const RECONNECT_MS = 10_000 + 10_000
 
 export const alertmanager = builtIn({
   ...installedServer({
@@ -39,6 +43,19 @@ export const alertmanager = builtIn({
   fixedSettings: MEMBERLIST_SETTINGS,
   defaults: { antiEntropyMs: 60_000 },
   configure,
+  predictDetection: swimDetection,
+  guarantees(protocol) {
+    const swim = swimGuarantees(protocol)
+    return {
+      ...swim,
+      repairMs: RECONNECT_MS + swim.repairMs,
+      notGuaranteed: {
+        'graceful-leave': 'Alertmanager treats a graceful leave like a failure.',
+        churn:
+          'Departed peers are dialled every 10 s until --cluster.reconnect-timeout, 6 h by default.',
+      },
+    }
+  },
   notes: [
     'Members log at debug level, the only one that shows membership changes. They have no alerts or silences.',
     'The log does not tell a graceful leave from a failure: both count as dead.',

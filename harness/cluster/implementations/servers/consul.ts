@@ -2,8 +2,9 @@
 import type { Member } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import { hostOf } from '../identity.ts'
-import { configure } from '../memberlist.ts'
-import { MEMBERLIST_SETTINGS } from '../memberlist-settings.ts'
+import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
+import { serfGuarantees } from '../serf/guarantees.ts'
+import { swimDetection } from '../swim-detection.ts'
 import { installedServer } from './installed-server.ts'
 
 const SETTINGS = [
@@ -45,6 +46,8 @@ export const consul = builtIn({
   settings: SETTINGS,
   fixedSettings: MEMBERLIST_SETTINGS,
   configure,
+  predictDetection: swimDetection,
+  guarantees: serfGuarantees,
   notes: [
     'Members are client agents without servers, with HTTP, DNS and update checks turned off.',
     'A failed join is retried every second instead of every 30 s.',

@@ -1,2 +1,0 @@
-/** Moved. */
-export { MEMBERLIST_SETTINGS } from './memberlist/settings.ts'

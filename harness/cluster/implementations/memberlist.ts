@@ -1,3 +1,0 @@
-/** Moved. */
-export { memberlist } from './memberlist/memberlist.ts'
-export { configure } from './memberlist/settings.ts'

@@ -1,2 +1,0 @@
-/** Moved. */
-export { serf } from './serf/serf.ts'
