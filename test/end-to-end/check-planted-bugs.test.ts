@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict'
+import { after, describe, it } from 'node:test'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { CASE_MEMBERS, CASE_NAMES, type CaseName } from '../../analysis/conformance/guarantees.ts'
+import { judgeCase } from '../../analysis/conformance/judge.ts'
+import { limitsOf } from '../../analysis/conformance/limits.ts'
+import type { Reason } from '../../analysis/conformance/result.ts'
+import { caseScenario } from '../../harness/check/case-scenario.ts'
+import { CASES } from '../../harness/check/cases/registry.ts'
+import { fromAdapter } from '../../harness/cluster/implementations/from-adapter.ts'
+import { RunPool } from '../../harness/run/pool/run-pool.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import { BUGS, GUARANTEES, planted } from '../fixtures/planted/adapter.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { shortRun } from '../support/short-run.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const ATTEMPTS_MAX = 4
+const protocol = configFrom('lan', {})
+const limits = limitsOf(GUARANTEES, protocol.probeIntervalMs)
+
+describe('the conformance cases', { skip: await networkMissing(), concurrency: true }, () => {
+  const pool = new RunPool('auto')
+  after(() => pool[Symbol.asyncDispose]())
+
+  it('each have a planted bug', () => {
+    assert.deepEqual(new Set(BUGS.map(([, name]) => name)), new Set(CASE_NAMES))
+  })
+
+  // The longest cases are last in the list, and should start first.
+  for (const name of CASE_NAMES.toReversed()) {
+    it(`${name} passes a correct member`, () => assertJudged(pool, 'none', name, null))
+  }
+
+  for (const [bug, name, reason] of BUGS) {
+    it(`${name} catches ${bug}`, () => assertJudged(pool, bug, name, reason))
+  }
+})
+
+/** The member tolerates more delay than the pool does, so a CPU shortage matters only if the result is unexpected. */
+async function assertJudged(pool: RunPool, bug: string, name: CaseName, reason: Reason | null) {
+  for (let attempt = 1; ; attempt++) {
+    const { cpuDelay, ...record } = await recordCase(pool, bug, name)
+    const judged = judgeCase(record, limits)
+    if (judged.reason !== reason && cpuDelay?.isShort && attempt < ATTEMPTS_MAX) continue
+    const expected = [reason === null ? 'passed' : 'failed', reason]
+    return assert.deepEqual(
+      [judged.result, judged.reason],
+      expected,
+      JSON.stringify({ judged, cpuDelay }),
+    )
+  }
+}
+
+async function recordCase(pool: RunPool, bug: string, name: CaseName) {
+  await using folder = await temporaryFolder()
+  using scenario = registerScenario(caseScenario(CASES[name], limits, undefined), name)
+  const program = await fromAdapter(planted(bug)).open('lan', () => {})
+  const options = shortRun(folder.path, {
+    scenario: scenario.key,
+    nodes: CASES[name].members ?? CASE_MEMBERS,
+    program: { ...program, commit: null },
+    protocol,
+  })
+  return await pool.run(options, { progress() {}, note() {} }, 1)
+}
