@@ -27,14 +27,28 @@ function unexpectedExit({ lives }: History): Finding | undefined {
   }
 }
 
-function bystanderRemoved(history: History): Finding | undefined {
+/** For a scenario that gave up waiting for a member to start. */
+export function hungAtStart({ lives, endS }: History): Finding | undefined {
+  const life = lives.find(({ readyAtS }) => readyAtS === null)
+  if (life === undefined) return undefined
+  return {
+    state: 'violated',
+    reason: 'unresponsive',
+    expected: 'a member that starts in a running cluster becomes ready',
+    observed: `${life.member} never became ready`,
+    atS: endS,
+  }
+}
+
+/** By default it ignores start-up, when members compete for the CPU. */
+export function bystanderRemoved(history: History, fromS = 0): Finding | undefined {
   const affected = history.marks.filter(({ name }) => name === MARKS.affected)
   const isBystander = (member: string, atS: number) =>
     runningAt(history, atS).includes(member) &&
     !affected.some((mark) => mark.atS <= atS && mark.members.includes(member))
   const removal = transitionsOf(history, history.endS).find(
     ({ atS, agent, member, before, after }) =>
-      atS >= 0 &&
+      atS >= fromS &&
       isListed(before) &&
       !isListed(after) &&
       isBystander(agent, atS) &&
@@ -45,7 +59,7 @@ function bystanderRemoved(history: History): Finding | undefined {
     state: 'violated',
     reason: 'false-positive',
     expected: 'members that no fault affects keep listing each other',
-    observed: `${removal.agent} reported the healthy member ${removal.member} as ${removal.after}`,
+    observed: `${removal.agent} reported ${removal.member} as ${removal.after}: a false positive, unless that member hung`,
     atS: removal.atS,
     pairs: [removal],
   }

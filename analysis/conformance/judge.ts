@@ -5,38 +5,45 @@ import { NOT_FORMED } from '../figures/record-warnings.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'
 import { type Finding, judgeExpectations, type ViolationReason } from './expectations.ts'
-import { brokenInvariant } from './invariants.ts'
+import { brokenInvariant, bystanderRemoved, hungAtStart } from './invariants.ts'
 import type { Limits } from './limits.ts'
 import type { Judgement, Reason } from './result.ts'
 import { type History, MARKS } from './verdict.ts'
 
 export type CaseRecord = Pick<
   RunRecord,
-  'id' | 'outcome' | 'durationS' | 'faults' | 'marks' | 'timeline' | 'warnings' | 'cpuDelay'
+  'outcome' | 'durationS' | 'faults' | 'marks' | 'timeline' | 'warnings' | 'cpuDelay'
 >
 
 /** These come from the steps that all cases share, which no implementation can opt out of. */
 const COMMON: readonly ViolationReason[] = ['not-formed', 'flood', 'unresponsive']
-const FATAL_WARNINGS = [NOT_FORMED, 'scenario-failed', 'network-lost', 'captures-cut-off']
+/** With these warnings, the record does not show what the members did. */
+const HARNESS_FAILURES = ['network-lost', 'captures-cut-off', 'adapter-failed']
+const NO_VIOLATION = { expected: null, exemption: null, events: [], wrongViews: [] }
+
+export const INTERRUPTED = inconclusive('interrupted', 'interrupted before the case finished')
 
 /** `declared` is the implementation's reason for not guaranteeing this case. */
 export function judgeCase(record: CaseRecord, limits: Limits, declared?: string): Judgement {
   const { timeline, marks = [], durationS, outcome } = record
   if (outcome === 'interrupted') return INTERRUPTED
-  if (timeline === undefined || marks.length === 0) return unfinished(record)
-  const history = { ...timeline, marks, endS: durationS }
-  const judgement = judgeHistory(record, history, limits, declared)
-  const shortage = cpuShortage(record)
+  const notFormed = warningOf(record, NOT_FORMED)
+  if (notFormed !== undefined) return inconclusive('not-formed', notFormed)
+  if (timeline === undefined || warningOf(record, ...HARNESS_FAILURES)) return unfinished(record)
+  const judgement = judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declared)
   // A flood causes a CPU shortage, rather than the other way round.
-  if (shortage === undefined || judgement.reason === 'flood') return judgement
-  return inconclusive('cpu-shortage', `the machine was short of CPU: ${shortage}`)
+  if (judgement.reason === 'flood') return judgement
+  const shortage = cpuShortage(record)
+  if (shortage !== undefined)
+    return inconclusive('cpu-shortage', `the machine was short of CPU: ${shortage}`)
+  const unmatched = warningOf(record, 'pattern-unmatched')
+  const missedDeath = judgement.reason === 'not-detected' || judgement.reason === 'unresponsive'
+  return unmatched !== undefined && missedDeath ? inconclusive('incomplete', unmatched) : judgement
 }
 
 export function inconclusive(reason: Reason, observed: string): Judgement {
-  return { result: 'inconclusive', reason, expected: null, observed, exemption: null, events: [] }
+  return { result: 'inconclusive', reason, observed, ...NO_VIOLATION }
 }
-
-export const INTERRUPTED = inconclusive('interrupted', 'interrupted before the case finished')
 
 /** Why a violated expectation does not fail its case, if there is a reason. */
 export function exemptionFor(
@@ -58,62 +65,84 @@ function judgeHistory(
   limits: Limits,
   declared: string | undefined,
 ): Judgement {
-  const violation = (finding: Finding, exemption?: string): Judgement => ({
-    result: exemption === undefined ? 'failed' : 'not-guaranteed',
-    reason: finding.reason,
-    expected: finding.expected,
-    observed: finding.observed,
-    exemption: exemption ?? null,
-    events: keyEvents(record.faults, history.reports, finding),
-  })
-  if (record.warnings.some(({ code }) => code === 'network-lost')) return unfinished(record)
-  const broken = brokenInvariant(history, limits)
-  if (broken !== undefined) return violation(broken)
+  const hung = warningOf(record, 'scenario-failed') === undefined ? undefined : hungAtStart(history)
+  const broken = brokenInvariant(history, limits) ?? hung
+  if (broken !== undefined) return violation(record, broken)
   if (history.isTruncated) {
     return inconclusive('incomplete', 'members reported more state changes than a record holds')
-  }
-  if (history.reports.length === 0) {
-    return inconclusive('not-formed', 'the cluster did not form: no member reported a peer')
-  }
-  const idle = record.faults.filter(({ packets }) => packets !== undefined)
-  if (idle[0] !== undefined && idle.every(({ packets }) => packets === 0)) {
-    const judgement = inconclusive(
-      'no-effect',
-      `the fault affected no packets (${faultText(idle[0])})`,
-    )
-    return declared === undefined
-      ? judgement
-      : { ...judgement, result: 'not-guaranteed', exemption: declared }
   }
   const findings = judgeExpectations(history, limits)
   const violations = findings
     .filter(({ state }) => state === 'violated')
-    .map((finding) => violation(finding, exemptionFor(finding.reason, limits, declared)))
+    .map((finding) => violation(record, finding, exemptionFor(finding.reason, limits, declared)))
   const failure = violations.find(({ result }) => result === 'failed')
-  if (failure?.reason === 'not-formed') {
-    return {
-      ...failure,
-      result: 'inconclusive',
-      observed: `the cluster did not form: ${failure.observed}`,
-    }
+  if (history.reports.length === 0 || failure?.reason === 'not-formed')
+    return neverFormed(record, history, failure)
+  if (failure?.reason === 'flood' || failure?.reason === 'unresponsive') return failure
+  const isFinished =
+    history.marks.some(({ name }) => name === MARKS.finished) &&
+    findings.every(({ state }) => state !== 'pending')
+  if (failure === undefined && !isFinished) return unfinished(record)
+  return withoutEffect(record, declared) ?? failure ?? violations[0] ?? passed(findings)
+}
+
+function violation(record: CaseRecord, finding: Finding, exemption?: string): Judgement {
+  const { reason, expected, observed, pairs = [] } = finding
+  return {
+    result: exemption === undefined ? 'failed' : 'not-guaranteed',
+    reason,
+    expected,
+    observed: (reason === 'exited' ? warningOf(record, 'agent-last-words') : undefined) ?? observed,
+    exemption: exemption ?? null,
+    events: keyEvents(record.faults, record.timeline?.reports ?? [], finding),
+    wrongViews: pairs.map(({ agent, member }) => ({ agent, member })),
   }
-  if (failure !== undefined) return failure
-  const isFinished = history.marks.some(({ name }) => name === MARKS.finished)
-  if (!isFinished || findings.some(({ state }) => state === 'pending')) return unfinished(record)
-  return violations[0] ?? passed(findings)
+}
+
+/** Members that never met may be misconfigured. Members that met and then removed each other are wrong. */
+function neverFormed(
+  record: CaseRecord,
+  history: History,
+  failure: Judgement | undefined,
+): Judgement {
+  const removal = bystanderRemoved(history, Number.NEGATIVE_INFINITY)
+  if (removal !== undefined) return violation(record, removal)
+  const observed = `the cluster did not form: ${failure?.observed ?? 'no member reported a peer'}`
+  return { ...inconclusive('not-formed', observed), wrongViews: failure?.wrongViews ?? [] }
+}
+
+/** One direction of a cut may carry nothing, so any affected packet counts. */
+function withoutEffect(
+  { faults }: CaseRecord,
+  declared: string | undefined,
+): Judgement | undefined {
+  const counted = faults.filter(({ packets }) => packets !== undefined)
+  if (counted[0] === undefined || counted.some(({ packets }) => packets !== 0)) return undefined
+  const judgement = inconclusive(
+    'no-effect',
+    `the fault affected no packets (${faultText(counted[0])})`,
+  )
+  return declared === undefined
+    ? judgement
+    : { ...judgement, result: 'not-guaranteed', exemption: declared }
 }
 
 function passed(findings: readonly Finding[]): Judgement {
   const own = findings.filter(({ reason }) => !COMMON.includes(reason))
   const lastOfEachKind = new Map(own.map(({ reason, observed }) => [reason, observed]))
-  const observed = [...lastOfEachKind.values()].join('; ')
-  return { result: 'passed', reason: null, expected: null, observed, exemption: null, events: [] }
+  return {
+    result: 'passed',
+    reason: null,
+    observed: [...lastOfEachKind.values()].join('; '),
+    ...NO_VIOLATION,
+  }
 }
 
-function unfinished({ warnings }: CaseRecord): Judgement {
-  const cause = warnings.find(({ code }) => FATAL_WARNINGS.includes(code))
-  return inconclusive(
-    cause?.code === NOT_FORMED ? 'not-formed' : 'incomplete',
-    cause?.message ?? 'the run ended before the case was decided',
-  )
+function unfinished(record: CaseRecord): Judgement {
+  const cause = warningOf(record, ...HARNESS_FAILURES) ?? warningOf(record, 'scenario-failed')
+  return inconclusive('incomplete', cause ?? 'the run ended before the case was decided')
+}
+
+function warningOf({ warnings }: CaseRecord, ...codes: readonly string[]): string | undefined {
+  return warnings.find(({ code }) => codes.includes(code))?.message
 }

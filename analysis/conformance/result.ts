@@ -2,6 +2,7 @@
 import type { ViolationReason } from './expectations.ts'
 import type { CaseName } from './guarantees.ts'
 import type { Limits } from './limits.ts'
+import type { Pair } from './verdict.ts'
 
 export const RESULTS = ['passed', 'failed', 'not-guaranteed', 'inconclusive'] as const
 export type Result = (typeof RESULTS)[number]
@@ -22,6 +23,8 @@ export type Judgement = {
   /** Why the result is `not-guaranteed`; otherwise null. */
   readonly exemption: string | null
   readonly events: readonly CaseEvent[]
+  /** The observers and peers whose views show the violation. */
+  readonly wrongViews: readonly Pair[]
 }
 
 export type CaseResult = Judgement & {

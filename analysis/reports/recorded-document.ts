@@ -1,4 +1,5 @@
 /** All that was measured before, the newest first: what each run, comparison and capture found, and where its report is. */
+import { type CheckSummary, countsText } from '../conformance/summary.ts'
 import { formatDuration, formatDurationShort, plural } from '../figures/format.ts'
 import type { Bisection } from '../records/bisection.ts'
 import type { CaptureRecord } from '../records/capture-record.ts'
@@ -23,6 +24,7 @@ export type Recorded = {
   readonly runs: readonly Filed<RunRecord>[]
   readonly captures: readonly Filed<CaptureRecord>[]
   readonly bisections?: readonly Filed<Bisection>[]
+  readonly checks?: readonly Filed<CheckSummary>[]
   readonly surveys: readonly {
     readonly id: string
     readonly startedAt: string
@@ -41,12 +43,13 @@ export type Recorded = {
 
 /** Lists stored results. `where` is the directory that was searched. */
 export function recordedDocument(recorded: Recorded, where: string): Document {
-  const { runs, captures, comparisons, surveys, bisections = [] } = recorded
+  const { runs, captures, comparisons, surveys, bisections = [], checks = [] } = recorded
   const counts = presentOf([
     runs.length === 0 ? undefined : plural(runs.length, 'run'),
     surveys.length === 0 ? undefined : plural(surveys.length, 'sweep'),
     comparisons.length === 0 ? undefined : plural(comparisons.length, 'comparison'),
     bisections.length === 0 ? undefined : plural(bisections.length, 'bisection'),
+    checks.length === 0 ? undefined : plural(checks.length, 'check'),
     captures.length === 0 ? undefined : plural(captures.length, 'capture'),
   ])
   return {
@@ -83,6 +86,9 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
           BISECTION_COLUMNS,
           newestFirst(bisections, ofRecord).map(bisectionRow),
         ),
+      ]),
+      part('answer', 'checks', 'Checks', [
+        listOf('Checks', CHECK_COLUMNS, newestFirst(checks, ofRecord).map(checkRow)),
       ]),
       part('answer', 'captures', 'Captures', [
         listOf('Captures', CAPTURE_COLUMNS, newestFirst(captures, ofRecord).map(captureRow)),
@@ -183,6 +189,18 @@ function bisectionRow({ record, page }: Filed<Bisection>): Cell[] {
   const { id, startedAt, metric, culprit, outcome } = record
   const result = culprit?.sha.slice(0, 8) ?? outcome.replace('-', ' ')
   return [{ text: id, leadsTo: page }, whenText(startedAt), metric, result]
+}
+
+const CHECK_COLUMNS: readonly Column[] = [
+  { name: 'check', ...text, rank: 0 },
+  { name: 'when', ...text, rank: 2 },
+  { name: 'implementation', ...text, rank: 1 },
+  { name: 'cases', ...text, rank: 0 },
+]
+
+function checkRow({ record, page }: Filed<CheckSummary>): Cell[] {
+  const { id, startedAt, implementation, cases } = record
+  return [{ text: id, leadsTo: page }, whenText(startedAt), implementation.name, countsText(cases)]
 }
 
 const CAPTURE_COLUMNS: readonly Column[] = [

@@ -13,27 +13,26 @@ export function caseScenario(
   limits: Limits,
   exemption: string | undefined,
 ): Scenario {
-  const isExempt = (error: unknown) =>
-    error instanceof Violation &&
-    error.expectation !== undefined &&
-    exemptionFor(EXPECTATIONS[error.expectation].reason, limits, exemption) !== undefined
+  const ignoreIfExempt = (error: unknown) => {
+    if (!(error instanceof Violation) || error.expectation === undefined) throw error
+    const { reason } = EXPECTATIONS[error.expectation]
+    if (exemptionFor(reason, limits, exemption) === undefined) throw error
+  }
   return {
     summary: testCase.summary,
     needs: ['network', 'processes', 'timeline'],
     async run(stage) {
       const trial = new Trial(stage, limits)
       // The run has already waited for the cluster to form.
-      if (trial.history().reports.length === 0) return stage.mark(MARKS.end)
+      if (trial.history().reports.length === 0) return
       try {
         await trial.expect('formed')
         // Gives the traffic baseline.
         await trial.wait(limits.settleS)
-        await testCase.run(trial).catch((error: unknown) => {
-          if (!isExempt(error)) throw error
-        })
+        await testCase.run(trial).catch(ignoreIfExempt)
         await trial.heal()
         await trial.expect('quiet')
-        await expectResponsive(trial)
+        await expectResponsive(trial).catch(ignoreIfExempt)
         stage.mark(MARKS.finished)
       } catch (error) {
         if (!(error instanceof Violation)) throw error
@@ -49,6 +48,11 @@ async function expectResponsive(trial: Trial): Promise<void> {
   const peersOf = (member: string) => views.peersOf(member, trial.stage.members)
   const candidates = trial.others(...trial.victims)
   const most = Math.max(...candidates.map((member) => peersOf(member).length))
+  if (most === 0) {
+    // The cluster has fallen apart, so no member would have to report the crash.
+    await trial.expect('converged')
+    return expectResponsive(trial)
+  }
   const victim = trial.victim(candidates.filter((member) => peersOf(member).length === most))
   await trial.stage.crash(victim)
   await trial.expect('responsive', victim, ...peersOf(victim))

@@ -1,4 +1,6 @@
 /** Runs cases side by side, judges their records, and repeats those that fail. */
+
+import { join } from 'node:path'
 import {
   CASE_MEMBERS,
   type CaseName,
@@ -9,6 +11,7 @@ import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { Judgement } from '../../analysis/conformance/result.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { UserError } from '../machine/errors.ts'
+import { resolveRun } from '../records/store/store.ts'
 import { type Jobs, RunPool } from '../run/pool/run-pool.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
@@ -51,7 +54,7 @@ const FIXED_OPTIONS = {
   report: false,
 } as const satisfies Partial<RunOptions>
 
-/** Throws if a cluster cannot be started before any has formed, since all cases would then fail in the same way. */
+/** Throws if the program or the virtual network cannot be started at all. */
 export async function runCases(plan: CheckPlan, observer: CheckObserver): Promise<CaseRuns[]> {
   await using pool = new RunPool(plan.jobs)
   let hasAnyFormed = false
@@ -64,6 +67,7 @@ export async function runCases(plan: CheckPlan, observer: CheckObserver): Promis
     )
     const nodes = CASES[name].members ?? CASE_MEMBERS
     const options = { ...FIXED_OPTIONS, ...plan.run, name: runName, scenario: scenario.key, nodes }
+    const judged = (record: RunRecord) => ({ ...judgeCase(record, plan.limits, exemption), record })
     try {
       const record = await pool.run(options, {
         progress({ phase }) {
@@ -73,11 +77,16 @@ export async function runCases(plan: CheckPlan, observer: CheckObserver): Promis
         note() {},
         repeating: () => observer.repeating(name, 'the machine was short of CPU'),
       })
-      return { ...judgeCase(record, plan.limits, exemption), record }
+      return judged(record)
     } catch (error) {
       if (plan.run.signal.aborted) return INTERRUPTED
-      if (hasAnyFormed && error instanceof UserError)
-        return inconclusive('incomplete', error.message)
+      if (!(error instanceof UserError)) throw error
+      // A cluster that broke while forming leaves a record.
+      const stored = await resolveRun(join(options.resultsDir, runName), options.resultsDir).catch(
+        () => undefined,
+      )
+      if (stored !== undefined) return judged(stored.record)
+      if (hasAnyFormed) return inconclusive('incomplete', error.message)
       throw error
     }
   }

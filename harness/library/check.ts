@@ -2,6 +2,7 @@
 import type { CheckResult } from '../../analysis/conformance/result.ts'
 import { checkFlags } from '../cli/flags/check-flags.ts'
 import { checkJob } from '../cli/jobs/check-job.ts'
+import { adapterNames } from './adapter-arguments.ts'
 import { callJob } from './call-job.ts'
 import type { OptionsOf, RunOptions } from './options.ts'
 import { positionalArguments, requireObject } from './to-arguments.ts'
@@ -13,5 +14,7 @@ export type CheckOptions = OptionsOf<typeof checkFlags> &
 export async function check(options: CheckOptions = {}): Promise<CheckResult> {
   requireObject('options', options)
   const { implementation, ...rest } = options
-  return await callJob(checkJob, checkFlags, rest, positionalArguments({ implementation }))
+  using scope = new DisposableStack()
+  const named = positionalArguments({ implementation: adapterNames(implementation, scope) })
+  return await callJob(checkJob, checkFlags, rest, named)
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
+import { type CheckSummary, checkSummary } from '../../analysis/conformance/summary.ts'
 import { type Bisection, parseBisection } from '../../analysis/records/bisection.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { parseComparison } from '../../analysis/records/comparison.ts'
@@ -11,6 +12,7 @@ import { readText } from '../machine/files/read.ts'
 import { listCaptures } from './store/capture-store.ts'
 import {
   BISECTION_FILE,
+  CHECK_FILE,
   COMPARISONS,
   RUN_FILE,
   recordedFolders,
@@ -31,6 +33,7 @@ export async function listRecorded(
   const ofSurveys = await listSurveys(resultsDir, from)
   const ofComparisons = await listComparisons(resultsDir, from)
   const ofBisections = await listBisections(resultsDir, from)
+  const ofChecks = await listChecks(resultsDir, from)
   return {
     recorded: {
       runs: ofRuns.runs.map(({ record, folder }) => {
@@ -42,8 +45,9 @@ export async function listRecorded(
       surveys: ofSurveys.surveys,
       comparisons: ofComparisons.comparisons,
       bisections: ofBisections.bisections,
+      checks: ofChecks.checks,
     },
-    broken: [ofRuns, ofCaptures, ofSurveys, ofComparisons, ofBisections].flatMap(
+    broken: [ofRuns, ofCaptures, ofSurveys, ofComparisons, ofBisections, ofChecks].flatMap(
       ({ broken }) => broken,
     ),
   }
@@ -107,6 +111,24 @@ async function listBisections(resultsDir: string, from: string) {
     else broken.push({ id: basename(folder), folder, problem: read.problem })
   }
   return { bisections, broken }
+}
+
+async function listChecks(resultsDir: string, from: string) {
+  const checks: Filed<CheckSummary>[] = []
+  const broken: BrokenRun[] = []
+  for (const folder of await foldersWith(CHECK_FILE, resultsDir)) {
+    try {
+      const record = checkSummary.parse(JSON.parse(await readText(join(folder, CHECK_FILE))))
+      checks.push({ record, page: pageAmong([join(folder, 'report.html')], from) })
+    } catch {
+      broken.push({
+        id: basename(folder),
+        folder,
+        problem: `${CHECK_FILE} is unreadable or damaged`,
+      })
+    }
+  }
+  return { checks, broken }
 }
 
 async function foldersWith(file: string, resultsDir: string): Promise<string[]> {

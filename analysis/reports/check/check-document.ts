@@ -1,10 +1,6 @@
 /** The report of `swimbench check`: a line per case, then the details of those that did not pass. */
-import {
-  type CaseResult,
-  type CheckResult,
-  overallResult,
-  RESULTS,
-} from '../../conformance/result.ts'
+import { type CaseResult, type CheckResult, overallResult } from '../../conformance/result.ts'
+import { countsText } from '../../conformance/summary.ts'
 import { formatDurationShort } from '../../figures/format.ts'
 import { asideOf, type Block, type Document, part, presentOf, tableOf } from '../document.ts'
 import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
@@ -13,9 +9,6 @@ import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
 export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
   const { implementation, cases, limits } = check
   const having = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
-  const counts = RESULTS.filter((result) => having(result).length > 0).map(
-    (result) => `${having(result).length} ${result}`,
-  )
   const rows = cases.map(({ name, result, runs, durationS }) => [
     `${LOOKS[result].mark} ${name}`,
     { text: resultText(result, runs), tone: LOOKS[result].tone },
@@ -28,7 +21,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     title: `Conformance of ${implementation.name} ${implementation.version ?? ''}`.trim(),
     verdict: {
       tone: LOOKS[overallResult(cases)].tone ?? 'attention',
-      text: `${counts.join(', ')} in ${formatDurationShort(check.durationS)}${check.interrupted ? ' (interrupted)' : ''}`,
+      text: `${countsText(cases)} in ${formatDurationShort(check.durationS)}${check.interrupted ? ' (interrupted)' : ''}`,
     },
     about: [check.id, `seed ${check.seed}`],
     blocks: presentOf([

@@ -1,8 +1,7 @@
 /** The timeline page of one case: its faults, and what members reported to their applications. */
-import { memberViewsChart } from '../../charts/member-views.ts'
+import { viewLanesChart } from '../../charts/view-lanes.ts'
 import { allEvents } from '../../conformance/events.ts'
 import type { CaseResult } from '../../conformance/result.ts'
-import { transitionsOf } from '../../conformance/views.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import {
   asideOf,
@@ -32,22 +31,17 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
     blocks: presentOf<Block>([
       { kind: 'facts', facts: [['Case', result.summary], ...caseFacts(result)] },
       repeatBlock(result),
-      part('answer', 'timeline', 'Timeline', [charts(record)]),
+      part('answer', 'timeline', 'Timeline', [
+        chartsOf([
+          timeline?.reports.length
+            ? viewLanesChart(timeline, record, result.wrongViews)
+            : undefined,
+        ]),
+      ]),
       part('answer', 'events', 'Events', [
         tableOf('Events', { columns: ['time', 'event'], rows }, { texts: [0, 1] }),
         asideOf(events.length > EVENTS_MAX ? 'Later events are in the run record.' : ''),
       ]),
     ]),
   }
-}
-
-function charts({ timeline, durationS, faults }: RunRecord): Block | undefined {
-  if (timeline === undefined || timeline.reports.length === 0) return undefined
-  const changes = transitionsOf(timeline, durationS).flatMap(({ atS, agent, member, after }) =>
-    after === 'unknown'
-      ? []
-      : { atS, agent, member, status: after, incarnation: null, why: null, by: null },
-  )
-  const members = [...new Set(timeline.lives.map(({ member }) => member))]
-  return chartsOf([memberViewsChart({ changes, members, durationS, faults })])
 }

@@ -1,0 +1,100 @@
+/** A lane for each observer and peer: the state that the observer reported over time, with the faults. */
+import type { Pair } from '../conformance/verdict.ts'
+import { lifeAt, pairsOf, type Status, transitionsOf } from '../conformance/views.ts'
+import { VIEW_STATUSES } from '../figures/views/view-counts.ts'
+import type { RunRecord } from '../records/run-record.ts'
+import type { Timeline } from '../records/timeline.ts'
+import { axisLook, round, timeAxis } from './axes.ts'
+import { titledOption } from './axis-titles.ts'
+import { type Chart, color, fn, legend } from './chart.ts'
+import { faultMarks, faultSummary } from './fault-marks.ts'
+import { shortNames } from './short-names.ts'
+
+type Span = { readonly status: Status; readonly fromS: number; readonly toS: number }
+
+const LANES_MAX = 30
+const SPANS_MAX = 200
+/** A case ends right after a violation, so the final states are drawn a little longer to be visible. */
+const OVERHANG = 1.03
+
+/** `wrong` views come first and are flagged. */
+export function viewLanesChart(
+  timeline: Timeline,
+  { faults, durationS }: Pick<RunRecord, 'faults' | 'durationS'>,
+  wrong: readonly Pair[],
+): Chart {
+  const toS = Math.max(1, durationS * OVERHANG)
+  const members = [...new Set(timeline.lives.map(({ member }) => member))]
+  const short = shortNames(members)
+  const isWrong = (pair: Pair) => wrong.some((one) => isSame(one, pair))
+  const lanes = members
+    .flatMap((member) => pairsOf(members, [member]))
+    .sort((one, other) => Number(isWrong(other)) - Number(isWrong(one)))
+    .map((pair) => ({
+      name: `${isWrong(pair) ? '✗ ' : ''}${short(pair.agent)} sees ${short(pair.member)}`,
+      isWrong: isWrong(pair),
+      spans: spansOf(timeline, pair, toS),
+    }))
+    .filter((lane) => lane.isWrong || lane.spans.length > 0)
+    .slice(0, LANES_MAX)
+  const series = VIEW_STATUSES.map((name, paint) => ({
+    name,
+    type: 'custom',
+    renderItem: fn('strip'),
+    encode: { x: [1, 2], y: 0 },
+    itemStyle: { color: color(name) },
+    silent: true,
+    data: lanes.flatMap(({ spans }, row) =>
+      spans
+        .filter(({ status }) => status === name)
+        .map((span) => [row, round(span.fromS), round(span.toS), 0, 1, paint]),
+    ),
+  }))
+  return {
+    id: 'view-lanes',
+    title: 'What each member reported',
+    summary: `✗ marks the views that violated the expectation. A lane is empty while its observer is down or does not know the peer.${faultSummary(faults)}`,
+    heightPx: 100 + lanes.length * 20,
+    option: titledOption(
+      { x: 'Time', y: 'View' },
+      {
+        legend: { ...legend(series), selectedMode: false },
+        xAxis: timeAxis(0, toS),
+        yAxis: {
+          ...axisLook(),
+          type: 'category',
+          data: lanes.map(({ name }) => name),
+          inverse: true,
+          splitLine: { show: false },
+          axisLabel: { color: color('muted'), interval: 0 },
+        },
+        tooltip: { show: false },
+        series: [...series, ...faultMarks(faults, short, { fromS: 0, toS })],
+      },
+    ),
+    table: {
+      columns: ['view', 'last state'],
+      rows: lanes.map(({ name, spans }) => [name, spans.at(-1)?.status ?? 'unknown']),
+    },
+  }
+}
+
+function spansOf(timeline: Timeline, pair: Pair, endS: number): Span[] {
+  const reports = timeline.reports.filter((report) => isSame(report, pair))
+  return transitionsOf({ ...timeline, reports }, endS)
+    .filter(({ before, after }) => before !== after)
+    .map(({ atS, after }, index, changes) => ({
+      status: after,
+      fromS: Math.max(0, atS),
+      toS: Math.min(
+        changes[index + 1]?.atS ?? endS,
+        lifeAt(timeline, pair.agent, atS)?.exit?.atS ?? endS,
+      ),
+    }))
+    .filter(({ fromS, toS }) => toS > fromS)
+    .slice(-SPANS_MAX)
+}
+
+function isSame(one: Pair, other: Pair): boolean {
+  return one.agent === other.agent && one.member === other.member
+}

@@ -1,0 +1,45 @@
+/** JUnit output has an element for each result, whatever members print. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { inconclusive } from '../../../../analysis/conformance/judge.ts'
+import { RESULTS } from '../../../../analysis/conformance/result.ts'
+import { junitXml } from '../../../../analysis/reports/check/junit.ts'
+import { LIMITS } from '../../../support/case-script.ts'
+
+const HOSTILE = '<b a="1">]]> & \u0000\u001b[31m \ud800 \uffff 🐟'
+const XML_CHARACTERS = /^[\n -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]*$/u
+
+const xml = junitXml({
+  id: 'id',
+  startedAt: '2026-01-02T03:04:05.678Z',
+  durationS: 9,
+  interrupted: false,
+  implementation: { name: HOSTILE, version: null },
+  command: HOSTILE,
+  seed: 1,
+  limits: LIMITS,
+  cases: RESULTS.map((result) => ({
+    ...inconclusive('exited', HOSTILE),
+    name: 'crash',
+    summary: '',
+    result,
+    runs: [{ result, reason: null, folder: null }],
+    durationS: 1,
+    timeline: HOSTILE,
+    repeat: HOSTILE,
+  })),
+})
+
+test('failed, not-guaranteed and inconclusive become failure, skipped and error', () => {
+  assert.equal(
+    xml.match(/(?<=<)\w+/g)?.join(' '),
+    'testsuites testsuite testcase testcase failure testcase skipped testcase error',
+  )
+  assert.match(xml, /tests="4" failures="1" errors="1" time="9.000" skipped="1"/)
+})
+
+test("members' output cannot make the XML invalid", () => {
+  assert.match(xml, XML_CHARACTERS)
+  assert.doesNotMatch(xml, /]]>|& |a="1"/)
+  assert.ok(xml.includes('🐟'))
+})

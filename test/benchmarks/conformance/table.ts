@@ -1,0 +1,34 @@
+/**
+ * Prints the table of docs/conformance.md from the output of `swimbench check --json`. Files for one version are
+ * merged: the newest conclusive result of each case counts.
+ *
+ *     node test/benchmarks/conformance/table.ts FILE...
+ */
+import { readFileSync } from 'node:fs'
+import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
+import { type CheckSummary, checkSummary } from '../../../analysis/conformance/summary.ts'
+import { LOOKS, resultText } from '../../../analysis/reports/check/case-text.ts'
+
+const checks = process.argv
+  .slice(2)
+  .map((path) => checkSummary.parse(JSON.parse(readFileSync(path, 'utf8'))))
+const columns = Map.groupBy(checks, ({ implementation: { name, version } }) =>
+  `${name} ${version ?? ''}`.trim(),
+)
+const header = ['Case', ...columns.keys()]
+const rows = CASE_NAMES.map((name) => [
+  `\`${name}\``,
+  ...[...columns.values()].map((column) => cell(column, name)),
+])
+for (const row of [header, header.map(() => '---'), ...rows]) console.log(`| ${row.join(' | ')} |`)
+
+function cell(column: readonly CheckSummary[], name: string): string {
+  const results = column
+    .toSorted((one, other) => other.startedAt.localeCompare(one.startedAt))
+    .flatMap(({ cases }) => cases.filter((one) => one.name === name))
+  const shown = results.find(({ result }) => result !== 'inconclusive') ?? results[0]
+  if (shown === undefined) return 'not run'
+  return shown.result === 'failed'
+    ? `**${resultText(shown.result, shown.runs)}**`
+    : LOOKS[shown.result].mark
+}

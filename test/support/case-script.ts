@@ -1,0 +1,104 @@
+/** Builds the record of a conformance case step by step. Members a, b and c start with correct views. */
+import type { ExpectationName } from '../../analysis/conformance/expectations.ts'
+import { type CaseRecord, judgeCase } from '../../analysis/conformance/judge.ts'
+import type { Limits } from '../../analysis/conformance/limits.ts'
+import type { Judgement } from '../../analysis/conformance/result.ts'
+import { MARKS } from '../../analysis/conformance/verdict.ts'
+import { pairsOf } from '../../analysis/conformance/views.ts'
+import type { MemberStatus } from '../../analysis/records/run-record.ts'
+import type { Life, Mark, StateReport, TrafficSample } from '../../analysis/records/timeline.ts'
+
+export const LIMITS: Limits = {
+  detectionS: 10,
+  repairS: 20,
+  toleratedOutageS: 1,
+  retentionS: 10,
+  settleS: 2,
+  trafficWindowS: 5,
+  floodPacketsPerS: 1000,
+}
+
+/** Members are single letters, so `'ab'` means a and b. The first identity of a is `a1`. */
+export class CaseScript {
+  readonly #lives: Life[] = []
+  readonly #reports: StateReport[] = []
+  readonly #traffic: TrafficSample[] = []
+  readonly #marks: Mark[] = []
+
+  constructor(acquainted = 'abc') {
+    for (const member of 'abc') this.start(-2, member, `${member}1`)
+    this.report(-1, acquainted, acquainted, 'alive')
+  }
+
+  start(atS: number, member: string, identity: string, readyAtS: number | null = atS): this {
+    this.#lives.push({
+      member,
+      name: member,
+      identity,
+      renewals: [],
+      startedAtS: atS,
+      readyAtS,
+      exit: null,
+    })
+    return this
+  }
+
+  affect(atS: number, members: string): this {
+    this.#marks.push({ name: MARKS.affected, atS, members: [...members] })
+    return this
+  }
+
+  stop(atS: number, member: string, outcome: 'killed' | 'stopped' | 'died' = 'killed'): this {
+    for (const life of this.#lives) {
+      if (life.member === member) life.exit ??= { atS, outcome, code: 1, signal: null }
+    }
+    return this.affect(atS, member)
+  }
+
+  report(
+    atS: number,
+    agents: string,
+    members: string,
+    status: MemberStatus,
+    more: Partial<StateReport> = {},
+  ): this {
+    for (const pair of pairsOf([...agents], [...members])) {
+      this.#reports.push({ ...pair, atS, status, identity: `${pair.member}1`, ...more })
+    }
+    return this
+  }
+
+  /** Each second, every member sends UDP packets of 100 bytes and one TCP packet. */
+  send(fromS: number, toS: number, packets: number, tcpBytes = 100): this {
+    const volumes = { udp: { packets, bytes: 100 * packets }, tcp: { packets: 1, bytes: tcpBytes } }
+    for (let atS = fromS; atS < toS; atS++) {
+      for (const member of 'abc')
+        this.#traffic.push({ member, fromS: atS, toS: atS + 1, ...volumes })
+    }
+    return this
+  }
+
+  expect(fromS: number, toS: number, name: ExpectationName, members = ''): this {
+    this.#marks.push(
+      { name, atS: fromS, members: [...members] },
+      { name: MARKS.end, atS: toS, members: [] },
+    )
+    return this
+  }
+
+  record(): CaseRecord {
+    const reports = this.#reports.toSorted((one, other) => one.atS - other.atS)
+    return {
+      outcome: 'complete',
+      durationS: 100,
+      faults: [],
+      warnings: [],
+      marks: [...this.#marks, { name: MARKS.finished, atS: 100, members: [] }],
+      timeline: { lives: this.#lives, reports, traffic: this.#traffic, isTruncated: false },
+    }
+  }
+
+  judge(changes: Partial<CaseRecord> = {}, exemption?: string): Judgement {
+    return judgeCase({ ...this.record(), ...changes }, LIMITS, exemption)
+  }
+}
