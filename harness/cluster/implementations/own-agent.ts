@@ -1,7 +1,9 @@
 /** Our own agent, of this build or another one. */
 import { agentEntry } from '../../../agent/entry.ts'
 import { agentNodeFlags } from '../../../agent/process/node-flags.ts'
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
+import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
 import type { Traits } from './adapter.ts'
@@ -17,7 +19,16 @@ const TRAITS: Traits = {
     'The agent records and prints every probe cycle, which counts in its CPU time and memory.',
   ],
   predictDetection: swimDetection,
-  guarantees: swimGuarantees,
+  guarantees: ownGuarantees,
+}
+
+export function ownGuarantees(protocol: ProtocolConfig): Guarantees {
+  return {
+    ...swimGuarantees(protocol),
+    notGuaranteed: {
+      'udp-blocked': 'As in the SWIM paper, probes use UDP only. There is no TCP fallback.',
+    },
+  }
 }
 
 export const swimbench: Implementation = {

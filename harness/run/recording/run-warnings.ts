@@ -3,6 +3,7 @@ import { formatCount, plural } from '../../../analysis/figures/format.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
+import { adapterWarnings } from '../adapter-warnings.ts'
 import { type MeasuredProcess, mishapsOf } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
@@ -17,6 +18,7 @@ export async function runWarnings(
 ): Promise<Warning[]> {
   const processes = [...new Set(measurement.lives.map((life) => life.process))]
   const warnings = [...lastWords(processes), ...processes.flatMap(unreadableEvents)]
+  warnings.push(...adapterWarnings(record, processes))
   if (unaccounted > 0) {
     warnings.push({
       code: 'cycles-unaccounted',

@@ -10,6 +10,7 @@ import { faultText } from '../../../analysis/figures/fault-text.ts'
 import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
+import type { Traits } from '../../cluster/implementations/adapter.ts'
 import { UserError } from '../../machine/errors.ts'
 import { conditionsProblems } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
@@ -31,6 +32,7 @@ export type StageParts = {
   readonly faults: FaultLog
   readonly timeline: TimelineLog
   readonly protocol: ProtocolConfig
+  readonly program?: Traits | undefined
   /** Uniform in [0, 1), from the run's seed. */
   readonly random: () => number
   /** When the measured part is meant to end, by the cluster's clock; infinite where the scenario decides. */
@@ -134,7 +136,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
   /** Waits for what members should come to think, and warns when they do not. */
   const expect = (isSo: () => boolean, missing: string, advice: string) =>
     act(async () => {
-      const patienceMs = longestDetectionMs(protocol, cluster.addresses.length)
+      const patienceMs = longestDetectionMs(parts, cluster.addresses.length)
       if (await cluster.until(isSo, patienceMs, signal)) return true
       const message = `${missing} after ${Math.round(patienceMs / 1000)} s`
       if (!signal.aborted) parts.warn({ code: 'not-agreed', message, advice })
@@ -222,11 +224,12 @@ export function stageOn(parts: StageParts, act: Act): Stage {
 }
 
 /**
- * Beyond the longest that a detection should take: the last round of everybody's probe order, a suspicion that
- * nobody confirms, at the worst local health, and time for the news to go round.
+ * An upper bound for SWIM (two probe rounds, the worst local health, an unconfirmed suspicion and dissemination), or
+ * twice the implementation's own prediction for a member that has just started, whichever is longer.
  */
-function longestDetectionMs(protocol: ProtocolConfig, members: number): number {
+function longestDetectionMs({ protocol, program }: StageParts, members: number): number {
   const suspicionMs = suspicionTimeoutMs(protocol, members, 0)
   const probingMs = protocol.probeIntervalMs * (2 * members + protocol.localHealthMax + 10)
-  return probingMs + suspicionMs + SLACK_MS
+  const predictedMs = program?.predictDetection?.(protocol, members, 0).maxMs ?? 0
+  return Math.max(probingMs + suspicionMs, 2 * predictedMs) + SLACK_MS
 }
