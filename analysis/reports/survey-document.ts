@@ -131,7 +131,11 @@ function figureTable({ figures }: MeasuredPoint): Table | undefined {
 
 /** A row for each point, a column for each figure that any of them has. */
 function pointTable(points: readonly MeasuredPoint[]): Table {
-  const shown = FIGURE_NAMES.filter((name) => points.some(({ figures }) => figures[name]))
+  // IP traffic is counted in the same way for every implementation, unlike decoded messages.
+  const hidden = points.every(({ figures }) => figures.ipBytes) ? ['messages', 'bytes'] : []
+  const shown = FIGURE_NAMES.filter(
+    (name) => !hidden.includes(name) && points.some(({ figures }) => figures[name]),
+  )
   const rankOf = (name: RunsFigureName) => {
     const place = BY_WEIGHT.indexOf(name)
     return place === -1 ? BY_WEIGHT.length + 1 : place

@@ -32,6 +32,7 @@ import { subjectOf, verdictOf } from './run-verdict.ts'
 import { segmentWords } from './segment-words.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
+import { trafficTable } from './traffic.ts'
 import { answerTimeText, newsAgePart } from './witnessed.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
@@ -87,6 +88,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     part('detail', 'load', 'Message load and resource use', [
       chartsOf(named('message-load', 'resources')),
       { kind: 'facts', facts: loadFacts(record) },
+      trafficTable(record),
     ]),
     syscalls && part('detail', 'syscalls', 'System calls', syscallBlocks(syscalls)),
     part('detail', 'agents', agents.label, [agents]),

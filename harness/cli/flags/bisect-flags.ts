@@ -5,6 +5,7 @@ import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { BisectObserver, BisectRequest } from '../../compare/bisect/bisect-request.ts'
+import { ableToMeasure } from '../../compare/blocks/block-run-options.ts'
 import { refuseParallel } from '../../compare/blocks/refuse-parallel.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { settingsFrom } from './cluster-flags.ts'
@@ -48,7 +49,7 @@ export async function bisectRequestFrom(
   const [usual] = usualMetrics(crashMs !== undefined)
   const metric = METRICS.find(({ id }) => id === (flags.metric ?? usual))
   if (metric === undefined) throw new Errors.CLIError(`unknown metric ${flags.metric}`)
-  const runOptions = await blockRunOptionsFrom(flags)
+  const runOptions = ableToMeasure(await blockRunOptionsFrom(flags), [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
   return {
     good,

@@ -22,6 +22,16 @@ export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean
   return jobs !== 1
 }
 
+/** Only the virtual switch counts traffic. */
+export function ableToMeasure(
+  options: BlockRunOptions,
+  metrics: readonly string[] = [],
+): BlockRunOptions {
+  return metrics.some((id) => id.startsWith('traffic.'))
+    ? { ...options, network: 'virtual' }
+    : options
+}
+
 export type StoredOptions = Readonly<Record<string, unknown>>
 
 /** All but the folders, which may have moved, and credentials in commands. */

@@ -4,6 +4,7 @@
  */
 
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import { ableToMeasure } from '../blocks/block-run-options.ts'
 import { refuseParallel } from '../blocks/refuse-parallel.ts'
 import { findSides } from './find-sides.ts'
 import { type JudgeOptions, judgeSides } from './judge-sides.ts'
@@ -29,8 +30,9 @@ export async function compare(
     isNormalized: normalizeBy !== 'none',
     hasLivePage: request.observer.spectator !== undefined,
   })
+  const runOptions = ableToMeasure(request.runOptions, primary)
   const criteria = { margin, primary, normalizeBy }
-  const { sides, folder, isInterrupted } = await findSides({ ...request, criteria })
+  const { sides, folder, isInterrupted } = await findSides({ ...request, runOptions, criteria })
   const findings = await judgeSides(sides, folder, judging)
   const noise =
     sides.isSelf && !isInterrupted

@@ -53,7 +53,7 @@ export async function buildPoints<Point extends PointOptions>(
   return built
 }
 
-/** Returns the error if an implementation is unavailable. Usage errors, interruptions and broken commits are thrown. */
+/** Returns the error if an implementation is unavailable. Interruptions and broken commits are thrown. */
 async function buildPoint(
   { side, runOptions, settingsFor }: PointOptions,
   signal: AbortSignal,
@@ -64,7 +64,7 @@ async function buildPoint(
     const building = { signal, observer, project: runOptions.project }
     return await buildSide(process.cwd(), revision, building, settingsFor)
   } catch (error) {
-    const hasFailed = error instanceof UserError && error.exitCode === 1 && !signal.aborted
+    const hasFailed = error instanceof UserError && !signal.aborted
     if (hasFailed && implementationNamed(side) !== undefined) return error
     throw error
   }
