@@ -36,7 +36,7 @@ function validXml(svg: string): string {
   return svg.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd')
 }
 
-const TITLE_PX = 34
+export const TITLE_PX = 34
 const MARGIN_PX = 12
 
 /** A picture stands alone: it has its title, a background and margins, and no tooltip. */

@@ -1,0 +1,145 @@
+/** Reduces one run of a field comparison to its values, using only what members reported to their application. */
+import { sum } from 'simple-statistics'
+import type { Values } from '../../records/field.ts'
+import type { MemberStatus, RunRecord } from '../../records/run-record.ts'
+import type { Mark, Timeline } from '../../records/timeline.ts'
+
+/** A phase lasts from the mark with its name until the next mark. */
+export type Phase = 'crash' | 'recovery' | 'join' | 'traffic' | 'slow' | 'loss'
+
+type Window = { readonly from: Mark; readonly to: Mark }
+type Pair = readonly [observer: string, peer: string]
+/** An observer added a peer to its member list, or removed it. */
+type Change = { readonly atS: number; readonly isListed: boolean }
+
+/** A suspect is still a member: most implementations do not tell their application about suspicions. */
+export function isListed(status: MemberStatus): boolean {
+  return status === 'alive' || status === 'suspect'
+}
+
+export function orderedPairs(members: readonly string[]): Pair[] {
+  return members.flatMap((observer) =>
+    members.filter((peer) => peer !== observer).map((peer): Pair => [observer, peer]),
+  )
+}
+
+export function costValues({ cpu, memory }: RunRecord): Values {
+  return {
+    ...(cpu.perAgent !== null && { cpuCores: [rounded(cpu.perAgent)] }),
+    ...(memory.rssBytesPerAgent !== null && { rssBytes: [rounded(memory.rssBytesPerAgent)] }),
+  }
+}
+
+export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values {
+  const values: Values = {}
+  const add = (key: Exclude<keyof Values, `${string}Deaths`>, value: number | null) => {
+    values[key] = [...(values[key] ?? []), value === null ? null : rounded(value)]
+  }
+  for (const [index, from] of marks.entries()) {
+    const to = marks[index + 1]
+    if (to === undefined) break
+    const window = { from, to }
+    const lives = timeline.lives.filter(
+      ({ startedAtS, exit }) => startedAtS <= from.atS && (exit === null || exit.atS > from.atS),
+    )
+    const members = lives.map(({ member }) => member)
+    const others = members.filter((member) => !from.members.includes(member))
+    const subject = lives.find(({ member }) => from.members.includes(member))
+    const lengthS = to.atS - from.atS
+    const changes = (pairs: readonly Pair[]) =>
+      pairs.map((pair) => changesOf(timeline, pair, window))
+    const falseDeaths = () => ({
+      events: changes(orderedPairs(members).filter(([, peer]) => others.includes(peer)))
+        .flat()
+        .filter((change) => !change.isListed && change.atS > from.atS).length,
+      hours: rounded((others.length * lengthS) / 3600),
+    })
+    if (from.name === 'crash' && subject?.exit) {
+      const pairs = others.map((observer): Pair => [observer, subject.member])
+      add('detectionS', timeUntilAll(changes(pairs), false, subject.exit.atS))
+    } else if (from.name === 'join' && subject !== undefined) {
+      const pairs = orderedPairs(members).filter((pair) => pair.includes(subject.member))
+      add('joinS', timeUntilAll(changes(pairs), true, subject.readyAtS ?? from.atS))
+    } else if (from.name === 'recovery') {
+      add('recoveryS', timeUntilAll(changes(orderedPairs(members)), true, from.atS))
+    } else if (from.name === 'slow') {
+      values.slowDeaths = falseDeaths()
+    } else if (from.name === 'loss') {
+      values.lossDeaths = falseDeaths()
+      const deadS = changes(orderedPairs(members)).map((own) => unlistedS(own, window))
+      add('lossDeadShare', sum(deadS) / deadS.length / lengthS)
+    } else if (from.name === 'traffic' && timeline.traffic !== null) {
+      add('bytesPerS', sent(timeline, 'bytes', window) / members.length / lengthS)
+      add('packetsPerS', sent(timeline, 'packets', window) / members.length / lengthS)
+    }
+  }
+  return values
+}
+
+/** Covers the observer's current life until the window ends. An address is listed while any of its identities is. */
+function changesOf(
+  { lives, reports }: Timeline,
+  [observer, peer]: Pair,
+  { from, to }: Window,
+): Change[] {
+  const life = lives.findLast(
+    ({ member, startedAtS }) => member === observer && startedAtS <= from.atS,
+  )
+  const sinceS = life?.startedAtS ?? from.atS
+  const identities = new Set<string | null>()
+  const changes: Change[] = [{ atS: sinceS, isListed: false }]
+  for (const { agent, member, atS, identity, status, replaces } of reports) {
+    if (agent !== observer || member !== peer || atS < sinceS || atS > to.atS) continue
+    if (identity === null) identities.clear()
+    for (const outdated of [null, identity, replaces ?? null]) identities.delete(outdated)
+    if (isListed(status)) identities.add(identity)
+    // One identity replacing another in the same instant is not a death.
+    if (changes.length > 1 && changes.at(-1)?.atS === atS) changes.pop()
+    const change = { atS, isListed: identities.size > 0 }
+    if (change.isListed !== changes.at(-1)?.isListed) changes.push(change)
+  }
+  return changes
+}
+
+/** The time from `fromS` until all pairs are first in the wanted state at once; null if they never are. */
+function timeUntilAll(
+  pairs: readonly (readonly Change[])[],
+  wanted: boolean,
+  fromS: number,
+): number | null {
+  const moments = pairs
+    .flat()
+    .map(({ atS }) => Math.max(atS, fromS))
+    .sort((a, b) => a - b)
+  const reachedS = moments.find((nowS) =>
+    pairs.every((changes) => changes.findLast(({ atS }) => atS <= nowS)?.isListed === wanted),
+  )
+  return reachedS === undefined ? null : reachedS - fromS
+}
+
+function unlistedS(changes: readonly Change[], window: Window): number {
+  return sum(
+    changes.map((change, index) =>
+      change.isListed ? 0 : overlapS(change.atS, changes[index + 1]?.atS ?? window.to.atS, window),
+    ),
+  )
+}
+
+/** A sample that straddles an end of the window counts in proportion. */
+function sent({ traffic }: Timeline, unit: 'bytes' | 'packets', window: Window): number {
+  const samples = (traffic ?? []).filter(({ fromS, toS }) => toS > fromS)
+  return sum(
+    samples.map(
+      ({ udp, tcp, fromS, toS }) =>
+        ((udp[unit] + tcp[unit]) * overlapS(fromS, toS, window)) / (toS - fromS),
+    ),
+  )
+}
+
+function overlapS(fromS: number, toS: number, { from, to }: Window): number {
+  return Math.max(0, Math.min(toS, to.atS) - Math.max(fromS, from.atS))
+}
+
+function rounded(value: number): number {
+  return Number(value.toPrecision(4))
+}

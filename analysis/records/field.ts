@@ -1,0 +1,119 @@
+/** `field.json`: the design of a field comparison and the values of each run. Reports need nothing else. */
+import { z } from 'zod'
+import { environment } from './environment.ts'
+import { parseStored, type Stored } from './parse-stored.ts'
+
+export const FIELD_VERSION = 1
+
+const amount = z.number().nonnegative()
+const count = amount.int()
+
+const design = z.object({
+  nodes: count,
+  /** The full detection time that tuning aims at. */
+  targetS: amount,
+  /** The longest wait for a detection, a recovery or a join. */
+  timeoutS: amount,
+  /** The quiet time before a phase. */
+  settleS: amount,
+  crashes: count,
+  /** A partition lasts between this and twice this. */
+  partitionS: amount,
+  /** The length of the traffic, slow-member and loss phases. */
+  phaseS: amount,
+  slowMembers: count,
+  lateS: amount,
+  loss: amount,
+  cpuWindowS: amount,
+  joins: count,
+})
+
+const configuration = z.object({
+  settings: z.record(z.string(), z.union([z.number(), z.boolean()])),
+  predictedS: z.tuple([amount, amount]).nullable(),
+})
+
+const entry = z.object({
+  /** Unique within the comparison. */
+  name: z.string(),
+  version: z.string().nullable(),
+  /** A hash of the command or adapter file, where the name and version do not identify the program. */
+  fingerprint: z.string().nullable(),
+  isOurs: z.boolean(),
+  warmupS: amount,
+  notes: z.array(z.string()),
+  /** Reasons, by conformance case. */
+  notGuaranteed: z.record(z.string(), z.string()),
+  defaults: configuration,
+  /** `on-target`: the defaults already meet the target. `untunable`: no setting is known to reach it. */
+  tuned: z.union([configuration, z.enum(['on-target', 'untunable'])]),
+})
+
+/** Null stands for a wait that timed out. */
+const samples = z.array(amount.nullable())
+const rate = z.object({ events: count.max(1_000_000), hours: amount })
+
+const values = z
+  .object({
+    detectionS: samples,
+    recoveryS: samples,
+    joinS: samples,
+    bytesPerS: samples,
+    packetsPerS: samples,
+    cpuCores: samples,
+    rssBytes: samples,
+    lossDeadShare: samples,
+    lossDeaths: rate,
+    slowDeaths: rate,
+  })
+  .partial()
+
+const run = z.object({
+  name: z.string(),
+  variant: z.enum(['defaults', 'tuned']),
+  kind: z.enum(['cost', 'failures', 'accuracy']),
+  /** Counts from 1, and is also the seed. */
+  round: count,
+  values,
+  /** Why some or all values are missing. */
+  problem: z.string().optional(),
+})
+
+const field = z.object({
+  schemaVersion: z.literal(FIELD_VERSION),
+  startedAt: z.iso.datetime(),
+  machine: environment.pick({
+    cpuModel: true,
+    cores: true,
+    kernel: true,
+    node: true,
+    swimbench: true,
+  }),
+  design,
+  plannedRuns: count,
+  entries: z.array(entry),
+  unavailable: z.array(z.object({ name: z.string(), reason: z.string() })),
+  runs: z.array(run),
+})
+
+export type Field = z.infer<typeof field>
+export type Design = z.infer<typeof design>
+export type Entry = z.infer<typeof entry>
+export type Configuration = z.infer<typeof configuration>
+export type FieldRun = z.infer<typeof run>
+export type Values = z.infer<typeof values>
+export type Variant = FieldRun['variant']
+export type RunKind = FieldRun['kind']
+
+export function parseField(text: string): Stored<Field> {
+  return parseStored(text, field, FIELD_VERSION)
+}
+
+/** JSON with one line per implementation and run. */
+export function fieldJson(data: Field): string {
+  const lines = Object.entries(data).map(([key, value]) => {
+    if (!Array.isArray(value) || value.length === 0) return `"${key}": ${JSON.stringify(value)}`
+    return `"${key}": [\n${value.map((item) => JSON.stringify(item)).join(',\n')}\n]`
+  })
+  return `{\n${lines.join(',\n')}\n}\n`
+}

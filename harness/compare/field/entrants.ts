@@ -1,0 +1,124 @@
+/** Builds the implementations of a field comparison, and works out their default and tuned settings. */
+import { createHash } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
+import { configFrom } from '../../../agent/protocol/presets.ts'
+import type { Design, Entry, Field, Variant } from '../../../analysis/records/field.ts'
+import type { Implementation, MemberProgram } from '../../cluster/implementations/implementation.ts'
+import { findImplementation } from '../../cluster/implementations/registry.ts'
+import { readCommit } from '../../machine/commit.ts'
+import { maskCommand } from '../../machine/credentials.ts'
+import { UserError } from '../../machine/errors.ts'
+import { isRegular } from '../../machine/files/read.ts'
+import type { RunOptions } from '../../run/run-options.ts'
+import { publishable } from './field-store.ts'
+import { type Changes, tune } from './tune.ts'
+
+export type Setup = Pick<RunOptions, 'preset' | 'protocol' | 'program'>
+export type Entrant = { readonly entry: Entry; readonly setups: ReadonlyMap<Variant, Setup> }
+
+type Note = (text: string) => void
+
+/** An unknown name is an error. An implementation that cannot be built or found is only reported. */
+export async function openEntrants(
+  sides: readonly string[],
+  design: Design,
+  note: Note,
+  signal: AbortSignal,
+): Promise<Pick<Field, 'unavailable'> & { readonly entrants: Entrant[] }> {
+  const found = [...new Set(sides)].map((side) => ({
+    side,
+    implementation: findImplementation(side),
+  }))
+  const entrants: Entrant[] = []
+  const unavailable: Field['unavailable'] = []
+  for (const { side, implementation } of found) {
+    if (signal.aborted) break
+    const namesakes = found.filter((one) => one.implementation.name === implementation.name)
+    const suffix =
+      namesakes.length > 1 ? ` #${namesakes.findIndex((one) => one.side === side) + 1}` : ''
+    const name = `${publishable(implementation.name)}${suffix}`
+    try {
+      entrants.push(await openEntrant({ side, name, implementation }, design, note))
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error
+      note(`Skipping ${name}: ${error.message}. ${error.suggestion ?? ''}`)
+      unavailable.push({ name, reason: publishable(error.message) })
+    }
+  }
+  return { entrants, unavailable }
+}
+
+type Named = {
+  readonly side: string
+  readonly name: string
+  readonly implementation: Implementation
+}
+
+async function openEntrant(
+  { side, name, implementation }: Named,
+  design: Design,
+  note: Note,
+): Promise<Entrant> {
+  const { presets, knobs, configure = configFrom } = implementation
+  const preset = presets[0] ?? 'lan'
+  const program = await implementation.open(preset, note, [])
+  const warmupS = Math.max(design.settleS, (program.warmupMs ?? 0) / 1000)
+  const predictS = (changes: Changes): [number, number] | null => {
+    const range = program.predictDetection?.(
+      configure(preset, changes),
+      design.nodes,
+      1000 * warmupS,
+    )
+    return range === undefined
+      ? null
+      : [Math.round(range.minMs) / 1000, Math.round(range.maxMs) / 1000]
+  }
+  const setups = new Map<Variant, Setup>()
+  const setUp = async (variant: Variant, changes: Changes) => {
+    const protocol = configure(preset, changes)
+    const changed = knobs.filter((knob) => knob in changes)
+    // Decoding packets costs CPU, and only some implementations could be judged by it.
+    const { decoder: _, ...opened } =
+      changed.length === 0 ? program : await implementation.open(preset, note, changed)
+    setups.set(variant, {
+      preset: presets[0] ?? null,
+      protocol,
+      program: { ...opened, commit: null },
+    })
+    const settings = Object.fromEntries(
+      [...program.settings, ...knobs].map((key) => [key, protocol[key]]),
+    )
+    return { settings, predictedS: predictS(changes) }
+  }
+  const tuning = tune(knobs, predictS, design.targetS)
+  const entry: Entry = {
+    name,
+    version: await versionOf(program),
+    fingerprint: await fingerprintOf(side),
+    isOurs: program.isOurs,
+    warmupS,
+    notes: [...(program.notes ?? [])],
+    notGuaranteed: { ...program.guarantees?.(configure(preset, {})).notGuaranteed },
+    defaults: await setUp('defaults', {}),
+    tuned: typeof tuning === 'string' ? tuning : await setUp('tuned', tuning),
+  }
+  return { entry, setups }
+}
+
+async function versionOf({ isOurs, checkout, version }: MemberProgram): Promise<string | null> {
+  const commit = isOurs || checkout !== undefined ? await readCommit(checkout) : null
+  if (commit !== null) return `${commit.sha.slice(0, 7)}${commit.dirty ? '-dirty' : ''}`
+  return version === undefined ? null : publishable(version)
+}
+
+/** Hashes a command or an adapter's path, together with the files it names. */
+async function fingerprintOf(side: string): Promise<string | null> {
+  if (/^\w+(@[\w.-]+)?$/.test(side)) return null
+  const hash = createHash('sha256').update(maskCommand(side))
+  const files = [side, ...side.split(/[\s@]+/)].filter(
+    (word) => existsSync(word) && isRegular(word),
+  )
+  for (const file of new Set(files)) hash.update(await readFile(file))
+  return hash.digest('hex').slice(0, 12)
+}

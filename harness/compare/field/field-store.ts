@@ -1,0 +1,62 @@
+/** Reads and saves `field.json`, and decides whether a measurement may continue it. */
+import { type Field, fieldJson, parseField } from '../../../analysis/records/field.ts'
+import { maskCommand } from '../../machine/credentials.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { readText } from '../../machine/files/read.ts'
+import { writeWhole } from '../../machine/files/write.ts'
+import { differencesBetween } from '../blocks/block-run-options.ts'
+
+export const FIELD_FILE = 'field.json'
+
+export async function readField(path: string): Promise<Field> {
+  const stored = await readText(path).then(parseField, (error) => ({
+    ok: false as const,
+    problem: messageOf(error),
+  }))
+  if (stored.ok) return stored.value
+  throw new UserError(`cannot read ${path}: ${stored.problem}`, {
+    suggestion: `Expected a ${FIELD_FILE} written by swimbench field.`,
+    exitCode: 2,
+  })
+}
+
+export function saveField(folder: string, field: Field): Promise<void> {
+  return writeWhole(folder, FIELD_FILE, fieldJson(field))
+}
+
+/** Adds the stored runs to a new plan. Implementations may be added or left out, but none may have changed. */
+export function resumeField(stored: Field, fresh: Field): Field {
+  const differences = [
+    ...differencesBetween(stored.machine, fresh.machine),
+    ...differencesBetween(stored.design, fresh.design),
+    ...fresh.entries.flatMap((entry) => {
+      const before = stored.entries.find(({ name }) => name === entry.name) ?? entry
+      return differencesBetween(before, entry).map((text) => `${entry.name} ${text}`)
+    }),
+  ]
+  if (differences.length > 0) {
+    throw new UserError(
+      `the stored comparison was measured differently (${differences.join('; ')})`,
+      {
+        suggestion: 'Restore those versions and settings, or start a new comparison with --name.',
+        exitCode: 2,
+      },
+    )
+  }
+  const entries = lastByName([...stored.entries, ...fresh.entries])
+  const unavailable = lastByName([...stored.unavailable, ...fresh.unavailable]).filter(
+    ({ name }) => !entries.some((entry) => entry.name === name),
+  )
+  return { ...stored, entries, unavailable }
+}
+
+function lastByName<T extends { readonly name: string }>(items: readonly T[]): T[] {
+  return [...new Map(items.map((item) => [item.name, item])).values()]
+}
+
+/** The first line of a message, without credentials, URLs or the folders of absolute paths. */
+export function publishable(text: string): string {
+  return maskCommand(text.split('\n', 1).join(''))
+    .replace(/\bhttps?:\/\/\S+/g, '(URL)')
+    .replace(/(?<![\w.])\/(?:[^\s/]+\/)+/g, '')
+}
