@@ -40,7 +40,7 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
     if (to === undefined) break
     const window = { from, to }
     const lives = timeline.lives.filter(
-      ({ startedAtS, exit }) => startedAtS <= from.atS && (exit === null || exit.atS > from.atS),
+      ({ startedAtS, exit }) => startedAtS <= from.atS && (exit === null || exit.atS >= from.atS),
     )
     const members = lives.map(({ member }) => member)
     const others = members.filter((member) => !from.members.includes(member))

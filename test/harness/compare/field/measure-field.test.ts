@@ -1,0 +1,120 @@
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import { type Outcome, outcomeOf } from '../../../../harness/compare/field/field-run.ts'
+import { type FieldOptions, measureField } from '../../../../harness/compare/field/measure-field.ts'
+import {
+  DESIGN,
+  fieldScenario,
+  initialCluster,
+} from '../../../../harness/compare/field/scenarios.ts'
+import { recordRun } from '../../../../harness/run/run.ts'
+import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
+import { shortRun } from '../../../support/short-run.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+const DONE: Outcome = { values: { detectionS: [1] } }
+
+/** Measures a command without starting it, and lists the runs that were asked for. */
+async function schedule(
+  folder: string,
+  changes: Partial<FieldOptions>,
+  outcome: (run: string) => Outcome = () => DONE,
+) {
+  const asked: string[] = []
+  const options: FieldOptions = {
+    sides: ['sh {address} {seeds}'],
+    design: DESIGN,
+    rounds: 2,
+    jobs: 4,
+    timeLimitMs: undefined,
+    resultsDir: folder,
+    tracesDir: folder,
+    signal: new AbortController().signal,
+    note() {},
+    ...changes,
+  }
+  const field = await measureField(options, async ({ key }, pool) => {
+    assert.equal(pool.clustersMax, key.kind === 'cost' ? 1 : 4)
+    asked.push(`${key.kind} ${key.round}`)
+    return outcome(`${key.kind} ${key.round}`)
+  })
+  return { asked, field }
+}
+
+test('a failed run is retried once and reported; resuming repeats it and adds rounds', async () => {
+  await using folder = await temporaryFolder()
+  const first = await schedule(folder.path, {}, (run) =>
+    run === 'accuracy 1' ? { values: {}, problem: 'broken' } : DONE,
+  )
+  assert.deepEqual(first.asked, [
+    'cost 1',
+    'failures 1',
+    'accuracy 1',
+    'failures 2',
+    'accuracy 2',
+    'accuracy 1',
+    'cost 2',
+  ])
+  assert.deepEqual(
+    first.field.runs.flatMap(({ problem }) => problem ?? []),
+    ['broken'],
+  )
+  const { asked, field } = await schedule(folder.path, { rounds: 3 })
+  assert.deepEqual(asked, ['cost 3', 'accuracy 1', 'failures 3', 'accuracy 3'])
+  assert.deepEqual([field.runs.length, field.plannedRuns], [9, 9])
+})
+
+test('an unavailable implementation is reported, and an interrupted run is not stored', async () => {
+  await using folder = await temporaryFolder()
+  const stop = new AbortController()
+  const sides = [`consul@${join(folder.path, 'missing')}`, 'sh {address} {seeds}']
+  const { field } = await schedule(folder.path, { sides, signal: stop.signal }, (run) => {
+    if (run === 'failures 1') stop.abort()
+    return DONE
+  })
+  assert.deepEqual(
+    field.unavailable.map(({ name }) => name),
+    ['consul'],
+  )
+  assert.deepEqual(
+    field.runs.map(({ kind }) => kind),
+    ['cost'],
+  )
+  assert.ok(!JSON.stringify(field).includes(folder.path))
+})
+
+async function simulate(kind: 'failures' | 'accuracy') {
+  await using folder = await temporaryFolder()
+  using scenario = registerScenario(fieldScenario(kind, DESIGN, 5))
+  const options = {
+    ...initialCluster(kind, DESIGN, 5),
+    scenario: scenario.key,
+    protocol: PRESETS.default,
+    isSimulated: true,
+    spans: false,
+    report: false,
+  }
+  return await recordRun(shortRun(folder.path, options), { progress() {}, note() {} })
+}
+
+test('simulated detection times equal those of the run record, unless CPU was short', async () => {
+  const record = await simulate('failures')
+  const { values } = outcomeOf('failures', record)
+  assert.equal(values.detectionS?.length, DESIGN.crashes)
+  assert.deepEqual(
+    values.detectionS,
+    record.detection.map(({ allDeadS }) => Number(allDeadS?.toPrecision(4))),
+  )
+  assert.equal(values.recoveryS?.length, 1)
+  const cpuDelay = { isShort: true, delays: [], limits: { peakS: 1, typicalS: 1 } }
+  assert.deepEqual(outcomeOf('failures', { ...record, cpuDelay }).values, {})
+})
+
+test('both accuracy faults cause false positives at a short suspicion timeout', async () => {
+  const { values, problem } = outcomeOf('accuracy', await simulate('accuracy'))
+  assert.equal(problem, undefined)
+  assert.equal(values.joinS?.filter((timeS) => timeS !== null).length, DESIGN.joins)
+  assert.ok(values.slowDeaths?.events && values.lossDeaths?.events)
+})
