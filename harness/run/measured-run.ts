@@ -260,6 +260,7 @@ export class MeasuredRun {
       faults: this.#faults,
       timeline: measurement.timeline,
       protocol: options.protocol,
+      program: options.program,
       random: seededRandom(options.seed, 0),
       endsAtNs: beganAtNs + (durationMs ?? Number.POSITIVE_INFINITY) * 1e6,
       warn: (warning: Warning) => this.warnings.push(warning),
