@@ -9,7 +9,7 @@ import { check } from '../../harness/library/check.ts'
 import { commandWords } from '../../harness/machine/command-words.ts'
 import { listRecorded } from '../../harness/records/list-recorded.ts'
 import { cli } from '../support/cli.ts'
-import { NETWORK_MISSING } from '../support/network-missing.ts'
+import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 test('--list names every case', async () => {
@@ -36,7 +36,7 @@ test('bad options are refused before anything is written', async () => {
 })
 
 test('Ctrl-C still gives results, JUnit and a command to repeat each case', {
-  skip: NETWORK_MISSING,
+  skip: await networkMissing(),
 }, async () => {
   await using folder = await temporaryFolder()
   const subject = [`sh -c 'sleep 600' "it's $HOME" {address} {seeds}`, '--repair-time', '9s']
