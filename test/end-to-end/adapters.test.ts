@@ -51,13 +51,13 @@ const scenario: Scenario = {
     },
   },
   async run(stage) {
-    const [observer, victim] = stage.members()
+    const [observer, victim] = stage.members
     const isAlive = () =>
       stage.view(observer).some(({ member, status }) => member === victim && status === 'alive')
-    for (const comeBack of [stage.restart, stage.replace]) {
-      await stage.kill(victim)
+    for (const isReplaced of [false, true]) {
+      const restart = await stage.crash(victim)
       await stage.until(() => !isAlive(), PATIENCE_MS)
-      await comeBack(victim)
+      await (isReplaced ? stage.replace(victim) : restart())
       await stage.until(isAlive, PATIENCE_MS)
     }
   },

@@ -18,7 +18,11 @@ type Reason =
   | 'left'
 
 /** `reporters` is empty unless the peer is suspect. */
-export type View = Claim & { readonly sinceNs: number; readonly reporters: string[] }
+export type View = Claim & {
+  readonly sinceNs: number
+  readonly reporters: string[]
+  readonly name?: string | undefined
+}
 
 export type ViewEvent = {
   readonly observer: string
@@ -152,13 +156,13 @@ export class ViewTracker {
 
   /** Returns whether the member's view changed. */
   #learn(member: Member, update: Update, atNs: number, source: Reason): boolean {
-    const { status, incarnation, by } = update
+    const { status, incarnation, by, name } = update
     const previous = member.views.get(update.member)
     const effect = effectOf(update, member, atNs)
     const reporters = status === 'suspect' && by !== undefined ? [by] : []
     if (effect === 'confirms') previous?.reporters.push(...reporters)
     if (effect !== 'replaces') return false
-    member.views.set(update.member, { status, incarnation, sinceNs: atNs, reporters })
+    member.views.set(update.member, { status, incarnation, sinceNs: atNs, reporters, name })
     const reason = reasonOf(previous?.status, status, source)
     this.#listener.onChange({ observer: member.address, update, atNs, reason, previous })
     return true
@@ -186,6 +190,13 @@ function effectOf(
   atNs: number,
 ): 'replaces' | 'confirms' | 'none' {
   const view = views.get(update.member)
+  if (view?.name !== undefined && update.name !== undefined && view.name !== update.name) {
+    // Another member has this address, and counts incarnations of its own. The failure of one says nothing of the other.
+    const isVacant = view.status === 'dead' || view.status === 'left'
+    return update.status === 'alive' || (isVacant && update.status === 'suspect')
+      ? 'replaces'
+      : 'none'
+  }
   if (view === undefined || decoder.supersedes(update, view, (atNs - view.sinceNs) / 1e9))
     return 'replaces'
   const { status, incarnation, by } = update

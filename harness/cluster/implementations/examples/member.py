@@ -27,7 +27,10 @@ def tell(**event):
 
 def send(text, address):
     host, port = address.rsplit(":", 1)
-    network.sendto(text, (host, int(port)))
+    try:
+        network.sendto(text, (host, int(port)))
+    except OSError:
+        pass  # The interface may be down. That is a lost packet like any other.
 
 
 def obey():
