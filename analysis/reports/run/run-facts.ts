@@ -16,6 +16,7 @@ export function environmentFacts(record: RunRecord): Fact[] {
     ['started', record.startedAt],
     ['world', record.world],
     ['implementation', implementationText(implementation)],
+    ...(implementation.notes ?? []).map((note): Fact => ['adapter note', note]),
     ['commit', commitText(commit)],
     ['instrumentation', measuredText(measuredUnder)],
     ['host', `${machine.host}, ${machine.platform} ${machine.arch}, kernel ${machine.kernel}`],
