@@ -55,7 +55,9 @@ export default class Doctor extends BaseCommand {
     const findings =
       command === undefined
         ? [...(await examine()), ...(await examineImplementations(thisMachine()))]
-        : await examineImplementation(command, interruption.signal)
+        : await examineImplementation(command, interruption.signal, (text) =>
+            this.logToStderr(text),
+          )
     this.print(doctorReport(findings, layout))
     const ok = canRun(findings)
     if (!ok) process.exitCode = 1

@@ -11,6 +11,8 @@ const MARKS: Record<Finding['status'], { readonly text: string; readonly format:
 }
 
 const GAP = '  '
+/** Such advice stays on one line, so that it can be pasted into a shell. */
+const COMPOUND_COMMAND = / (?:&&|#) /
 
 type Layout = { readonly columns: number; readonly paint: Paint }
 
@@ -45,7 +47,8 @@ export function doctorReport(findings: readonly Finding[], layout: Layout): stri
       const head = `${paint(mark.format, mark.text)}${GAP}${name.padEnd(nameWidth)}${GAP}`
       const lines = wrap(paintText(detail, paint), columns, head, ' '.repeat(widthOf(head)))
       if (advice === null) return lines
-      const below = wrap(paintText(`→ ${advice}`, paint), columns, indent, `${indent}  `)
+      const width = COMPOUND_COMMAND.test(advice) ? Number.POSITIVE_INFINITY : columns
+      const below = wrap(paintText(`→ ${advice}`, paint), width, indent, `${indent}  `)
       return [...lines, ...below.map((text) => paint('dim', text))]
     })
     .join('\n')

@@ -4,7 +4,7 @@ import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
 import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
-import { swimGuarantees } from '../swim-guarantees.ts'
+import { memberlistDeadlines } from './deadlines.ts'
 import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
 import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
 
@@ -28,7 +28,7 @@ export const memberlist: KnownImplementation = builtIn({
   },
   notes: [JOIN_NOTE],
   guarantees: (protocol) => ({
-    ...swimGuarantees(protocol),
+    ...memberlistDeadlines(protocol),
     notGuaranteed: {
       'graceful-leave': 'NotifyLeave does not distinguish a graceful leave from a failure.',
       'long-partition':
