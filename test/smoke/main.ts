@@ -1,0 +1,127 @@
+/**
+ * For each built-in adapter: form a cluster, crash a member, and check the record. An adapter whose packages cannot be
+ * had is skipped. Any other problem fails, and so does running nothing. With --available, only the exit code tells
+ * whether the named adapters' programs are installed.
+ */
+import assert from 'node:assert/strict'
+import { parseArgs } from 'node:util'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
+import type { Library } from '../../harness/cluster/implementations/building/library.ts'
+import type { KnownImplementation } from '../../harness/cluster/implementations/implementation.ts'
+import { library as memberlist } from '../../harness/cluster/implementations/memberlist/library.ts'
+import { findImplementation, KNOWN } from '../../harness/cluster/implementations/registry.ts'
+import { library as serf } from '../../harness/cluster/implementations/serf/library.ts'
+import { defaultSettings } from '../../harness/compare/building/side.ts'
+import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { messageOf } from '../../harness/machine/errors.ts'
+import { cli } from '../support/cli.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const NODES = 4
+const CLUSTERS_AT_ONCE = 3
+/** A bare name would select an installed copy of these, which `npm test` covers. */
+const PINNED: readonly Library[] = [memberlist, serf]
+
+type Target = {
+  readonly name: string
+  readonly argument: string
+  readonly version: string | undefined
+}
+
+const { values, positionals } = parseArgs({
+  options: { available: { type: 'boolean' } },
+  allowPositionals: true,
+})
+const chosen = KNOWN.filter(({ name }) => positionals.length === 0 || positionals.includes(name))
+const counts = { passed: 0, failed: 0, skipped: 0 }
+
+if (values.available) {
+  process.exitCode = (await Promise.all(chosen.map(whyUnavailable))).some(Boolean) ? 1 : 0
+} else {
+  for (const name of positionals) {
+    if (!chosen.some((one) => one.name === name)) report('failed', name, 'no such adapter')
+  }
+  // All builds come first, so that no compiler competes with a cluster.
+  const queue: Target[] = []
+  for (const implementation of chosen) {
+    const target = await prepare(implementation)
+    if (target !== undefined) queue.push(target)
+  }
+  await Promise.all(Array.from({ length: CLUSTERS_AT_ONCE }, () => work(queue)))
+  console.log(`smoke: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
+  if (counts.failed > 0 || counts.passed === 0) process.exitCode = 1
+}
+
+function report(result: keyof typeof counts, name: string, detail: string): undefined {
+  counts[result] += 1
+  console.log(`${result.padEnd(7)} ${name}: ${detail}`)
+}
+
+async function whyUnavailable({ examine }: KnownImplementation): Promise<string | undefined> {
+  const found = await examine?.(thisMachine())
+  return found && found.status !== 'ok' ? `${found.detail} (${found.advice})` : undefined
+}
+
+async function prepare(implementation: KnownImplementation): Promise<Target | undefined> {
+  const { name } = implementation
+  const reason = await whyUnavailable(implementation)
+  if (reason !== undefined) return report('skipped', name, reason)
+  const pinned = PINNED.find((library) => library.name === name)?.pinned
+  const argument = pinned === undefined ? name : `${name}@${pinned}`
+  try {
+    const { version } = await findImplementation(argument).open('lan', console.log)
+    return { name, argument, version }
+  } catch (error) {
+    if (!(error instanceof BuildError)) throw error
+    const isBroken = error.kind === 'incompatible-api' || error.kind === 'other'
+    return report(isBroken ? 'failed' : 'skipped', name, error.message)
+  }
+}
+
+async function work(queue: Target[]): Promise<void> {
+  for (let target = queue.pop(); target !== undefined; target = queue.pop()) {
+    try {
+      report('passed', target.name, verify(target, await crashOneMember(target)))
+    } catch (error) {
+      report('failed', target.name, messageOf(error))
+    }
+  }
+}
+
+async function crashOneMember({ argument }: Target): Promise<RunRecord> {
+  await using out = await temporaryFolder()
+  const { code, stdout, stderr } = await cli([
+    ...['run', argument, '--nodes', `${NODES}`, '--scenario', 'crash', '--crashes', '1'],
+    ...['--warmup', '5s', '--seed', '1', '--no-bare-rtt', '--out', out.path, '--json'],
+  ])
+  assert.equal(code, 0, `exit code ${code}\n${stderr}${stdout.slice(0, 2000)}`)
+  return JSON.parse(stdout)
+}
+
+/** Returns a summary. Times have only a lower bound, which a busy machine cannot violate. */
+function verify({ name, argument, version }: Target, record: RunRecord): string {
+  assert.deepEqual(
+    {
+      name: record.implementation.name,
+      version: record.implementation.version,
+      outcome: record.outcome,
+      formed: record.convergenceS !== null,
+      detectedBy: record.detection.map(({ detectedBy }) => detectedBy),
+      falseDeaths: record.falsePositives.deaths,
+    },
+    { name, version, outcome: 'complete', formed: true, detectedBy: [NODES - 1], falseDeaths: 0 },
+  )
+  const implementation = findImplementation(argument)
+  const predicted = implementation.predictDetection?.(
+    defaultSettings(implementation).protocol,
+    NODES,
+  )
+  const detectionS = record.detection[0]?.firstDeadS ?? 0
+  const earliestS = (predicted?.minMs ?? 0) / 1000 / 2
+  assert.ok(
+    detectionS > earliestS,
+    `declared dead after ${detectionS} s; expected over ${earliestS} s`,
+  )
+  return `${version}, first declared dead after ${detectionS.toFixed(1)} s`
+}

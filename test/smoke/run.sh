@@ -1,0 +1,63 @@
+#!/usr/bin/env bash
+# Smoke test of the built-in adapters. Installs missing toolchains and servers, then runs main.ts.
+#   test/smoke/run.sh            all adapters
+#   test/smoke/run.sh foca serf  only these
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+# Adapter | conda-forge packages | Debian packages, if they are new enough and start no service.
+PACKAGES=(
+  "serf|go>=1.26|"
+  "memberlist|go>=1.26|"
+  "foca|rust>=1.88 gcc|"
+  "chitchat|rust>=1.88 gcc|"
+  "kinship|python>=3.11 pip|python3 python3-pip"
+  "scalecube|openjdk>=17 maven|default-jdk-headless maven"
+  "consul|consul|"
+  "alertmanager|alertmanager|"
+  "valkey|valkey-server|"
+)
+TOOLS="${XDG_CACHE_HOME:-$HOME/.cache}/swimbench/smoke-tools"
+NODE=$PWD/node_modules/.bin/node
+INSTALL_TIMEOUT=10m
+
+say() { printf 'smoke: %s\n' "$*"; }
+has() { command -v "$1" >/dev/null 2>&1; }
+is_available() { "$NODE" test/smoke/main.ts --available "$1"; }
+
+install_from_conda() {
+  local prefix="$TOOLS/${1%%>*}"
+  if [[ ! -f $prefix/installed ]]; then
+    has micromamba || return
+    say "installing $* from conda-forge into $prefix"
+    timeout "$INSTALL_TIMEOUT" micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$@" || return
+    touch "$prefix/installed"
+  fi
+  PATH=$prefix/bin:$PATH
+}
+
+install_from_debian() {
+  local apt=(env DEBIAN_FRONTEND=noninteractive timeout "$INSTALL_TIMEOUT" apt-get -q -y)
+  [[ $# -gt 0 ]] && has apt-get || return
+  if [[ $EUID -ne 0 ]]; then apt=(sudo -n "${apt[@]}"); fi
+  say "installing $* with apt-get"
+  "${apt[@]}" update >/dev/null || true
+  "${apt[@]}" install --no-install-recommends "$@" >/dev/null
+}
+
+if [[ ! -x $NODE ]]; then
+  say "the npm packages are missing; run ./setup.sh first" >&2
+  exit 1
+fi
+
+for entry in "${PACKAGES[@]}"; do
+  IFS='|' read -r name conda debian <<<"$entry"
+  if [[ $# -gt 0 && " $* " != *" $name "* ]] || is_available "$name"; then continue; fi
+  # Debian starts this service on installation, which is acceptable only on a CI runner.
+  if [[ $name == alertmanager && ${CI:-} == true ]]; then debian=prometheus-alertmanager; fi
+  # shellcheck disable=SC2086 # These are lists of packages.
+  install_from_conda $conda || install_from_debian $debian ||
+    say "cannot install the packages for $name; continuing without them"
+done
+
+exec "$NODE" test/smoke/main.ts "$@"
