@@ -14,7 +14,7 @@ PACKAGES=(
   "kinship|python>=3.11 pip|python3 python3-pip"
   "scalecube|openjdk>=17 maven|default-jdk-headless maven"
   "consul|consul|"
-  "alertmanager|alertmanager|"
+  "alertmanager||"
   "valkey|valkey-server|"
 )
 TOOLS="${XDG_CACHE_HOME:-$HOME/.cache}/swimbench/smoke-tools"
@@ -26,6 +26,7 @@ has() { command -v "$1" >/dev/null 2>&1; }
 is_available() { "$NODE" test/smoke/main.ts --available "$1"; }
 
 install_from_conda() {
+  [[ $# -gt 0 ]] || return
   local prefix="$TOOLS/${1%%>*}"
   if [[ ! -f $prefix/installed ]]; then
     has micromamba || return

@@ -2,7 +2,7 @@
 import type { Finding } from '../../machine/doctor/finding.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 import { paintText } from './paint-text.ts'
-import { widthOf, wrap } from './text.ts'
+import { widthOf, wrap, wrapAdvice } from './text.ts'
 
 const MARKS: Record<Finding['status'], { readonly text: string; readonly format: PaintFormat }> = {
   ok: { text: 'ok     ', format: 'green' },
@@ -11,8 +11,6 @@ const MARKS: Record<Finding['status'], { readonly text: string; readonly format:
 }
 
 const GAP = '  '
-/** Such advice stays on one line, so that it can be pasted into a shell. */
-const COMPOUND_COMMAND = / (?:&&|#) /
 
 type Layout = { readonly columns: number; readonly paint: Paint }
 
@@ -47,8 +45,7 @@ export function doctorReport(findings: readonly Finding[], layout: Layout): stri
       const head = `${paint(mark.format, mark.text)}${GAP}${name.padEnd(nameWidth)}${GAP}`
       const lines = wrap(paintText(detail, paint), columns, head, ' '.repeat(widthOf(head)))
       if (advice === null) return lines
-      const width = COMPOUND_COMMAND.test(advice) ? Number.POSITIVE_INFINITY : columns
-      const below = wrap(paintText(`→ ${advice}`, paint), width, indent, `${indent}  `)
+      const below = wrapAdvice(paintText(`→ ${advice}`, paint), columns, indent, `${indent}  `)
       return [...lines, ...below.map((text) => paint('dim', text))]
     })
     .join('\n')

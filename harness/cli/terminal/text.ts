@@ -26,6 +26,16 @@ export function wrap(text: string, columns: number, indent = '', hanging = inden
   return [...lines, line]
 }
 
+/** Like `wrap`, but a compound or commented shell command stays on one line, so that it can be pasted. */
+export function wrapAdvice(
+  text: string,
+  columns: number,
+  indent: string,
+  hanging = indent,
+): string[] {
+  return / (?:&&|#) /.test(text) ? [indent + text] : wrap(text, columns, indent, hanging)
+}
+
 /** Cuts unpainted text to `columns`, marking the cut. */
 export function truncate(text: string, columns: number): string {
   const characters = [...text]

@@ -7,7 +7,8 @@ import type { Library } from './library.ts'
 import { type FailureKind, isAtLeast } from './toolchain.ts'
 
 const EXCERPT_LINES = 8
-const EXCERPT_LINE_CHARS = 500
+const EXCERPT_LINE_CHARS = 600
+const MAVEN_EPILOGUE = / -> \[Help 1\].*/s
 
 export class BuildError extends UserError {
   override readonly name: string = 'BuildError'
@@ -52,7 +53,11 @@ export async function stepFailure(
 ): Promise<BuildError> {
   const { name, pinned, supported, toolchain } = target.library
   const subject = `${name} ${target.version}`
-  const output = maskCommand(stripVTControlCharacters(rawOutput))
+  // The `/@` in a Go proxy's URLs would be taken for the end of a password.
+  const output = stripVTControlCharacters(rawOutput)
+    .split(/(?<=\/)(?=@(?:v\/|latest))/)
+    .map(maskCommand)
+    .join('')
   const [kind = 'other', pattern] = toolchain.failures.find(([, one]) => one.test(output)) ?? []
   const match = pattern?.exec(output)
   const failure = (message: string, suggestion: string) =>
@@ -105,7 +110,7 @@ function tooOld(
 /** The lines from `index` on, or else the last lines. */
 function excerpt(output: string, index: number | undefined): string {
   const start = index === undefined ? 0 : output.lastIndexOf('\n', index) + 1
-  const lines = output.slice(start).match(/^.*\S/gm) ?? []
+  const lines = output.slice(start).replace(MAVEN_EPILOGUE, '').match(/^.*\S/gm) ?? []
   const shown = index === undefined ? lines.slice(-EXCERPT_LINES) : lines.slice(0, EXCERPT_LINES)
   return shown.map((line) => `  ${line.slice(0, EXCERPT_LINE_CHARS)}`).join('\n')
 }

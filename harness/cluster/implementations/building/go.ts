@@ -43,13 +43,13 @@ export const go: Toolchain = {
     ['old-toolchain', /is not in (?:GOROOT|std)|unknown directive: toolchain/],
     [
       'unreachable-registry',
-      /dial tcp|tls: |timeout awaiting|handshake timeout|connection reset|unable to access|GOPROXY=off|: (?:407|429|5\d\d) [A-Z]/,
+      /dial tcp|tls: |timeout awaiting|handshake timeout|connection reset|EOF$|unable to access|GOPROXY=off|: (?:407|429|5\d\d) [A-Z]/m,
     ],
     [
       'unknown-version',
       /unknown revision|invalid version|version \S+ invalid|no matching versions|: (?:403|404|410) [A-Z]|reading file:/,
     ],
-    ['incompatible-api', /^(?:\.[/\\])?(?:member|contract)\.go:\d+/m],
+    ['incompatible-api', /^\.[/\\](?:member|contract)\.go:\d+/m],
   ],
 }
 

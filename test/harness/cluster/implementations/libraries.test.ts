@@ -20,7 +20,10 @@ test('the pinned version that records name is the one in the manifest', () => {
     [scalecubeLibrary, 'pom.xml', /<library.version>([^<]+)/],
   ] as const
   for (const [{ name, pinned }, file, pattern] of manifests) {
-    assert.equal(pattern.exec(readFileSync(new URL(`${name}/${file}`, FOLDER), 'utf8'))?.[1], pinned)
+    assert.equal(
+      pattern.exec(readFileSync(new URL(`${name}/${file}`, FOLDER), 'utf8'))?.[1],
+      pinned,
+    )
   }
 })
 
@@ -30,7 +33,10 @@ test("every library's presets are valid", () => {
       assert.deepEqual(configProblems(configure(preset, {})), [], name)
     }
   }
-  assert.deepEqual(configProblems(kinship.configure?.('lan', { probeIntervalMs: 5000 }) ?? assert.fail()), [])
+  assert.deepEqual(
+    configProblems(kinship.configure?.('lan', { probeIntervalMs: 5000 }) ?? assert.fail()),
+    [],
+  )
 })
 
 test("kinship's confirmations do not depend on its suspicion multiplier", () => {

@@ -2,13 +2,19 @@ import assert from 'node:assert/strict'
 import { mkdir, readdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { buildMember, examineLibrary } from '../../../../../harness/cluster/implementations/building/build-member.ts'
+import {
+  buildMember,
+  examineLibrary,
+} from '../../../../../harness/cluster/implementations/building/build-member.ts'
 import type { Library } from '../../../../../harness/cluster/implementations/building/library.ts'
 import { FAKE_LIBRARY } from '../../../../support/fake-library.ts'
 import { fakeMachine } from '../../../../support/fake-machine.ts'
 import { temporaryFolder } from '../../../../support/temporary-folder.ts'
 
-const WITHOUT_TOOLCHAIN: Library = { ...FAKE_LIBRARY, toolchain: { ...FAKE_LIBRARY.toolchain, findVersion: async () => undefined } }
+const WITHOUT_TOOLCHAIN: Library = {
+  ...FAKE_LIBRARY,
+  toolchain: { ...FAKE_LIBRARY.toolchain, findVersion: async () => undefined },
+}
 
 const build = (library: Library, place?: string) => buildMember(library, place, () => {})
 
@@ -29,7 +35,10 @@ function testWithCache(name: string, body: (folder: string) => Promise<void>): v
 describe('a member build', () => {
   testWithCache('happens once per version, also for concurrent callers', async () => {
     const built: string[] = []
-    const library: Library = { ...FAKE_LIBRARY, compile: async ({ source }) => void built.push(source.version) }
+    const library: Library = {
+      ...FAKE_LIBRARY,
+      compile: async ({ source }) => void built.push(source.version),
+    }
     await Promise.all([build(library), build(library, '1.2.3'), build(library, '1.0.0')])
     await build(library)
     assert.deepEqual(built.sort(), ['v1.0.0', 'v1.2.3'])
@@ -37,7 +46,10 @@ describe('a member build', () => {
 
   testWithCache('needs the compiler only until it is cached', async () => {
     const status = async () => (await examineLibrary(WITHOUT_TOOLCHAIN, fakeMachine())).status
-    await assert.rejects(build(WITHOUT_TOOLCHAIN), { kind: 'missing-toolchain', suggestion: 'install fake' })
+    await assert.rejects(build(WITHOUT_TOOLCHAIN), {
+      kind: 'missing-toolchain',
+      suggestion: 'install fake',
+    })
     assert.equal(await status(), 'missing')
     const first = await build(FAKE_LIBRARY)
     assert.deepEqual(await build(WITHOUT_TOOLCHAIN), first)
