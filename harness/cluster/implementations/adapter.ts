@@ -47,6 +47,8 @@ export interface Adapter extends Traits {
   readonly settings?: readonly Setting[]
   /** Settings that describe the program but cannot be changed. Records show them too. */
   readonly fixedSettings?: readonly Setting[]
+  /** Members list their settings in the `ready` event, so unchanged ones are recorded as the program's own defaults. */
+  readonly reportsSettings?: boolean
   /** The program's defaults, where they differ from the preset (`lan` if it has none). */
   readonly defaults?: Partial<ProtocolConfig>
   /** Derives all settings from the changed ones, if some depend on others. */
@@ -61,6 +63,8 @@ export interface Traits {
   readonly notes?: readonly string[]
   /** The expected time from a crash until all members have declared it. */
   predictDetection?(protocol: ProtocolConfig, nodes: number, uptimeMs?: number): DetectionRange
+  /** The actual suspicion timeout, if it does not follow from the settings as in memberlist. */
+  suspicionTimeoutMs?(protocol: ProtocolConfig, nodes: number): number
   /** What `swimbench check` holds it to. Default: derived from the protocol settings. */
   guarantees?(protocol: ProtocolConfig): Guarantees
 }

@@ -52,6 +52,7 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       const member = (options: MemberOptions) =>
         memberOf(options, { program, version, preset, changed })
       const protocol = defaultProtocol(adapter)
+      const given = settings.filter((one) => !adapter.reportsSettings || changed.includes(one))
       await using folder = await temporaryFolder()
       const home = { index: 1, dataDir: folder.path }
       const sample = memberOf({ ...SAMPLE, home, protocol }, { program, version, preset, changed })
@@ -60,7 +61,7 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
         ...{ name, version, checkout, files, overridable },
         isOurs: false,
         localOnly: localFeature(adapter, sample),
-        settings: [...new Set([...fixedSettings, ...settings])],
+        settings: [...new Set([...fixedSettings, ...given])],
         adapted: { adapter, member },
         ...(decoder && { decoder: decoderOf(decoder) }),
         start(options) {
@@ -94,6 +95,7 @@ function traitsOf({
   notes = [],
   poll,
   predictDetection,
+  suspicionTimeoutMs,
   guarantees,
 }: Adapter): Traits {
   const polling = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
@@ -101,6 +103,7 @@ function traitsOf({
     warmupMs,
     notes: poll === undefined ? notes : [...notes, polling],
     ...(predictDetection && { predictDetection }),
+    ...(suspicionTimeoutMs && { suspicionTimeoutMs }),
     ...(guarantees && { guarantees }),
   }
 }

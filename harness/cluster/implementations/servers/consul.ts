@@ -1,7 +1,8 @@
 /** Consul client agents, which form a LAN gossip pool without any server. */
+import { UserError } from '../../../machine/errors.ts'
 import type { Member } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
-import { hostOf } from '../identity.ts'
+import { hostOf, portOf } from '../identity.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
 import { serfGuarantees } from '../serf/guarantees.ts'
 import { swimDetection } from '../swim-detection.ts'
@@ -45,7 +46,10 @@ export const consul = builtIn({
   presets: ['lan'],
   settings: SETTINGS,
   fixedSettings: MEMBERLIST_SETTINGS,
-  configure,
+  configure(preset, changed) {
+    if (Number.isInteger(changed.retransmitFactor ?? 0)) return configure(preset, changed)
+    throw new UserError('--retransmit-factor must be an integer for Consul', { exitCode: 2 })
+  },
   predictDetection: swimDetection,
   guarantees: serfGuarantees,
   notes: [
@@ -55,6 +59,12 @@ export const consul = builtIn({
 })
 
 function configuration({ name, host, port, advertise, dataDir, key, protocol }: Member): object {
+  if (portOf(advertise) !== port) {
+    throw new UserError('Consul cannot advertise a port that it does not listen on', {
+      suggestion: `Advertise another host with port ${port}.`,
+      exitCode: 2,
+    })
+  }
   return {
     node_name: name,
     bind_addr: host,

@@ -48,6 +48,7 @@ const RESULTS = {
     ({ minMs, maxMs }) => minMs <= maxMs,
     'minMs exceeds maxMs',
   ),
+  suspicionTimeoutMs: duration,
   guarantees: fields({
     detectionMs: duration,
     repairMs: duration,
@@ -107,6 +108,7 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
     decoder,
     poll,
     predictDetection,
+    suspicionTimeoutMs,
     guarantees,
   } = adapter
   return {
@@ -117,6 +119,9 @@ export function withGuardedCallbacks(adapter: Adapter, subject: string, limits =
     ...(configure && { configure: guarded('configure', configure) }),
     ...(typeof decoder === 'function' && { decoder: guarded('decoder', decoder) }),
     ...(predictDetection && { predictDetection: guarded('predictDetection', predictDetection) }),
+    ...(suspicionTimeoutMs && {
+      suspicionTimeoutMs: guarded('suspicionTimeoutMs', suspicionTimeoutMs),
+    }),
     ...(guarantees && { guarantees: guarded('guarantees', guarantees) }),
     ...(poll && { poll: withCheckedPeers(poll) }),
     ...(prepare && {

@@ -101,11 +101,13 @@ const adapter = fields({
   presets: z.array(oneOf('preset', Object.keys(PRESETS))).optional(),
   settings,
   fixedSettings: settings,
+  reportsSettings: z.boolean().optional(),
   defaults: protocol.partial().optional(),
   configure: callback.optional(),
   warmupMs: z.number().min(0).max(HOUR_MS).optional(),
   notes: z.array(z.string()).optional(),
   predictDetection: callback.optional(),
+  suspicionTimeoutMs: callback.optional(),
   guarantees: callback.optional(),
 } satisfies Record<keyof Adapter, z.ZodType>)
   .refine(({ patterns, poll }) => !(patterns && poll), 'use patterns or poll, not both')
