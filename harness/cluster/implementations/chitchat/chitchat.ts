@@ -65,6 +65,7 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
   }
   return configFrom(preset, {
     probeIntervalMs: gossipIntervalMs,
+    suspicionStretch: 1,
     suspicionMs: DETECTOR.threshold * gossipIntervalMs,
     ...changed,
   })

@@ -81,7 +81,11 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
 }
 
 /** The settings that the user changed, and those that follow from them. */
-function changedSettings({ preset, protocol, changed }: Member): object {
+export function changedSettings({
+  preset,
+  protocol,
+  changed,
+}: Pick<Member, 'preset' | 'protocol' | 'changed'>): Partial<ProtocolConfig> {
   const usual = configure(preset, DEFAULTS)
   const keys = SETTINGS.filter((key) => changed.includes(key) || protocol[key] !== usual[key])
   return Object.fromEntries(keys.map((key) => [key, protocol[key]]))
@@ -89,8 +93,8 @@ function changedSettings({ preset, protocol, changed }: Member): object {
 
 function guarantees(protocol: ProtocolConfig): Guarantees {
   const swim = swimGuarantees(protocol)
-  const announceMs =
-    ANNOUNCE_TO_DOWN_MS[protocol.probeIntervalMs < PRESETS.wan.probeIntervalMs ? 'lan' : 'wan']
+  // No flag changes `leaveMs` for foca, so it identifies the preset.
+  const announceMs = ANNOUNCE_TO_DOWN_MS[protocol.leaveMs === PRESETS.wan.leaveMs ? 'wan' : 'lan']
   return {
     ...swim,
     repairMs: 2 * Math.max(announceMs, protocol.antiEntropyMs) + swim.detectionMs,
