@@ -32,7 +32,7 @@ export const chitchat = builtIn({
   notes: [
     'chitchat has no default gossip interval; the adapter uses 1 s.',
     'There is no suspect state: --suspicion divided by --gossip-interval sets the phi threshold, 8 by default.',
-    'Detection gets faster as the window of 1,000 heartbeats fills, so results depend on uptime.',
+    'Detection gets faster as the window of 1,000 heartbeats fills, so a member that has just restarted is slow to detect a crash.',
     'Members publish no keys, run on one Tokio thread, and compress digests (protocol V1, since 0.12).',
   ],
   predictDetection: (protocol, nodes, uptimeMs = WARMUP_MS) =>

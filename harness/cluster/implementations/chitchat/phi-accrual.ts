@@ -12,10 +12,11 @@ export const DETECTOR = {
 }
 
 /**
- * A member receives about six digests per round (two in a cluster of two). Heartbeats advance with every message, not
- * every round, so several of these digests carry a newer heartbeat for a given peer.
+ * Heartbeats advance with every message, so more than one of a round's digests can carry a newer one for a peer. The
+ * number depends on how the two members' rounds are offset, and falls with cluster size. These bounds are for the
+ * slowest observer, from a model of the digest exchange with 2 to 48 members.
  */
-const HEARTBEATS_PER_ROUND = { min: 2, max: 4 }
+const HEARTBEATS_PER_ROUND = { min: 1.25, max: 2.5 }
 const FANOUT = 3
 
 export function phiThreshold({ suspicionMs, gossipIntervalMs }: ProtocolConfig): number {

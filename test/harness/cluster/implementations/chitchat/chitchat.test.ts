@@ -31,6 +31,6 @@ test('predicted detection falls with uptime until the heartbeat window is full',
   const { protocol } = protocolFrom({}, chitchat)
   const uptimesMs = [0, 60_000, 600_000, Infinity]
   const fastestMs = uptimesMs.map((ms) => Math.round(detectionRange(protocol, 8, ms).minMs))
-  // 8 × (measured gaps + 25 s) / (their number + 5), with gaps of 250 ms.
-  assert.deepEqual(fastestMs, [40_000, 2776, 2189, 2189])
+  // 8 × (measured gaps + 25 s) / (their number + 5), with gaps of 400 ms.
+  assert.deepEqual(fastestMs, [40_000, 4387, 3383, 3383])
 })
