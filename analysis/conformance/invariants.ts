@@ -18,13 +18,15 @@ function unexpectedExit({ lives }: History): Finding | undefined {
     .sort((one, other) => one.atS - other.atS)
   if (first === undefined) return undefined
   const { member, signal, code, atS } = first
-  return {
-    state: 'violated',
-    reason: 'exited',
-    expected: 'no member exits unless it is stopped',
-    observed: `${member} exited with ${signal === null ? `code ${code}` : `signal ${signal}`}`,
+  return exited(
+    `${member} exited with ${signal === null ? `code ${code}` : `signal ${signal}`}`,
     atS,
-  }
+  )
+}
+
+export function exited(observed: string, atS: number): Finding {
+  const expected = 'no member exits unless it is stopped'
+  return { state: 'violated', reason: 'exited', expected, observed, atS }
 }
 
 /** For a scenario that gave up waiting for a member to start. */

@@ -2,10 +2,10 @@
 import { cpuShortage } from '../figures/cpu-shortage.ts'
 import { faultText } from '../figures/fault-text.ts'
 import { NOT_FORMED } from '../figures/record-warnings.ts'
-import type { RunRecord } from '../records/run-record.ts'
+import type { AgentRecord, RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'
 import { type Finding, judgeExpectations, type ViolationReason } from './expectations.ts'
-import { brokenInvariant, bystanderRemoved, hungAtStart } from './invariants.ts'
+import { brokenInvariant, bystanderRemoved, exited, hungAtStart } from './invariants.ts'
 import type { Limits } from './limits.ts'
 import type { Judgement, Reason } from './result.ts'
 import { type History, MARKS } from './verdict.ts'
@@ -13,7 +13,7 @@ import { type History, MARKS } from './verdict.ts'
 export type CaseRecord = Pick<
   RunRecord,
   'outcome' | 'durationS' | 'faults' | 'marks' | 'timeline' | 'warnings' | 'cpuDelay'
->
+> & { readonly perAgent: readonly Pick<AgentRecord, 'outcome'>[] }
 
 /** These come from the steps that all cases share, which no implementation can opt out of. */
 const COMMON: readonly ViolationReason[] = ['not-formed', 'flood', 'unresponsive']
@@ -27,10 +27,11 @@ export const INTERRUPTED = inconclusive('interrupted', 'interrupted before the c
 export function judgeCase(record: CaseRecord, limits: Limits, declared?: string): Judgement {
   const { timeline, marks = [], durationS, outcome } = record
   if (outcome === 'interrupted') return INTERRUPTED
-  const notFormed = warningOf(record, NOT_FORMED)
-  if (notFormed !== undefined) return inconclusive('not-formed', notFormed)
-  if (timeline === undefined || warningOf(record, ...HARNESS_FAILURES)) return unfinished(record)
-  const judgement = judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declared)
+  if (warningOf(record, ...HARNESS_FAILURES) !== undefined) return unfinished(record)
+  const judgement =
+    timeline === undefined
+      ? neverStarted(record)
+      : judgeHistory(record, { ...timeline, marks, endS: durationS }, limits, declared)
   // A flood causes a CPU shortage, rather than the other way round.
   if (judgement.reason === 'flood') return judgement
   const shortage = cpuShortage(record)
@@ -97,6 +98,14 @@ function violation(record: CaseRecord, finding: Finding, exemption?: string): Ju
     events: keyEvents(record.faults, record.timeline?.reports ?? [], finding),
     wrongViews: pairs.map(({ agent, member }) => ({ agent, member })),
   }
+}
+
+/** `perAgent` has only members that became ready. An earlier exit is more likely a mistake in the command. */
+function neverStarted(record: CaseRecord): Judgement {
+  const cause = warningOf(record, NOT_FORMED)
+  if (cause === undefined) return unfinished(record)
+  const hasExited = record.perAgent.some(({ outcome }) => outcome === 'died')
+  return hasExited ? violation(record, exited(cause, 0)) : inconclusive('not-formed', cause)
 }
 
 /** Members that never met may be misconfigured. Members that met and then removed each other are wrong. */

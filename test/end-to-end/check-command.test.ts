@@ -1,16 +1,21 @@
 /** `swimbench check` as a command: its input checks, files and exit codes. */
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { CASE_NAMES } from '../../analysis/conformance/guarantees.ts'
 import type { CheckResult } from '../../analysis/conformance/result.ts'
 import { check } from '../../harness/library/check.ts'
-import { commandWords } from '../../harness/machine/command-words.ts'
 import { listRecorded } from '../../harness/records/list-recorded.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const shellWords = (command: string) =>
+  execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+    .trimEnd()
+    .split('\n')
 
 test('--list names every case', async () => {
   const { cases }: CheckResult = JSON.parse((await cli(['check', '--list', '--json'])).stdout)
@@ -55,7 +60,7 @@ test('Ctrl-C still gives results, JUnit and a command to repeat each case', {
   const { id, cases }: CheckResult = JSON.parse(stdout)
   assert.equal(code, 130)
   assert.deepEqual(
-    cases.map(({ result, repeat }) => [result, commandWords(repeat)]),
+    cases.map(({ result, repeat }) => [result, shellWords(repeat)]),
     [['inconclusive', ['swimbench', 'check', ...subject, ...selection]]],
   )
   assert.match(await readFile(join(folder.path, 'ci/check.xml'), 'utf8'), /errors="1"/)

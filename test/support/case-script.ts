@@ -92,6 +92,7 @@ export class CaseScript {
       outcome: 'complete',
       durationS: 100,
       faults: [],
+      perAgent: [],
       warnings: [],
       marks: [...this.#marks, { name: MARKS.finished, atS: 100, members: [] }],
       timeline: { lives: this.#lives, reports, traffic: this.#traffic, isTruncated: false },

@@ -103,6 +103,15 @@ test('a cluster that never forms is inconclusive, unless its members removed eac
   )
 })
 
+test('an exit during formation is a failure once the member was ready', () => {
+  const { timeline: _, ...record } = { ...correct().record(), ...warned('cluster-not-formed') }
+  assert.equal(outcome(judgeCase(record, LIMITS)), 'inconclusive not-formed')
+  assert.equal(
+    outcome(judgeCase({ ...record, perAgent: [{ outcome: 'died' }] }, LIMITS)),
+    'failed exited',
+  )
+})
+
 test('an unfinished run does not pass', () => {
   assert.equal(outcome(correct().judge({ marks: [] })), 'inconclusive incomplete')
   assert.equal(outcome(correct().judge({ outcome: 'interrupted' })), 'inconclusive interrupted')
