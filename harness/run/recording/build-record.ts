@@ -173,9 +173,10 @@ export function settingsInForce(
   const given = (program ?? ownAgent()).settings
   const ownDefaults = toldOnes.filter((name) => !given.includes(name))
   const settings = [...given, ...ownDefaults]
+  const ownTimeoutMs = program?.suspicionTimeoutMs?.(protocol, nodes)
   const suspicion = {
-    leastS: suspicionTimeoutMs(protocol, nodes, nodes) / 1000,
-    mostS: suspicionTimeoutMs(protocol, nodes, 0) / 1000,
+    leastS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
+    mostS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
   }
   return {
     settings: inBaseUnits(protocol, settings),

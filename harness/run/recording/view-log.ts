@@ -26,8 +26,14 @@ export type Truth = {
 }
 
 /** How long news of an old incarnation may still be on its way: a suspicion that nobody confirms, and a few periods. */
-export function oldNewsS({ protocol, nodes }: Pick<RunOptions, 'protocol' | 'nodes'>): number {
-  return (suspicionTimeoutMs(protocol, nodes, 0) + 3 * protocol.probeIntervalMs) / 1000
+export function oldNewsS({
+  protocol,
+  nodes,
+  program,
+}: Pick<RunOptions, 'protocol' | 'nodes' | 'program'>): number {
+  const timeoutMs =
+    program?.suspicionTimeoutMs?.(protocol, nodes) ?? suspicionTimeoutMs(protocol, nodes, 0)
+  return (timeoutMs + 3 * protocol.probeIntervalMs) / 1000
 }
 
 const WAITING_MAX = 2 ** 16
