@@ -33,6 +33,7 @@ export const kinship: KnownImplementation = builtIn({
   settings: translate(PRESETS.lan).map(([setting]) => setting),
   fixedSettings: ['suspicionGrows'],
   overridable: ['key', 'name', 'advertise'],
+  reportsSettings: true,
   configure,
   command({
     program,

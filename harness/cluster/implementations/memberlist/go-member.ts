@@ -12,6 +12,7 @@ export const GO_MEMBER: Omit<Adapter, 'name'> = {
   fixedSettings: FIXED_SETTINGS,
   overridable: ['key', 'name', 'advertise'],
   decoder: 'memberlist',
+  reportsSettings: true,
   configure,
   predictDetection: swimDetection,
   command: ({

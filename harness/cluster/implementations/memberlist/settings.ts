@@ -12,13 +12,12 @@ import {
 export const CHANGEABLE_SETTINGS: readonly Setting[] = translate(PRESETS.lan).map(
   ([setting]) => setting,
 )
-export const FIXED_SETTINGS: readonly Setting[] = [
-  'suspicionGrows',
+export const FIXED_SETTINGS: readonly Setting[] = ['suspicionGrows', 'buddy', 'nack']
+export const MEMBERLIST_SETTINGS: readonly Setting[] = [
+  ...CHANGEABLE_SETTINGS,
+  ...FIXED_SETTINGS,
   'confirmationCount',
-  'buddy',
-  'nack',
 ]
-export const MEMBERLIST_SETTINGS: readonly Setting[] = [...CHANGEABLE_SETTINGS, ...FIXED_SETTINGS]
 
 /** memberlist expects two confirmations fewer than its suspicion multiplier. */
 export function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {

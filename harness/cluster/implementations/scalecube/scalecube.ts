@@ -52,6 +52,7 @@ export const scalecube: KnownImplementation = builtIn({
   presets: ['lan', 'wan', 'local'],
   settings: translate(PRESETS.lan).map(([setting]) => setting),
   overridable: ['name', 'advertise'],
+  reportsSettings: true,
   configure,
   command({ program, version, name, port, advertise, seeds, preset, protocol, changed }) {
     const options = {
@@ -69,6 +70,7 @@ export const scalecube: KnownImplementation = builtIn({
     'Uses the TCP transport and the default codec, Java serialization, with a class filter. Packet loss becomes delay.',
     `CPU time and memory include the JVM, which runs with ${JVM_FLAGS.join(' ')}.`,
   ],
+  suspicionTimeoutMs: (protocol, nodes) => atSize(protocol, nodes).suspicionMs,
   predictDetection: (protocol, nodes) => swimDetection(atSize(protocol, nodes), nodes),
   guarantees: (protocol) => swimGuarantees(atSize(protocol, CASE_MEMBERS)),
 })

@@ -8,5 +8,11 @@ const RECONNECT_MS = 30_000 + 10_000
 
 export function serfGuarantees(protocol: ProtocolConfig): Guarantees {
   const base = memberlistDeadlines(protocol)
-  return { ...base, repairMs: RECONNECT_MS + base.repairMs }
+  return {
+    ...base,
+    repairMs: RECONNECT_MS + base.repairMs,
+    notGuaranteed: {
+      churn: 'Serf keeps departed members in its state sync for 24 hours (TombstoneTimeout).',
+    },
+  }
 }
