@@ -71,7 +71,7 @@ const values = z
 const run = z.object({
   name: z.string(),
   variant: z.enum(['defaults', 'tuned']),
-  kind: z.enum(['cost', 'failures', 'accuracy']),
+  kind: z.enum(['cost', 'join', 'failures', 'accuracy']),
   /** Counts from 1, and is also the seed. */
   round: count,
   values,

@@ -19,12 +19,12 @@ export type FieldOptions = RunContext & {
 
 const ATTEMPTS_MAX = 2
 /** The fewest runs that give a confidence interval. */
-const COST_ROUNDS_MIN = 3
-/** How much longer than the first round of cost runs a later one may take. */
-const COST_MARGIN = 1.1
+const SERIAL_ROUNDS_MIN = 3
+/** How much longer than the first round of serial runs a later one may take. */
+const SERIAL_MARGIN = 1.1
 
 /**
- * One round of serial cost runs comes first, then the parallel rounds, then the other cost rounds. An interrupted
+ * One round of serial runs comes first, then the parallel rounds, then the other serial rounds. An interrupted
  * measurement therefore has every metric early.
  */
 export async function measureField(options: FieldOptions, perform = performRun): Promise<Field> {
@@ -35,8 +35,8 @@ export async function measureField(options: FieldOptions, perform = performRun):
   const pending = (kinds: readonly RunKind[], count: number) =>
     tasksOf(entrants, kinds, count).filter(({ key }) => !finished.has(runLabel(key)))
   const serial = pending(
-    ['cost'],
-    Math.max(Math.min(rounds, COST_ROUNDS_MIN), Math.ceil(rounds / 2)),
+    ['cost', 'join'],
+    Math.max(Math.min(rounds, SERIAL_ROUNDS_MIN), Math.ceil(rounds / 2)),
   )
   const parallel = pending(['failures', 'accuracy'], rounds)
   field.plannedRuns = new Set(
@@ -81,8 +81,8 @@ export async function measureField(options: FieldOptions, perform = performRun):
   const firstStartedMs = performance.now()
   await runAll(first, 1)
   const restMs =
-    (COST_MARGIN * (performance.now() - firstStartedMs) * rest.length) / Math.max(1, first.length)
-  // Under a time limit, the parallel runs leave time for the remaining cost runs, up to a third of the limit.
+    (SERIAL_MARGIN * (performance.now() - firstStartedMs) * rest.length) / Math.max(1, first.length)
+  // Under a time limit, the parallel runs leave time for the remaining serial runs, up to a third of the limit.
   await runAll(parallel, options.jobs, Math.min(restMs, (timeLimitMs ?? 0) / 3))
   await runAll(rest, 1)
   return field

@@ -1,4 +1,4 @@
-/** The three kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
+/** The kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
 import { isListed, orderedPairs, type Phase } from '../../../analysis/figures/field/run-values.ts'
 import type { Design, RunKind } from '../../../analysis/records/field.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -17,7 +17,7 @@ export const DESIGN: Design = {
   lateS: 8,
   loss: 0.4,
   cpuWindowS: 8,
-  joins: 2,
+  joins: 3,
 }
 
 /** Cost runs are serial and need no calibrated failure detector, so they cut a long warm-up short. */
@@ -30,6 +30,15 @@ type Script = (stage: Stage, design: Design, warmupS: number) => Promise<void>
 
 const SCRIPTS: Readonly<Record<RunKind, Script>> = {
   cost: (stage, design) => settle(stage, design, design.cpuWindowS, 'start-up'),
+
+  async join(stage, design) {
+    await requireConverged(stage, design, 'start-up')
+    for (let count = 0; count < design.joins; count++) {
+      await stage.wait((0.5 + stage.random()) * stage.probeIntervalMs)
+      const member = await stage.join({ seeds: stage.members.slice(0, 1) })
+      if (!(await phase(stage, 'join', [member], () => converged(stage, design)))) return
+    }
+  },
 
   async failures(stage, design, warmupS) {
     const victims = stage.pick(stage.members.slice(1), design.crashes)
@@ -59,15 +68,8 @@ const SCRIPTS: Readonly<Record<RunKind, Script>> = {
 
   async accuracy(stage, design, warmupS) {
     const phaseMs = 1000 * design.phaseS
-    await stage.wait(1000 * design.settleS)
-    for (let count = 0; count < design.joins; count++) {
-      await requireConverged(stage, design, count === 0 ? 'start-up' : 'a join')
-      await stage.wait((1 + stage.random()) * 500 * design.settleS)
-      const member = await stage.join({ seeds: stage.members.slice(0, 1) })
-      await phase(stage, 'join', [member], () => converged(stage, design))
-    }
     // Periodic state sync starts late, and belongs in the traffic.
-    await settle(stage, design, Math.max(warmupS, design.phaseS / 2), 'a join')
+    await settle(stage, design, Math.max(warmupS, design.phaseS / 2), 'start-up')
     await phase(stage, 'traffic', [], () => stage.wait(phaseMs))
     const slow = stage.pick(stage.members, design.slowMembers)
     await phase(stage, 'slow', slow, async () => {
@@ -99,7 +101,7 @@ export function initialCluster(
   warmupS: number,
 ): Pick<RunOptions, 'nodes' | 'warmupMs'> {
   return {
-    nodes: design.nodes - (kind === 'accuracy' ? design.joins : 0),
+    nodes: design.nodes - (kind === 'join' ? design.joins : 0),
     // CPU is measured over the whole scenario. The other scenarios include their warm-up.
     warmupMs: 1000 * (kind === 'cost' ? Math.min(warmupS, COST_WARMUP_S_MAX) : 1),
   }

@@ -36,7 +36,7 @@ async function schedule(
     ...changes,
   }
   const field = await measureField(options, async ({ key }, pool) => {
-    assert.equal(pool.clustersMax, key.kind === 'cost' ? 1 : 4)
+    assert.equal(pool.clustersMax, ['cost', 'join'].includes(key.kind) ? 1 : 4)
     asked.push(`${key.kind} ${key.round}`)
     return outcome(`${key.kind} ${key.round}`)
   })
@@ -50,20 +50,22 @@ test('a failed run is retried once and reported; resuming repeats it and adds ro
   )
   assert.deepEqual(first.asked, [
     'cost 1',
+    'join 1',
     'failures 1',
     'accuracy 1',
     'failures 2',
     'accuracy 2',
     'accuracy 1',
     'cost 2',
+    'join 2',
   ])
   assert.deepEqual(
     first.field.runs.flatMap(({ problem }) => problem ?? []),
     ['broken'],
   )
   const { asked, field } = await schedule(folder.path, { rounds: 3 })
-  assert.deepEqual(asked, ['cost 3', 'accuracy 1', 'failures 3', 'accuracy 3'])
-  assert.deepEqual([field.runs.length, field.plannedRuns], [9, 9])
+  assert.deepEqual(asked, ['cost 3', 'join 3', 'accuracy 1', 'failures 3', 'accuracy 3'])
+  assert.deepEqual([field.runs.length, field.plannedRuns], [12, 12])
 })
 
 test('an unavailable implementation is reported, and an interrupted run is not stored', async () => {
@@ -80,12 +82,12 @@ test('an unavailable implementation is reported, and an interrupted run is not s
   )
   assert.deepEqual(
     field.runs.map(({ kind }) => kind),
-    ['cost'],
+    ['cost', 'join'],
   )
   assert.ok(!JSON.stringify(field).includes(folder.path))
 })
 
-async function simulate(kind: 'failures' | 'accuracy') {
+async function simulate(kind: 'join' | 'failures' | 'accuracy') {
   await using folder = await temporaryFolder()
   using scenario = registerScenario(fieldScenario(kind, DESIGN, 5))
   const options = {
@@ -115,6 +117,10 @@ test('simulated detection times equal those of the run record, unless CPU was sh
 test('both accuracy faults cause false positives at a short suspicion timeout', async () => {
   const { values, problem } = outcomeOf('accuracy', await simulate('accuracy'))
   assert.equal(problem, undefined)
-  assert.equal(values.joinS?.filter((timeS) => timeS !== null).length, DESIGN.joins)
   assert.ok(values.slowDeaths?.events && values.lossDeaths?.events)
+})
+
+test('every join is timed', async () => {
+  const { values } = outcomeOf('join', await simulate('join'))
+  assert.equal(values.joinS?.filter((timeS) => timeS !== null).length, DESIGN.joins)
 })
