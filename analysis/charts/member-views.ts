@@ -76,7 +76,7 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
         },
         series: [
           ...VIEW_STATUSES.map((name, status) => stripSeries(name, status, strips)),
-          outageSeries(strips, outages),
+          outageSeries(strips, outages, durationS),
         ],
       },
     ),
@@ -124,11 +124,15 @@ function stripSeries(
 }
 
 /** When a member was really down, as a thin line under its strip. */
-function outageSeries(strips: readonly Strip[], outages: readonly Outage[]): ChartOption {
+function outageSeries(
+  strips: readonly Strip[],
+  outages: readonly Outage[],
+  durationS: number,
+): ChartOption {
   const rows = new Map(strips.map(({ member }, row) => [member, row]))
   const data: Json[] = outages.flatMap(({ member, fromS, toS }): Json[] => {
     const row = rows.get(member)
-    const end = Number.isFinite(toS) ? toS : Number.MAX_SAFE_INTEGER
+    const end = Math.min(toS, durationS)
     return row === undefined ? [] : [[row, round(fromS), end, -0.16, -0.02, 4]]
   })
   return {
