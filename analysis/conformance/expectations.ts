@@ -9,6 +9,7 @@ import {
   joined,
   recovered,
   responsive,
+  stillConverged,
 } from './liveness.ts'
 import { reportedAsDead, reportedAsLeft, stable, staysRemoved } from './safety.ts'
 import { forgotten, quiet } from './traffic.ts'
@@ -23,6 +24,7 @@ export const EXPECTATIONS = {
   joined: { judge: joined, reason: 'not-converged' },
   converged: { judge: converged, reason: 'not-converged' },
   recovered: { judge: recovered, reason: 'not-converged' },
+  'still-converged': { judge: stillConverged, reason: 'not-converged' },
   stable: { judge: stable, reason: 'false-positive' },
   'stays-removed': { judge: staysRemoved, reason: 'resurrected' },
   'reported-as-dead': { judge: reportedAsDead, reason: 'wrong-state' },

@@ -137,7 +137,9 @@ function withoutEffect(
 }
 
 function passed(findings: readonly Finding[]): Judgement {
-  const own = findings.filter(({ reason }) => !COMMON.includes(reason))
+  // The case's own expectations lie between formation and the shared test for a flood.
+  const sharedFrom = findings.findIndex(({ reason }) => reason === 'flood')
+  const own = findings.slice(1, sharedFrom)
   const lastOfEachKind = new Map(own.map(({ reason, observed }) => [reason, observed]))
   return {
     result: 'passed',

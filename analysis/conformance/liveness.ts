@@ -69,6 +69,10 @@ export const converged: Expectation = (history, period, { repairS, settleS }) =>
 export const recovered: Expectation = (history, period, { detectionS, repairS, settleS }) =>
   eventually(history, period, agreement(history, period, detectionS + repairS, settleS))
 
+/** Catches a member that was accepted at first and timed out later. */
+export const stillConverged: Expectation = (history, period, { detectionS, repairS }) =>
+  eventually(history, period, agreement(history, period, detectionS + repairS, 0))
+
 function removal(pairs: readonly Pair[], deadlineS: number): Omit<Goal, 'expected' | 'reached'> {
   return { pairs, deadlineS, settleS: 0, problem: unlessRemoved }
 }

@@ -1,7 +1,7 @@
 /** Expectations that something is never reported. */
 import { formatDurationShort } from '../figures/format.ts'
 import type { Expectation, History, Period, Verdict } from './verdict.ts'
-import { isListed, lifeAt, runningAt, type Transition, transitionsOf } from './views.ts'
+import { isListed, lifeAt, runningAt, type Transition, transitionsOf, Views } from './views.ts'
 
 type Rule = {
   readonly expected: string
@@ -25,15 +25,30 @@ export const stable: Expectation = (history, period) => {
   })
 }
 
-export const staysRemoved: Expectation = (history, period) =>
-  never(history, period, {
-    expected: `${period.members.join(', ')} stays removed`,
-    kept: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
-    problem: ({ member, after }) =>
-      period.members.includes(member) && isListed(after)
-        ? `reported the stopped member ${member} as ${after} again`
-        : undefined,
-  })
+export const staysRemoved: Expectation = (history, period) => {
+  // A revival can come between the removal and the start of this period.
+  const views = new Views(history, period.fromS)
+  const running = runningAt(history, period.fromS)
+  const revival = history.reports.findLast(
+    (report) =>
+      report.atS < period.fromS &&
+      period.members.includes(report.member) &&
+      running.includes(report.agent) &&
+      isListed(views.status(report)),
+  )
+  return never(
+    history,
+    { ...period, fromS: revival?.atS ?? period.fromS },
+    {
+      expected: `${period.members.join(', ')} stays removed`,
+      kept: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
+      problem: ({ member, after }) =>
+        period.members.includes(member) && isListed(after)
+          ? `reported the stopped member ${member} as ${after} again`
+          : undefined,
+    },
+  )
+}
 
 export const reportedAsDead: Expectation = (history, period) =>
   never(history, sinceStart(history, period), {

@@ -17,6 +17,7 @@ export function caseScenario(
     if (!(error instanceof Violation) || error.expectation === undefined) throw error
     const { reason } = EXPECTATIONS[error.expectation]
     if (exemptionFor(reason, limits, exemption) === undefined) throw error
+    return false
   }
   return {
     summary: testCase.summary,
@@ -29,10 +30,12 @@ export function caseScenario(
         await trial.expect('formed')
         // Gives the traffic baseline.
         await trial.wait(limits.settleS)
-        await testCase.run(trial).catch(ignoreIfExempt)
+        const hasPassed = await testCase.run(trial).then(() => true, ignoreIfExempt)
         await trial.heal()
         await trial.expect('quiet')
         await expectResponsive(trial).catch(ignoreIfExempt)
+        if (hasPassed && !testCase.mayEndSplit)
+          await trial.expect('still-converged').catch(ignoreIfExempt)
         stage.mark(MARKS.finished)
       } catch (error) {
         if (!(error instanceof Violation)) throw error

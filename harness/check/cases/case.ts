@@ -8,5 +8,7 @@ export interface Case {
   readonly members?: number
   /** Slow cases start first. */
   readonly isSlow?: boolean
+  /** The case isolates a member and does not require it to rejoin. */
+  readonly mayEndSplit?: boolean
   run(trial: Trial): Promise<void>
 }

@@ -22,6 +22,7 @@ export const udpBlocked: Case = {
 
 export const interfaceDown: Case = {
   summary: 'A member whose sends fail notices that it is alone.',
+  mayEndSplit: true,
   async run(trial) {
     const victim = trial.victim()
     await trial.disturb({ to: victim, interfaceDown: true })
@@ -55,6 +56,7 @@ export const longPartition: Case = {
 
 export const stalePackets: Case = {
   summary: 'Late packets cause no lasting resurrection and no flood.',
+  mayEndSplit: true,
   isSlow: true,
   async run(trial) {
     // The victim still hears that it is suspected, so its refutations are among the held packets.

@@ -181,3 +181,17 @@ judged(
   'leak',
   disturbed().send(5, 50, 40).expect(10, 50, 'forgotten'),
 )
+
+judged(
+  'a revival just before the watch',
+  'resurrected',
+  detected().report(8.1, 'a', 'c', 'alive').expect(9, 20, 'stays-removed', 'c'),
+)
+judged(
+  'a member that times out after converging',
+  'not-converged',
+  split()
+    .report(12, 'a', 'c', 'alive')
+    .report(45, 'b', 'c', 'dead')
+    .expect(50, 90, 'still-converged'),
+)
