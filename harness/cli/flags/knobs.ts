@@ -223,7 +223,7 @@ function foreign({ name, presets, knobs }: Implementation, asked: string): UserE
   return new UserError(`${name} does not support ${asked}`, {
     suggestion:
       has.length === 0
-        ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval.'
+        ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval. An adapter lists them in its settings field.'
         : `Supported: ${has.join(', ')}.`,
     exitCode: 2,
   })

@@ -1,6 +1,8 @@
 /** `run`, from arguments to the stored record. */
+import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import { writeDuration } from '../../machine/duration.ts'
+import { UserError } from '../../machine/errors.ts'
 import { networkToPlayWith, shownOn } from '../command-line/live-page.ts'
 import { withConfigFile } from '../flags/config-file.ts'
 import { runFlags, runOptionsFrom } from '../flags/run-flags.ts'
@@ -41,5 +43,11 @@ export async function runJob(argv: readonly string[], frontend: Frontend): Promi
   const { recordRun } = await import('../../run/run.ts')
   const page = await frontend.livePage(flags, { command: 'run', hasHands: true })
   const network = flags.ui ? await networkToPlayWith(options) : options.network
-  return runOutcome(await recordRun({ ...options, network }, shownOn(page, display)), flags)
+  const record = await recordRun({ ...options, network }, shownOn(page, display))
+  const failure = record.warnings.find(({ code }) => code === 'adapter-failed')
+  if (failure === undefined) return runOutcome(record, flags)
+  const output = join(options.tracesDir, record.id, 'events.jsonl')
+  throw new UserError(failure.message, {
+    suggestion: `${failure.advice} The members' output is in ${output}`,
+  })
 }

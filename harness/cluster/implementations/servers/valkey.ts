@@ -55,6 +55,7 @@ export const valkey = builtIn({
     notGuaranteed: {
       'graceful-leave':
         'Valkey has no leave message: an operator removes a node with CLUSTER FORGET.',
+      'udp-blocked': 'The case does not apply: Valkey uses no UDP.',
       'interface-down':
         'A failure needs the votes of a majority, so an isolated node only suspects its peers.',
       churn:
