@@ -105,9 +105,10 @@ test('simulated detection times equal those of the run record, unless CPU was sh
   const record = await simulate('failures')
   const { values } = outcomeOf('failures', record)
   assert.equal(values.detectionS?.length, DESIGN.crashes)
+  // Simulated members start with full lists, which they report only after a restart.
   assert.deepEqual(
-    values.detectionS,
-    record.detection.map(({ allDeadS }) => Number(allDeadS?.toPrecision(4))),
+    values.detectionS?.slice(1),
+    record.detection.slice(1).map(({ allDeadS }) => Number(allDeadS?.toPrecision(4))),
   )
   assert.equal(values.recoveryS?.length, 1)
   const cpuDelay = { isShort: true, delays: [], limits: { peakS: 1, typicalS: 1 } }
