@@ -1,13 +1,13 @@
 /** A lane for each observer and peer: the state that the observer reported over time, with the faults. */
 import type { Pair } from '../conformance/verdict.ts'
-import { lifeAt, pairsOf, type Status, transitionsOf } from '../conformance/views.ts'
+import { lifeAt, pairsOf, runningAt, type Status, transitionsOf } from '../conformance/views.ts'
 import { VIEW_STATUSES } from '../figures/views/view-counts.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { Timeline } from '../records/timeline.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn, legend } from './chart.ts'
-import { faultMarks, faultSummary } from './fault-marks.ts'
+import { faultMarks } from './fault-marks.ts'
 import { shortNames } from './short-names.ts'
 
 type Span = { readonly status: Status; readonly fromS: number; readonly toS: number }
@@ -27,8 +27,16 @@ export function viewLanesChart(
   const members = [...new Set(timeline.lives.map(({ member }) => member))]
   const short = shortNames(members)
   const isWrong = (pair: Pair) => wrong.some((one) => isSame(one, pair))
+  const observers = [...runningAt(timeline, 0), ...runningAt(timeline, durationS)]
+  // Shading for members that never return would pile up and look like a state.
+  const marked = faults.map((fault) =>
+    fault.kind === 'crash' || fault.kind === 'leave'
+      ? { ...fault, endedAtS: fault.endedAtS ?? fault.startedAtS }
+      : fault,
+  )
   const lanes = members
     .flatMap((member) => pairsOf(members, [member]))
+    .filter((pair) => isWrong(pair) || observers.includes(pair.agent))
     .sort((one, other) => Number(isWrong(other)) - Number(isWrong(one)))
     .map((pair) => ({
       name: `${isWrong(pair) ? '✗ ' : ''}${short(pair.agent)} sees ${short(pair.member)}`,
@@ -53,7 +61,7 @@ export function viewLanesChart(
   return {
     id: 'view-lanes',
     title: 'What each member reported',
-    summary: `✗ marks the views that violated the expectation. A lane is empty while its observer is down or does not know the peer.${faultSummary(faults)}`,
+    summary: `Dashed lines and shading mark faults. A lane is empty while its observer is down or does not know the peer.${wrong.length > 0 ? ' ✗ marks the views that violated the expectation.' : ''}`,
     heightPx: 100 + lanes.length * 20,
     option: titledOption(
       { x: 'Time', y: 'View' },
@@ -69,7 +77,7 @@ export function viewLanesChart(
           axisLabel: { color: color('muted'), interval: 0 },
         },
         tooltip: { show: false },
-        series: [...series, ...faultMarks(faults, short, { fromS: 0, toS })],
+        series: [...series, ...faultMarks(marked, short, { fromS: 0, toS })],
       },
     ),
     table: {

@@ -23,7 +23,9 @@ const SAMPLE_LAG_S = 1.25
 const STORM = { factor: 3, packets: 50, bytes: 20_000 }
 const LEAK = { factor: 2, packets: 1, bytes: 100 }
 /** Leaked state makes sync packets larger long before it doubles the total traffic. */
-const PACKET_GROWTH_MAX = 1.5
+const PAYLOAD_GROWTH = { factor: 1.5, bytes: 8 }
+/** IPv4 and transport headers; TCP with Linux's default timestamp option. */
+const HEADER_BYTES = { udp: 28, tcp: 52 }
 
 export const quiet: Expectation = (history, period, { settleS, repairS }) =>
   returnsToBaseline(history, period, {
@@ -45,7 +47,10 @@ export const forgotten: Expectation = (history, period, { trafficWindowS, retent
 function returnsToBaseline(history: History, { fromS, toS }: Period, bound: Bound): Verdict {
   const { windowS, deadlineS } = bound
   const expected = `${bound.expected} within ${formatDurationShort(deadlineS)}`
-  const firstFaultS = history.marks.find(({ name }) => name === MARKS.affected)?.atS ?? fromS
+  const firstFaultS = Math.min(
+    history.marks.find(({ name }) => name === MARKS.affected)?.atS ?? fromS,
+    history.lives.find(({ startedAtS }) => startedAtS > 0)?.startedAtS ?? fromS,
+  )
   const baseline = ratesIn(history, Math.max(0, firstFaultS - windowS), firstFaultS)
   for (let waitedS = 0; fromS + waitedS + windowS + SAMPLE_LAG_S <= toS; waitedS++) {
     const atS = fromS + waitedS + windowS
@@ -95,9 +100,11 @@ function excessSize(rates: Rates, baseline: Rates): string | undefined {
   for (const protocol of PROTOCOLS) {
     const [now, before] = [rates[protocol], baseline[protocol]]
     if (now.packets === 0 || before.packets === 0) continue
-    const [size, usual] = [now.bytes / now.packets, before.bytes / before.packets]
-    if (size <= PACKET_GROWTH_MAX * usual) continue
-    return `${protocol.toUpperCase()} packets averaged ${formatBytes(size)}, up from ${formatBytes(usual)}`
+    const payload = ({ bytes, packets }: Rate) =>
+      Math.max(0, bytes / packets - HEADER_BYTES[protocol])
+    const [size, usual] = [payload(now), payload(before)]
+    if (size <= PAYLOAD_GROWTH.factor * usual + PAYLOAD_GROWTH.bytes) continue
+    return `${protocol.toUpperCase()} payloads averaged ${formatBytes(size)}, up from ${formatBytes(usual)}`
   }
   return undefined
 }

@@ -1,4 +1,5 @@
 /** The timeline page of one case: its faults, and what members reported to their applications. */
+import { sentTrafficChart } from '../../charts/sent-traffic.ts'
 import { viewLanesChart } from '../../charts/view-lanes.ts'
 import { allEvents } from '../../conformance/events.ts'
 import type { CaseResult } from '../../conformance/result.ts'
@@ -20,6 +21,7 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
   const { implementation, faults, timeline } = record
   const events = allEvents(faults, timeline?.reports ?? []).filter(({ atS }) => atS >= 0)
   const rows = events.slice(0, EVENTS_MAX).map(eventFact)
+  const isAboutTraffic = result.reason === 'flood' || result.reason === 'leak'
   return {
     command: 'check',
     title: `${result.name}: ${implementation.name} ${implementation.version ?? ''}`.trim(),
@@ -32,6 +34,9 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
       { kind: 'facts', facts: [['Case', result.summary], ...caseFacts(result)] },
       repeatBlock(result),
       part('answer', 'timeline', 'Timeline', [
+        chartsOf([
+          isAboutTraffic ? sentTrafficChart(timeline?.traffic ?? [], record.durationS) : undefined,
+        ]),
         chartsOf([
           timeline?.reports.length
             ? viewLanesChart(timeline, record, result.wrongViews)

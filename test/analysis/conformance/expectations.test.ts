@@ -195,3 +195,8 @@ judged(
     .report(45, 'b', 'c', 'dead')
     .expect(50, 90, 'still-converged'),
 )
+judged(
+  'growth that headers would mask',
+  'leak',
+  disturbed().send(5, 50, 10, 145).expect(10, 50, 'forgotten'),
+)
