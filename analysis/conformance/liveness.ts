@@ -46,6 +46,9 @@ export const responsive: Expectation = (history, period, { detectionS }) => {
     ...removal(pairsOf(observers, [victim]), detectionS),
     expected: `members are still responsive: each reports a final crash of ${victim}`,
     reached: 'final crash detected',
+    // A suspicion is enough: without a quorum, some protocols go no further.
+    problem: (views, pair) =>
+      views.status(pair) === 'suspect' ? undefined : unlessRemoved(views, pair),
   })
 }
 

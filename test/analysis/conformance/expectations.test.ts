@@ -200,3 +200,8 @@ judged(
   'leak',
   disturbed().send(5, 50, 10, 145).expect(10, 50, 'forgotten'),
 )
+judged(
+  'survivors without a quorum',
+  null,
+  crashed().report(6, 'ab', 'c', 'suspect').expect(5, 20, 'responsive', 'cab'),
+)
