@@ -148,7 +148,7 @@ Other metrics
   Probes           120       98.3 % answered
   Timed out        2         1 late ack
   Converged in     412 ms    3 agents
-  Messages         19.9 /s   179 B/s per member
+  Messages         19.9 /s   179 B/s of payload per member
   Memory           64.0 MiB  resident, per agent
 
 RTT breakdown

@@ -1,0 +1,42 @@
+/** The agent's protocol in every conformance case, on virtual time. Traffic is not simulated, so only views are judged. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { PRESETS } from '../../agent/protocol/presets.ts'
+import { CASE_MEMBERS, CASE_NAMES } from '../../analysis/conformance/guarantees.ts'
+import { judgeCase } from '../../analysis/conformance/judge.ts'
+import { limitsOf } from '../../analysis/conformance/limits.ts'
+import { caseScenario } from '../../harness/check/case-scenario.ts'
+import { CASES } from '../../harness/check/cases/registry.ts'
+import { ownGuarantees } from '../../harness/cluster/implementations/own-agent.ts'
+import { readEnvironment } from '../../harness/machine/environment.ts'
+import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
+import { simulateRun } from '../../harness/run/simulation/simulate-run.ts'
+import { seedCount } from '../support/seed-count.ts'
+import { shortRun } from '../support/short-run.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const protocol = PRESETS.default
+const guarantees = ownGuarantees(protocol)
+const limits = limitsOf(guarantees, protocol.probeIntervalMs)
+const surroundings = { environment: await readEnvironment(), commit: null }
+
+for (const name of CASE_NAMES) {
+  const expected = name === 'udp-blocked' ? 'not-guaranteed' : 'passed'
+  test(`${name}: ${expected}`, async () => {
+    const exemption = guarantees.notGuaranteed?.[name]
+    await using base = await temporaryFolder()
+    using scenario = registerScenario(caseScenario(CASES[name], limits, exemption))
+    const nodes = CASES[name].members ?? CASE_MEMBERS
+    const options = shortRun(base.path, {
+      scenario: scenario.key,
+      isSimulated: true,
+      nodes,
+      protocol,
+    })
+    for (let seed = 1; seed <= seedCount(3); seed++) {
+      const record = await simulateRun({ ...options, seed, name: `seed-${seed}` }, surroundings)
+      const { result, observed } = judgeCase(record, limits, exemption)
+      assert.equal(result, expected, `seed ${seed}: ${observed}`)
+    }
+  })
+}
