@@ -2,7 +2,7 @@
 import {
   estimateLabel,
   estimateText,
-  FIELD_METRICS,
+  MAIN_METRICS,
   type Metric,
   standings,
 } from '../figures/field/standings.ts'
@@ -20,14 +20,7 @@ const HEADER_PX = 58
 const INK = 4
 /** One very wide interval must not flatten the bars: the axis ends at this multiple of the longest. */
 const REACH_MAX = 1.5
-const OVERVIEW: readonly Metric['key'][] = [
-  'detectionS',
-  'recoveryS',
-  'lossDeaths',
-  'slowDeaths',
-  'bytesPerS',
-  'rssBytes',
-]
+const LEGEND = 'Lines: 95 % confidence intervals (› cut off, * unknown).'
 
 export function fieldPanel(field: Field, variant: Variant, metric: Metric): Chart {
   const rows = standings(field, variant, metric)
@@ -43,8 +36,9 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
   )
   const labels = rows.map(({ estimate }, row) => {
     const high = bars.find((bar) => bar.row === row)?.high ?? 0
+    const mark = estimate.kind === 'value' && estimate.interval === undefined ? '*' : ''
     return {
-      name: `${high > max ? '› ' : ''}${estimateLabel(estimate, metric, timeoutS)}`,
+      name: `${high > max ? '› ' : ''}${estimateLabel(estimate, metric, timeoutS)}${mark}`,
       value: [round(Math.min(high, max)), row],
       label: { color: color(estimate.kind === 'missed' ? 'dead' : 'ink') },
     }
@@ -52,7 +46,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
   return {
     id: `${variant}-${metric.key.toLowerCase()}`,
     title: metric.title,
-    summary: 'Lower is better. Lines are 95 % confidence intervals.',
+    summary: LEGEND,
     heightPx: rows.length * ROW_PX + AXIS_PX + 12,
     option: baseOption({
       legend: { show: false },
@@ -69,7 +63,12 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
         nameGap: 24,
         splitLine: { show: false },
         axisLine: { show: true, lineStyle: { color: color('left') } },
-        axisLabel: { show: bars.length > 0, color: color('muted'), hideOverlap: true },
+        axisLabel: {
+          show: bars.length > 0,
+          color: color('muted'),
+          hideOverlap: true,
+          showMaxLabel: false,
+        },
       },
       yAxis: {
         ...axisLook(),
@@ -132,9 +131,7 @@ export function variantTitle({ design }: Field, variant: Variant): string {
 
 /** An SVG, 800 px wide. Its own background keeps it readable on dark pages. */
 export async function fieldOverview(field: Field, variant: Variant): Promise<string> {
-  const charts = FIELD_METRICS.filter(({ key }) => OVERVIEW.includes(key)).map((metric) =>
-    fieldPanel(field, variant, metric),
-  )
+  const charts = MAIN_METRICS.map((metric) => fieldPanel(field, variant, metric))
   const rowPx = (charts[0]?.heightPx ?? 0) + TITLE_PX
   const panels = charts.map(async (chart, index) => {
     const svg = await renderSvg(chart, { palette: LIGHT, widthPx: PANEL_PX })
@@ -147,7 +144,7 @@ export async function fieldOverview(field: Field, variant: Variant): Promise<str
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="system-ui, 'Segoe UI', Roboto, 'DejaVu Sans', sans-serif">
 <rect width="100%" height="100%" fill="${LIGHT.background}"/>
 <text x="16" y="28" font-size="18" font-weight="600" fill="${LIGHT.ink}">${variantTitle(field, variant)}: shorter bars are better</text>
-<text x="16" y="48" font-size="12" fill="${LIGHT.muted}">${faults}. Lines are 95 % confidence intervals (› cut off).</text>
+<text x="16" y="48" font-size="12" fill="${LIGHT.muted}">${faults}. ${LEGEND}</text>
 ${(await Promise.all(panels)).join('\n')}
 </svg>
 `

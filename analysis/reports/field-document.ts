@@ -2,11 +2,13 @@
 import { fieldPanel, variantTitle } from '../charts/field-panels.ts'
 import {
   DETECTION,
+  type Estimate,
   estimateLabel,
   estimateOf,
   estimateText,
   FIELD_METRICS,
   isClearlyBetter,
+  MAIN_METRICS,
   type Metric,
   placeIn,
   standings,
@@ -59,6 +61,33 @@ export function fieldDocument(field: Field): Document {
       part('detail', 'adapters', 'Versions, adapters and guarantees', entries.flatMap(adapter)),
       part('detail', 'problems', 'Failed and incomplete runs', [problems(field)]),
     ]),
+  }
+}
+
+/** The main metrics without their intervals, narrow enough for a terminal. */
+export function fieldSummary(field: Field): Document {
+  const cell = (estimate: Estimate) => {
+    if (estimate.kind === 'missed')
+      return `${estimate.missed}/${estimate.of} > ${field.design.timeoutS}`
+    if (estimate.kind === 'value') return formatNumber(estimate.mean)
+    return estimate.kind === 'none' ? 'none' : ABSENT
+  }
+  const columns = ['', ...MAIN_METRICS.map(({ heading = '' }) => heading)]
+  const tables = VARIANTS.map((variant) => {
+    const title = variantTitle(field, variant)
+    const rows = standings(field, variant, DETECTION).map(({ entry }) => [
+      entry.name,
+      ...MAIN_METRICS.map((metric) => cell(estimateOf(field, entry, variant, metric))),
+    ])
+    return part('answer', variant, title, [tableOf(title, { columns, rows })])
+  })
+  const legend = textOf(
+    'FP: false deaths per member-hour',
+    'Check the confidence intervals in the report before relying on a difference',
+  )
+  return {
+    ...fieldDocument(field),
+    blocks: presentOf<Block>([...tables, legend, warningsOf(gaps(field))]),
   }
 }
 
@@ -150,7 +179,13 @@ function losses(field: Field): Block | undefined {
       return [[`${metric.title} (${metric.unit})`, variant, value, names(true), names(false)]]
     }),
   )
-  const columns = ['Metric', 'Settings', ours.name, 'Clearly better', 'Ahead, but inconclusive']
+  const columns = [
+    'Metric',
+    'Settings',
+    ours.name,
+    'Clearly better',
+    'Level or ahead, inconclusive',
+  ]
   const title = 'Where the swimbench agent loses'
   return part('answer', 'losses', title, [
     tableOf(title, { columns, rows }, { texts: [0, 1, 3, 4] }) ??

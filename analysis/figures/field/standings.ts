@@ -10,6 +10,8 @@ export type Metric = {
   readonly key: keyof Values
   readonly title: string
   readonly unit: string
+  /** Its column in the terminal summary. Metrics that have one are also in the overview chart. */
+  readonly heading?: string
   /** Converts stored samples to `unit`. */
   readonly scale?: number
   /** What a timeout means. */
@@ -20,6 +22,7 @@ const DEATHS = 'false deaths per member-hour'
 
 export const DETECTION: Metric = {
   key: 'detectionS',
+  heading: 'detect s',
   title: 'Full detection time',
   unit: 'seconds',
   miss: 'not detected',
@@ -29,12 +32,13 @@ export const FIELD_METRICS: readonly Metric[] = [
   DETECTION,
   {
     key: 'recoveryS',
+    heading: 'recover s',
     title: 'Recovery after a partition',
     unit: 'seconds',
     miss: 'did not recover',
   },
-  { key: 'lossDeaths', title: 'False positives, packet loss', unit: DEATHS },
-  { key: 'slowDeaths', title: 'False positives, slow members', unit: DEATHS },
+  { key: 'lossDeaths', heading: 'FP loss', title: 'False positives, packet loss', unit: DEATHS },
+  { key: 'slowDeaths', heading: 'FP slow', title: 'False positives, slow members', unit: DEATHS },
   {
     key: 'lossDeadShare',
     title: 'Time wrongly dead, packet loss',
@@ -42,11 +46,19 @@ export const FIELD_METRICS: readonly Metric[] = [
     scale: 100,
   },
   { key: 'joinS', title: 'Join time', unit: 'seconds', miss: 'did not join' },
-  { key: 'bytesPerS', title: 'Traffic', unit: 'bytes/s per member' },
+  { key: 'bytesPerS', heading: 'bytes/s', title: 'Traffic', unit: 'bytes/s per member' },
   { key: 'packetsPerS', title: 'Packets', unit: 'packets/s per member' },
   { key: 'cpuCores', title: 'CPU', unit: '% of a core per member', scale: 100 },
-  { key: 'rssBytes', title: 'Memory', unit: 'resident MiB per member', scale: 2 ** -20 },
+  {
+    key: 'rssBytes',
+    heading: 'MiB',
+    title: 'Memory',
+    unit: 'resident MiB per member',
+    scale: 2 ** -20,
+  },
 ]
+
+export const MAIN_METRICS = FIELD_METRICS.filter(({ heading }) => heading !== undefined)
 
 type Interval = readonly [number, number]
 
@@ -88,8 +100,7 @@ export function estimateOf(
   // False deaths come in bursts, so a single run says nothing about their variance.
   const interval = runs > 1 ? rate.interval : undefined
   if (rate.events > 0) return { kind: 'value', runs, mean: rate.perHour, interval }
-  // One unseen false positive could have been reported by every peer.
-  return { kind: 'none', runs, interval: interval && [0, interval[1] * (field.design.nodes - 1)] }
+  return { kind: 'none', runs, interval }
 }
 
 function meanOfRuns(samples: readonly (readonly (number | null)[])[], scale: number): Estimate {
@@ -157,7 +168,7 @@ export function targetRange(targetS: number): Interval {
 export function estimateLabel(estimate: Estimate, metric: Metric, timeoutS: number): string {
   switch (estimate.kind) {
     case 'value':
-      return formatNumber(estimate.mean)
+      return numberText(estimate.mean)
     case 'none':
       return 'none observed'
     case 'missed':
@@ -175,6 +186,11 @@ export function estimateText(estimate: Estimate, metric: Metric, timeoutS: numbe
   if (!('interval' in estimate)) return label
   if (estimate.interval === undefined)
     return `${label} (${plural(estimate.runs, 'run')}, no interval)`
-  const [low, high] = estimate.interval.map(formatNumber)
+  const [low, high] = estimate.interval.map(numberText)
   return estimate.kind === 'none' ? `${label} (at most ${high})` : `${label} (${low} … ${high})`
+}
+
+/** A small value must not read as zero. */
+function numberText(value: number): string {
+  return value > 0 && value < 0.001 ? value.toPrecision(1) : formatNumber(value)
 }

@@ -39,7 +39,8 @@ export default class Field extends ReportCommand {
     const field = await data.finally(close)
     const { writeField } = await import('../../compare/field/write-field.ts')
     const { document, files } = await writeField(field, options.resultsDir, flags.publish)
-    await this.show(document, files)
+    const { fieldSummary } = await import('../../../analysis/reports/field-document.ts')
+    await this.show(flags.full ? document : fieldSummary(field), files)
     if (signal.aborted) process.exitCode = INTERRUPTED_EXIT_CODE
     else if (!field.runs.some(hasValues)) process.exitCode = 1
     return field

@@ -20,14 +20,14 @@ test('runs weigh equally, and a timeout is neither averaged nor dropped', () => 
   )
 })
 
-test('zero events give an upper bound that allows for a report by every peer', () => {
+test('zero events give an upper bound instead of a value', () => {
   const quiet = { lossDeaths: { events: 0, hours: 0.5 } }
   const [first] = standings(sampleField({ a: [quiet, quiet] }), 'defaults', {
     ...DETECTION,
     key: 'lossDeaths',
   })
   assert.ok(first?.estimate.kind === 'none')
-  assert.equal(first.estimate.interval?.[1].toFixed(3), (-7 * Math.log(0.025)).toFixed(3))
+  assert.equal(first.estimate.interval?.[1].toFixed(3), (-Math.log(0.025)).toFixed(3))
 })
 
 test('a prediction is contradicted only by a whole interval', () => {
