@@ -1,13 +1,15 @@
 /** Applies the rules: first those that identify a member themselves, then those that classify its failures. */
-import { burstsOf, byTime, compareText, only, spanOf, widened } from './history/events.ts'
+import { burstsOf, byTime, compareText, only, peersIn, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'
 import { type Investigation, isDeath } from './locate/investigation.ts'
 import { AFTERMATH_S, coincide, locate } from './locate/locate.ts'
 import type { Trouble } from './locate/trouble.ts'
 import type { Event } from './model/event.ts'
-import type { Cause, Conclusion, Finding } from './model/finding.ts'
+import type { Cause, Draft, Finding } from './model/finding.ts'
+import { UNKNOWN_WRITER } from './model/observation-base.ts'
 import { recoveryOf } from './recovery.ts'
 import { RULES } from './rules/registry.ts'
+import { withoutUnknownWriters } from './unknown-writers.ts'
 
 export type Causes = {
   /** The finding with the most symptoms comes first. */
@@ -15,8 +17,6 @@ export type Causes = {
   /** Symptoms that are too few for a finding and too serious to ignore. */
   readonly unexplained: readonly Event[]
 }
-
-type Draft = Conclusion & Pick<Finding, 'cause' | 'member' | 'symptoms'>
 
 /** These describe symptoms. Any other cause for the same member and time replaces them. */
 const SHALLOW: readonly Cause[] = ['unreachable', 'flapping', 'unknown']
@@ -45,7 +45,10 @@ export function findCauses(investigation: Investigation): Causes {
     drafts.push(clusterWide)
     investigation.explain(scattered)
   }
-  const findings = withoutOverconfidence(withoutShallow(drafts), history)
+  const supported = withoutUnknownWriters(drafts, history)
+  const kept = new Set(supported.map(({ symptoms }) => symptoms))
+  for (const { symptoms } of drafts) if (!kept.has(symptoms)) unclassified.push(symptoms)
+  const findings = withoutOverconfidence(withoutShallow(supported), history)
     .map((draft) => completed(draft, history))
     .sort(
       (a, b) => b.symptoms.length - a.symptoms.length || compareText(`${a.member}`, `${b.member}`),
@@ -161,7 +164,20 @@ function withoutOverconfidence(drafts: readonly Draft[], { members }: History): 
 function completed(draft: Draft, history: History): Finding {
   const { member, symptoms } = draft
   const aliases = member === undefined ? [] : history.identities.aliasesOf(member)
-  return { ...draft, ...spanOf(symptoms), aliases, endedAtS: recoveryOf(draft, history) }
+  return {
+    ...draft,
+    ...spanOf(symptoms),
+    aliases,
+    otherEnd: otherEndOf(draft),
+    endedAtS: recoveryOf(draft, history),
+  }
+}
+
+/** Failed connections on a single link do not show which end is at fault. */
+function otherEndOf({ member, symptoms, isCertain }: Draft): string | undefined {
+  if (isCertain || !symptoms.every(({ traits }) => traits.kind === 'stream')) return undefined
+  const [peer, ...others] = peersIn(symptoms, member)
+  return member !== undefined && others.length === 0 && peer !== UNKNOWN_WRITER ? peer : undefined
 }
 
 /** A healthy cluster misses a direct ack now and then, and closes connections early when it shuts down. */

@@ -1,5 +1,6 @@
 /** Matches logs to members where peers use generated ids, and an excerpt lacks the line with its writer's own id. */
 import type { Event } from '../model/event.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { append, during, only } from './events.ts'
 import { isGeneratedId, parseAddress } from './labels.ts'
 
@@ -16,7 +17,7 @@ const REFUTATION_S = 2
 export function matchWriters(events: readonly Event[]): WriterMatches {
   const [writers, subjects] = [new Set<string>(), new Set<string>()]
   for (const { observer, subject, traits } of events) {
-    if (traits.isLogged) writers.add(observer)
+    if (traits.isLogged && observer !== UNKNOWN_WRITER) writers.add(observer)
     if (traits.kind !== 'stream' && traits.kind !== 'rejection') subjects.add(subject)
   }
   const isAnonymous = (label: string): boolean => isGeneratedId(label) || !!parseAddress(label)

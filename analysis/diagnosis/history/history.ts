@@ -1,6 +1,7 @@
 /** All observations with one name per member, one clock, in time order and without duplicates. */
 import type { Product, SourceCoverage } from '../model/coverage.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import type { Snapshot } from '../observation-store.ts'
 import { matchWriters } from './anonymous-writers.ts'
 import { clockOffsets } from './clock-offsets.ts'
@@ -42,9 +43,11 @@ export class History {
   readonly hasAllProbes: boolean
   readonly original: Snapshot['original']
   readonly successWeight: number
+  readonly #sources: readonly SourceCoverage[]
   readonly #byMember: ReadonlyMap<string, readonly Event[]>
 
   constructor({ events, original, successWeight }: Snapshot, sources: readonly SourceCoverage[]) {
+    this.#sources = sources
     this.original = original
     this.successWeight = successWeight
     this.products = new Set(sources.flatMap(({ products }) => products))
@@ -68,7 +71,7 @@ export class History {
       if (traits.isLogged) this.members.add(observer)
       if (MEMBER_KINDS.has(traits.kind)) this.members.add(observer).add(subject)
     }
-    for (const label of ['', ...unmatched]) this.members.delete(label)
+    for (const label of ['', UNKNOWN_WRITER, ...unmatched]) this.members.delete(label)
   }
 
   /** Whether a member lists only itself. Its successful joins then reached its own address. */
@@ -80,6 +83,13 @@ export class History {
   of(member: string, span?: Span): readonly Event[] {
     const events = this.#byMember.get(member) ?? []
     return span === undefined ? events : during(events, span)
+  }
+
+  /** The log file that the member is named after, if no line confirms that name. */
+  namesakeFile(member: string | undefined): string | undefined {
+    if (member === undefined || this.identities.aliasesOf(member).length > 0) return undefined
+    if (this.of(member).some(({ subject }) => subject === member)) return undefined
+    return this.#sources.find(({ assumedWriter }) => assumedWriter === member)?.source
   }
 
   /** Whether a suspicion is known to stem from a failed probe. In a state sync, members also restate others' as their own. */

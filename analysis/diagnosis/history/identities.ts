@@ -1,5 +1,6 @@
 /** Decides which names, ids, addresses and log labels belong to the same member. */
 import type { Event } from '../model/event.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { append, compareText } from './events.ts'
 import {
   hostOf,
@@ -87,7 +88,7 @@ export class Identities {
   }
 
   #claim(name: string, address: string | undefined, atS: number): void {
-    if (name === '' || !address) return
+    if (name === '' || name === UNKNOWN_WRITER || !address) return
     const claims = this.#claims.get(address) ?? new Map<string, number>()
     if (claims.size === 0 && isWildcard(hostOf(address))) return
     this.#root(address)

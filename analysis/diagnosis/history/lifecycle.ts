@@ -1,7 +1,8 @@
 /** Tells planned starts, leaves and restarts from failures. */
+import { firstWhere } from '../../figures/statistics/first-where.ts'
 import type { Event, Span } from '../model/event.ts'
 import { isRestart } from './episodes.ts'
-import { append, burstsOf, only, widened } from './events.ts'
+import { append, burstsOf, only, overlaps, widened } from './events.ts'
 import type { History } from './history.ts'
 import { isGeneratedId } from './labels.ts'
 
@@ -14,32 +15,38 @@ const CRASH_LOOP_MIN = 3
 const RECONNECTING_S = 300
 /** By then a member that stopped has exited, and its peers no longer probe it. */
 const FORGOTTEN_S = 300
+/** The longest pause between two members' turns in a rolling restart. */
+const TURN_GAP_S = 300
 
 /** From the first report that a member is gone until it is back. */
 type Absence = { readonly reports: Event[]; end: Event | undefined }
+type Restart = Span & { readonly member: string }
 
 export class Lifecycle {
   /** Departures that could be failures or graceful leaves. */
   readonly unclear: readonly Event[]
   readonly #unclear: Absence[] = []
+  readonly #lostLeaves: Absence[] = []
+  readonly #restarts: readonly Restart[]
   readonly #history: History
   readonly #planned = new Map<string, Span[]>()
   readonly #failures = new Set<Event>()
 
   constructor(history: History) {
     this.#history = history
+    this.#restarts = history.isTimed ? gracefulRestarts(history) : []
     for (const member of history.members) {
       const events = history.of(member)
       const hasLeft = only(events, 'stopping', 'membership:left', 'membership:gone').length > 0
-      const absences = hasLeft ? absencesOf(member, events) : []
+      const absences = hasLeft || this.#restarts.length > 0 ? absencesOf(member, events) : []
       const starts = absences.map(({ reports }) => reports[0] as Event)
       const looping = burstsOf(starts, 600).filter(({ length }) => length >= CRASH_LOOP_MIN)
       const inLoop = new Set(looping.flat())
       for (const one of absences) this.#judge(member, one, inLoop.has(one.reports[0] as Event))
     }
-    this.unclear = isRollingRestart(this.#unclear)
-      ? []
-      : this.#unclear.flatMap(({ reports }) => reports.slice(0, 1))
+    this.unclear = this.#lostLeaves
+      .concat(isRollingRestart(this.#unclear) ? [] : this.#unclear)
+      .flatMap(({ reports }) => reports.slice(0, 1))
   }
 
   /** Whether the member had been stopped on purpose at that time. */
@@ -60,6 +67,7 @@ export class Lifecycle {
       return
     }
     if (kind === 'unclear') this.#unclear.push(absence)
+    if (kind === 'lost-leave') this.#lostLeaves.push(absence)
     const endS = absence.end?.atS ?? Number.POSITIVE_INFINITY
     const later = { fromS: first.atS + FORGOTTEN_S, toS: endS - SETTLE_S }
     const toS = this.#isActive(member, later) ? later.fromS : endS
@@ -84,6 +92,32 @@ export class Lifecycle {
     return this.#history.isTimed && hasLeft && only(around, 'suspicion').length === 0
   }
 
+  /**
+   * If the leave intent never arrives, the report stays a failure. That is plausible for a member that nobody
+   * suspected and that took its turn in a rolling restart, but it could also have been killed.
+   */
+  #mayBeLostLeave(member: string, { reports, end }: Absence): boolean {
+    const fromS = reports[0]?.atS
+    const isGossiped = reports.every(
+      ({ traits }) => traits.kind === 'membership' && traits.isLogged && !traits.isTimeout,
+    )
+    if (fromS === undefined || end === undefined || !isGossiped) return false
+    const before = this.#history.of(member, { fromS: fromS - SUSPECTED_S, toS: fromS })
+    if (only(before, 'suspicion').some(({ subject }) => subject === member)) return false
+    // Its own log would show the shutdown.
+    if (this.#history.writers.has(member)) return false
+    const restarts = this.#restarts
+    const next = firstWhere(0, restarts.length, (index) => (restarts[index]?.fromS ?? 0) >= fromS)
+    const around = widened({ fromS, toS: end.atS }, 2 * TURN_GAP_S)
+    const turns = restarts
+      .slice(Math.max(0, next - 2), next + 2)
+      .filter((turn) => turn.member !== member && overlaps(turn, around))
+    return (
+      new Set(turns.map((turn) => turn.member)).size >= 2 &&
+      turns.some((turn) => end.atS - fromS <= 3 * (turn.toS - turn.fromS + SETTLE_S))
+    )
+  }
+
   /** Its host stopped answering, and no new member replaced it as in a rollout. */
   #hasVanished(member: string, { observer, atS }: Event): boolean {
     const after = { fromS: atS, toS: atS + RECONNECTING_S }
@@ -102,9 +136,12 @@ export class Lifecycle {
     member: string,
     { reports, end }: Absence,
     isInLoop: boolean,
-  ): 'planned' | 'failure' | 'unclear' {
+  ): 'planned' | 'failure' | 'unclear' | 'lost-leave' {
     const first = reports[0] as Event
-    if (first.signal === 'membership:dead') return this.#isLateLeave(first) ? 'planned' : 'failure'
+    if (first.signal === 'membership:dead') {
+      if (this.#isLateLeave(first)) return 'planned'
+      return !isInLoop && this.#mayBeLostLeave(member, { reports, end }) ? 'lost-leave' : 'failure'
+    }
     if (first.signal === 'membership:left') return 'planned'
     const isOwn = reports.some(({ observer, atS }) => observer === member && atS < first.atS + 2)
     if (isOwn) {
@@ -134,6 +171,19 @@ function isRollingRestart(absences: readonly Absence[]): boolean {
       ({ end }, index) => end !== undefined && end.atS <= (turns[index + 1]?.gone.atS ?? end.atS),
     )
   )
+}
+
+/** In time order. */
+function gracefulRestarts(history: History): Restart[] {
+  const members = new Set(only(history.events, 'membership:left').map(({ subject }) => subject))
+  return [...members]
+    .flatMap((member) =>
+      absencesOf(member, history.of(member)).flatMap(({ reports, end }) => {
+        const [leave] = only(reports, 'membership:left')
+        return leave && end ? { member, fromS: leave.atS, toS: end.atS } : []
+      }),
+    )
+    .sort((one, other) => one.fromS - other.fromS)
 }
 
 function absencesOf(member: string, events: readonly Event[]): Absence[] {

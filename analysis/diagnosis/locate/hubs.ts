@@ -10,6 +10,7 @@ import {
   only,
   peersIn,
   spanOf,
+  widened,
 } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
@@ -81,10 +82,15 @@ export class HubFinder {
   /** Whether the member's other TCP connections worked while those on one link failed. */
   #connectsElsewhere(member: string, failures: readonly Event[]): boolean {
     if (!failures.every(({ traits }) => traits.kind === 'stream')) return false
+    const { fromS, toS } = spanOf(failures)
+    // Another faulty member may have absorbed its failures on other links.
+    const nearby = this.#history.of(member, widened({ fromS, toS }, SYNC_INTERVAL_S))
+    const timeouts = only(nearby, 'stream:connect-timeout').filter((one) => one.subject === member)
+    const isTarget = failures.some((one) => one.subject === member)
+    if (isTarget && peersIn(timeouts, member).size > 1) return false
     // Every member starts syncs regularly, so its own log would have a failed one too.
     const isOnlyTarget = failures.every((one) => one.subject === member && hasPurpose(one, 'sync'))
     if (isOnlyTarget && this.#history.writers.has(member)) return true
-    const { fromS, toS } = spanOf(failures)
     const around = this.#history.of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
     return peersIn(failures.concat(only(around, 'stream:ok')), member).size > 1
   }

@@ -21,6 +21,8 @@ export class LogCoverage {
   readonly #groups = new Map<string, { count: number; example: Reference }>()
   #understood = 0
   #untimed = 0
+  #isMixed = false
+  #assumedWriter: string | undefined
   #bestTime = -1
   #fromS: number | undefined
   #toS: number | undefined
@@ -66,6 +68,11 @@ export class LogCoverage {
     this.#untimed += 1
   }
 
+  addUnlabelled(writer: string, isMixed: boolean): void {
+    this.#assumedWriter = writer
+    this.#isMixed ||= isMixed
+  }
+
   result(): SourceCoverage {
     return {
       source: this.#source,
@@ -76,6 +83,7 @@ export class LogCoverage {
       products: [...this.#products].sort(),
       unrecognized: [...this.#groups.values()].sort((a, b) => b.count - a.count),
       warnings: [...this.#warnings()],
+      assumedWriter: this.#assumedWriter,
       fromS: this.#fromS,
       toS: this.#toS,
     }
@@ -97,6 +105,11 @@ export class LogCoverage {
       yield warning(
         `found ${plural(malformed, 'incomplete or malformed record')}`,
         'Export the log again.',
+      )
+    if (this.#isMixed)
+      yield warning(
+        'the lines appear to come from several members, and do not say which wrote each',
+        'Pass one file per member, or keep a label on each line (grep -H, kubectl logs --prefix).',
       )
     if (this.#understood === 0) return
     const has = (level: LogRecord['level']): boolean => this.#levels.has(level)

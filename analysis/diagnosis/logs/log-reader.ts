@@ -9,12 +9,14 @@ import { quotable } from '../../readers/logs/redact.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
 import type { ObservationSink } from '../model/observation.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { dropJoinSummaries } from './join-summaries.ts'
 import { fillTimes, isNewestFirst, LogClock } from './log-clock.ts'
 import { LogCoverage } from './log-coverage.ts'
 import { isBanner, type LogEvent } from './log-event.ts'
 import { matchMessage, mayBeGossip } from './match-message.ts'
 import { memoized } from './memoized.ts'
+import { hasSeveralWriters } from './mixed-writers.ts'
 import { Origins } from './origins.ts'
 import { Writers } from './writers.ts'
 
@@ -24,6 +26,9 @@ const SAMPLE_EVERY = 500
 
 /** A second header on a line means that line breaks were lost, and that entries go unmatched. */
 const ENTRY_HEADER = /\d\d:\d\d:\d\d\S{0,16} \[[A-Z]{3,5}\] +(?:[\w.]+: )?(?:memberlist|serf): /g
+
+/** These facts mean nothing without their writer. */
+const ABOUT_WRITER = new Set(['self', 'started', 'stopping'])
 
 const quote = memoized(quotable)
 
@@ -61,6 +66,8 @@ export class LogReader {
 
 export class LogFile {
   readonly #source: string
+  readonly #label: string
+  readonly #mixed = new Set<string>()
   readonly #context: Context
   readonly #clock: LogClock
   readonly #origins: Origins
@@ -78,6 +85,7 @@ export class LogFile {
 
   constructor(source: string, label: string, coverage: LogCoverage, context: Context) {
     this.#source = source
+    this.#label = label
     this.#context = context
     this.#clock = new LogClock(context.nearS)
     this.#origins = new Origins(label)
@@ -147,7 +155,8 @@ export class LogFile {
       dropJoinSummaries(own)
       const writers = this.#context.writers.get(label) ?? new Writers(label)
       this.#context.writers.set(label, writers)
-      for (const [observer, run] of writers.attribute(own)) {
+      for (const [writer, run] of writers.attribute(own)) {
+        const observer = label === this.#label ? this.#unlabelledWriter(writer, run) : writer
         for (const event of run) this.#emit(observer, event)
       }
     }
@@ -157,11 +166,21 @@ export class LogFile {
     this.#batchChars = 0
   }
 
+  #unlabelledWriter(writer: string, run: readonly LogEvent[]): string {
+    const isMixed = this.#mixed.has(writer) || hasSeveralWriters(run)
+    if (isMixed) this.#mixed.add(writer)
+    this.#coverage.addUnlabelled(this.#label, isMixed)
+    return isMixed ? UNKNOWN_WRITER : writer
+  }
+
   #emit(observer: string, event: LogEvent): void {
     const { facts, atS, isWan, line, text } = event
     if (facts.length === 0) return
     if (Number.isNaN(atS) && !isBanner(event)) this.#coverage.addUntimed()
     const ref = { source: this.#source, line, text: quote(text) }
-    for (const fact of facts) this.#context.observe({ atS, observer, isWan, ref, ...fact })
+    for (const fact of facts) {
+      if (observer === UNKNOWN_WRITER && ABOUT_WRITER.has(fact.kind)) continue
+      this.#context.observe({ atS, observer, isWan, ref, ...fact })
+    }
   }
 }

@@ -36,6 +36,8 @@ export type SourceCoverage = {
   readonly products: readonly Product[]
   readonly unrecognized: readonly UnrecognizedMessage[]
   readonly warnings: readonly CoverageWarning[]
+  /** The name, taken from the file's path, of the writer of lines without a host or pod label. */
+  readonly assumedWriter?: string | undefined
   /** The first and last timestamp, including unrelated lines, in seconds since 1970. */
   readonly fromS?: number | undefined
   readonly toS?: number | undefined

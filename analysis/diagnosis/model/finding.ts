@@ -56,11 +56,18 @@ export type Conclusion = {
 export type Finding = Conclusion &
   Span & {
     readonly cause: Cause
-    /** Undefined if no single member is at fault. */
+    /** Undefined if no single member is at fault, or with `isUnattributed`. */
     readonly member: string | undefined
+    /** The input shows the cause, but not which member has it. */
+    readonly isUnattributed?: boolean | undefined
+    /** Set if only connections between `member` and this peer failed. Either could be at fault. */
+    readonly otherEnd?: string | undefined
     readonly aliases: readonly string[]
     /** Everything that the finding explains, in time order. */
     readonly symptoms: readonly Event[]
     /** Undefined unless the input shows that the problem ended. */
     readonly endedAtS: number | undefined
   }
+
+/** A finding before its times and aliases are added. */
+export type Draft = Conclusion & Pick<Finding, 'cause' | 'member' | 'isUnattributed' | 'symptoms'>

@@ -1,5 +1,8 @@
 /** The fields that every observation has. */
 
+/** The observer of log lines that come from several members and do not say which. */
+export const UNKNOWN_WRITER = '(unlabelled)'
+
 /** Where an observation came from. */
 export type Reference = {
   /** A file, an archive entry, an interface or a run id. */

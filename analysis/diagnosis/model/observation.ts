@@ -73,6 +73,8 @@ type Rejection = {
   readonly reason: 'key' | 'tls' | 'label' | 'datacenter' | 'version' | 'cidr' | 'garbage'
   /** The observer opened the connection. */
   readonly isOutbound?: boolean | undefined
+  /** The observer was inferred: its peers counted this many rejections in all, without sender or time. */
+  readonly total?: number | undefined
 }
 
 /** The name `subject` is claimed by several addresses: the established one first. */

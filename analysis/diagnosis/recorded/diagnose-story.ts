@@ -22,6 +22,7 @@ export function diagnoseStory(story: Story, errors: readonly Observation[] = [])
   observeViews(story, observe)
   observeProbes(story, observe)
   observeLoggedProbes(story, observe)
+  observeRejections(story, observe)
   for (const row of story.evidence ?? []) observe({ ...row, ref: { source: story.label } })
   for (const error of errors) observe(error)
   const rows = story.changes.length + (story.probes?.table.length ?? 0)
@@ -55,6 +56,15 @@ function unseenReturns({ changes }: Story): string[] {
     if (agent !== member && left.delete(member)) running.delete(member)
   }
   return [...running].map((member) => `${member} restarted, but no peer saw it rejoin`)
+}
+
+/** Marks both ends of the time in which the member was outside the cluster. */
+function observeRejections({ rejections, label }: Story, observe: ObservationSink): void {
+  if (rejections === undefined) return
+  const { member, fromS, toS, total } = rejections
+  const base = { kind: 'rejection', reason: 'key', observer: member, subject: '', total } as const
+  observe({ ...base, atS: fromS, ref: { source: label, text: 'dropped out of the cluster' } })
+  observe({ ...base, atS: toS, ref: { source: label, text: 'outside the cluster until now' } })
 }
 
 function observeViews({ changes, label, witnesses }: Story, observe: ObservationSink): void {

@@ -6,6 +6,7 @@ import type { ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { UnansweredPing } from '../../records/unanswered-ping.ts'
 import type { ViewChange } from '../../records/view-change.ts'
+import { type CountedRejections, countedRejections } from './counted-rejections.ts'
 
 /** A released type. All lists are in time order. */
 export type Story = {
@@ -25,6 +26,7 @@ export type Story = {
   readonly accusers?: readonly AccuserState[] | undefined
   /** Signs of misconfiguration in the packets. */
   readonly evidence?: readonly PacketEvidence[] | undefined
+  readonly rejections?: CountedRejections | undefined
   /** If set, times count from this moment; otherwise from 1970. */
   readonly beganAtS?: number | undefined
   /** If the changes come from logs: the members whose logs were read. */
@@ -49,9 +51,11 @@ export type RunTables = {
 
 /** Leaves out the injected faults: they must not serve as evidence. */
 export function storyOfRun(
-  { id, implementation, startedAt }: RunRecord,
+  record: RunRecord,
   { probes, changes = [], unanswered, accusers, evidence }: RunTables,
 ): Story {
+  const { id, implementation, startedAt } = record
+  const hasSenders = evidence?.some(({ kind }) => kind === 'rejection')
   const { probeIntervalS } = implementation.settings
   const intervalS = typeof probeIntervalS === 'number' ? probeIntervalS : 1
   return {
@@ -62,6 +66,6 @@ export function storyOfRun(
     accusers,
     evidence,
     beganAtS: Date.parse(startedAt) / 1000,
-    doubts: [],
+    ...(hasSenders ? { doubts: [] } : countedRejections(record, changes)),
   }
 }

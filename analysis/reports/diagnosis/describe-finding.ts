@@ -26,27 +26,33 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
   }
   const { fromS, toS } = spanOf(evidence)
   const parts = [evidenceSummary(finding, diagnosis), spanText(fromS, toS, diagnosis)]
+  const title = titleOf(finding, diagnosis)
+  const isLink = isAboutLink(finding)
   return {
-    text: `${titleOf(finding)}: ${summary}${isCertain ? '' : ` (${caveatOf(finding)})`}`,
+    text: `${title}${isLink ? ` or ${finding.otherEnd}` : ''}: ${summary}${isCertain ? '' : ` (${caveatOf(finding)})`}`,
     evidence: parts.filter((part) => part !== '').join(', '),
-    confirm,
+    confirm: isLink ? `${confirm}; test both ends from a third member` : confirm,
     fix,
   }
 }
 
-/** Failed connections on a single link do not show which end is at fault. */
-function caveatOf({ member, symptoms }: Finding): string {
-  const [peer, ...others] = peersIn(symptoms, member)
-  const isOneLink =
-    symptoms.every(({ traits }) => traits.kind === 'stream') &&
-    peer !== undefined &&
-    others.length === 0
-  return isOneLink ? `unconfirmed: the fault could also be at ${peer}` : 'unconfirmed'
+/** Whether the cause describes the path between two members, and the input does not show at which end. */
+function isAboutLink({ cause, otherEnd }: Finding): boolean {
+  return otherEnd !== undefined && ['tcp-blocked', 'mtu', 'unknown'].includes(cause)
+}
+
+function caveatOf(finding: Finding): string {
+  if (isAboutLink(finding)) return 'unconfirmed: either end could be at fault'
+  const { otherEnd } = finding
+  return otherEnd ? `unconfirmed: the fault could also be at ${otherEnd}` : 'unconfirmed'
 }
 
 /** `node-4 (10.88.0.4)`. */
-function titleOf({ member, aliases, cause }: Finding): string {
-  if (member === undefined) return 'Whole cluster'
+function titleOf(finding: Finding, diagnosis: Diagnosis): string {
+  const { member, aliases, cause, isUnattributed } = finding
+  if (member === undefined) return isUnattributed ? 'Unidentified member' : 'Whole cluster'
+  const file = diagnosis.history.namesakeFile(member)
+  if (file !== undefined) return `The member that wrote ${file}`
   const name = readableName([member, ...aliases]) ?? member
   const other = name === member ? hostsIn(aliases).join(', ') : member
   return other && !parseAddress(name) && cause !== 'name-conflict' ? `${name} (${other})` : name
@@ -57,10 +63,12 @@ function readableName(labels: readonly string[]): string | undefined {
 }
 
 /** Where to run a command. The port stays if it is all that tells members apart. */
-function placeOf({ member, aliases }: Finding, members: ReadonlySet<string>): string {
+function placeOf(finding: Finding, diagnosis: Diagnosis): string {
+  const { member, aliases, isUnattributed } = finding
+  if (isUnattributed || diagnosis.history.namesakeFile(member)) return 'the host that logged this'
   if (member === undefined) return 'any member'
   const host = hostOf(member)
-  const isShared = [...members].some((other) => other !== member && hostOf(other) === host)
+  const isShared = diagnosis.members.some((other) => other !== member && hostOf(other) === host)
   return readableName([member, ...aliases]) ?? (isShared ? member : host)
 }
 
@@ -68,7 +76,8 @@ function hostsIn(labels: readonly string[]): string[] {
   return [...new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))]
 }
 
-function contextOf(finding: Finding, { history }: Diagnosis): TextContext {
+function contextOf(finding: Finding, diagnosis: Diagnosis): TextContext {
+  const { history } = diagnosis
   const { member, aliases, evidence, group = [] } = finding
   const settings = settingsOf(history.products)
   const labels = [member ?? '', ...aliases]
@@ -77,7 +86,7 @@ function contextOf(finding: Finding, { history }: Diagnosis): TextContext {
   const port = isConsulWan ? '8302' : known
   return {
     ...settings,
-    member: placeOf(finding, history.members),
+    member: placeOf(finding, diagnosis),
     host: hostsIn(labels)[0] ?? 'HOST',
     hosts: namesText(hostsIn(labels)),
     port: port ?? 'PORT',

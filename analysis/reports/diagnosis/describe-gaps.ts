@@ -20,8 +20,14 @@ export function describeWarnings(diagnosis: Diagnosis): Doubt[] {
     message: `the clock of ${member} is ${formatDuration(Math.abs(seconds))} ${seconds > 0 ? 'ahead' : 'behind'}; its times were corrected`,
     advice: null,
   }))
+  const assumptions = diagnosis.findings
+    .flatMap(({ member }) => history.namesakeFile(member) ?? [])
+    .map((file) => ({
+      message: `${file}: the lines do not name their writer, and were read as one member's log`,
+      advice: 'If they come from several members, pass one file per member.',
+    }))
   const ofReaders = coverage.flatMap(({ warnings }) => warnings)
-  return distinct([...describeGaps(diagnosis), ...ofReaders, ...clocks])
+  return distinct([...describeGaps(diagnosis), ...assumptions, ...ofReaders, ...clocks])
 }
 
 function describeGap(gap: Gap, diagnosis: Diagnosis): Doubt | Doubt[] {

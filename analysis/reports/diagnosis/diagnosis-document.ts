@@ -46,7 +46,9 @@ const NO_TRACE: Verdict = {
 export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions): Document {
   const { label, member, atS, again, details = {}, faults = [], extras = [] } = options
   const { suspicions, members, status } = diagnosis
-  const findings = diagnosis.findings.filter((one) => member === undefined || one.member === member)
+  const findings = diagnosis.findings.filter(
+    (one) => member === undefined || one.member === member || one.otherEnd === member,
+  )
   const own =
     member === undefined
       ? suspicions

@@ -22,6 +22,9 @@ const PREDICATES: Partial<Record<Signal, (whom: string) => string>> = {
 
 /** `3 of 3 peers reached it only over TCP, 78 times`. */
 export function evidenceSummary({ member, evidence }: Finding, diagnosis: Diagnosis): string {
+  const traits = evidence[0]?.traits
+  if (traits?.kind === 'rejection' && traits.total !== undefined)
+    return `members rejected ${plural(traits.total, 'connection')} with a wrong key during the run; this member was outside the cluster`
   const linked = evidence.filter(isDescribable)
   const inbound = linked.filter(({ subject }) => subject === member)
   const outbound = linked.filter(({ observer }) => observer === member)

@@ -10,8 +10,12 @@ import { type EvidenceReference, referencesTo } from './evidence-text.ts'
 import { isoTime } from './time-text.ts'
 
 export type ExplainFinding = {
-  /** Absent if no single member is at fault. */
+  /** Absent if no single member is at fault, or with `isUnattributed`. */
   readonly member?: string
+  /** The input shows the cause, but not which member has it. */
+  readonly isUnattributed?: boolean
+  /** Present if only connections between `member` and this peer failed. Either could be at fault. */
+  readonly otherEnd?: string
   readonly isCertain: boolean
   readonly text: string
   readonly cause: Cause
@@ -38,7 +42,7 @@ export type ExplainResult = {
     readonly members: readonly string[]
     readonly from: string | null
     readonly to: string | null
-    readonly sources: readonly SourceCoverage[]
+    readonly sources: readonly Omit<SourceCoverage, 'assumedWriter'>[]
   }
   /** For a run. The diagnosis does not use them. */
   readonly injectedFaults?: readonly Fault[]
@@ -58,6 +62,8 @@ export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): 
       const { text, confirm, fix } = describeFinding(finding, diagnosis)
       return {
         ...(member !== undefined && { member }),
+        ...(finding.isUnattributed && { isUnattributed: true }),
+        ...(finding.otherEnd !== undefined && { otherEnd: finding.otherEnd }),
         isCertain,
         text,
         cause,
@@ -89,6 +95,6 @@ function totalCoverage(diagnosis: Diagnosis): ExplainResult['coverage'] {
     from: isoTime(history.span.fromS, diagnosis),
     to: isoTime(history.span.toS, diagnosis),
     // Drops undefined fields, so that the library returns exactly what --json prints.
-    sources: JSON.parse(JSON.stringify(coverage)),
+    sources: JSON.parse(JSON.stringify(coverage.map(({ assumedWriter, ...source }) => source))),
   }
 }

@@ -25,8 +25,14 @@ export function findingBlocks(findings: readonly Finding[], diagnosis: Diagnosis
   const others = shown.slice(DETAILED_MAX)
   const rows = others
     .slice(0, LISTED_MAX)
-    .map(({ member = 'whole cluster', cause, isCertain, fromS }) => {
-      return [member, cause, isCertain ? 'yes' : 'no', timeText(fromS, diagnosis)]
+    .map(({ member, otherEnd, isUnattributed, cause, isCertain, fromS }) => {
+      const who = member ?? (isUnattributed ? 'unidentified' : 'whole cluster')
+      return [
+        otherEnd ? `${who} or ${otherEnd}` : who,
+        cause,
+        isCertain ? 'yes' : 'no',
+        timeText(fromS, diagnosis),
+      ]
     })
   const columns = ['member', 'cause', 'confirmed', 'since']
   const table = tableOf('More findings', { columns, rows }, { texts: [0, 1, 2, 3], rowsShort: 10 })

@@ -43,14 +43,16 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
     evidence: evidence.rows,
   }
   const failure = record.outcome === 'failed' ? ['the run failed, so its data is incomplete'] : []
+  const recorded = storyOfRun(record, tables)
   const doubts = [
+    ...recorded.doubts,
     ...failure,
     ...problems,
     ...unanswered.problems,
     ...accusers.problems,
     ...evidence.problems,
   ]
-  const story = { ...storyOfRun(record, tables), doubts }
+  const story = { ...recorded, doubts }
   const output = new MemberOutput(record)
   const events = join(folder, '..', '..', 'traces', id, 'events.jsonl')
   if (isRegular(events)) for await (const line of linesIn(events)) output.push(line)

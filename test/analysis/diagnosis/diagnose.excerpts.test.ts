@@ -22,6 +22,12 @@ const REFUTE = 'memberlist: Refuting a suspect message (from: fig)'
 const LEAVE = at(50, 'serf: EventMemberLeave: fig')
 const FORCED = at(90, 'serf: EventMemberLeave (forced): fig')
 const SEED_UNREACHABLE = '10.0.0.9:7946 unreachable'
+const FAILED = 'serf: EventMemberFailed: fig'
+const ROLLOUT = ['yew', 'bay'].flatMap((name, turn) => [
+  at(40 + 10 * turn, `serf: EventMemberLeave: ${name}`),
+  at(44 + 10 * turn, join(name)),
+])
+const BRIEF_FAILURE = [at(60, FAILED), at(64, join('fig'))]
 
 function diagnoseLog(lines: readonly string[]): Diagnosis {
   const { observations, coverage } = readLogs({ 'oak.log': lines.join('\n') })
@@ -40,6 +46,27 @@ const CASES: readonly [name: string, lines: string[], expected: string][] = [
   [
     'a failed probe long after a shutdown',
     [...CLUSTER, at(50, 'Gracefully shutting down agent'), at(900, SUSPECT)],
+    'fig unreachable',
+  ],
+  ['a brief failure', [...CLUSTER, ...BRIEF_FAILURE], 'fig unreachable'],
+  [
+    'a brief failure in a rolling restart',
+    [...CLUSTER, ...ROLLOUT, ...BRIEF_FAILURE],
+    'inconclusive',
+  ],
+  [
+    'a suspected member in a rolling restart',
+    [...CLUSTER, ...ROLLOUT, at(56, SUSPECT), ...BRIEF_FAILURE],
+    'fig unreachable',
+  ],
+  [
+    'a long failure in a rolling restart',
+    [...CLUSTER, ...ROLLOUT, at(60, FAILED), at(200, join('fig'))],
+    'fig unreachable',
+  ],
+  [
+    'a brief failure long after a rolling restart',
+    [...CLUSTER, ...ROLLOUT, at(2000, FAILED), at(2004, join('fig'))],
     'fig unreachable',
   ],
   ['a late leave intent', [...CLUSTER, at(89, 'serf: EventMemberFailed: fig'), FORCED], 'healthy'],

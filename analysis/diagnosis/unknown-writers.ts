@@ -1,0 +1,98 @@
+/** Limits findings to what log lines prove when they come from several members and do not say which. */
+import { hasPurpose, only, peersIn } from './history/events.ts'
+import type { History } from './history/history.ts'
+import { isDeath, isFailure } from './locate/investigation.ts'
+import type { Event } from './model/event.ts'
+import type { Cause, Draft } from './model/finding.ts'
+import { UNKNOWN_WRITER } from './model/observation-base.ts'
+
+/** The messages state these causes, whoever wrote them. */
+const STATED: readonly Cause[] = [
+  'name-conflict',
+  'key-mismatch',
+  'foreign-cluster',
+  'send-failure',
+  'overload',
+]
+/** These break one transport, while the other prevents suspicions. */
+const ONE_TRANSPORT: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu']
+/** Up to this many deaths of one member may all have different reporters by chance. */
+const REPORTERS_MAX = 3
+
+export function withoutUnknownWriters(
+  drafts: readonly Draft[],
+  history: History,
+): readonly Draft[] {
+  if (history.writers.has(UNKNOWN_WRITER)) return ofMixedLines(drafts)
+  if (history.writers.size !== 1) return drafts
+  return drafts.flatMap((draft) =>
+    history.namesakeFile(draft.member) === undefined ? draft : ofAssumedWriter(draft),
+  )
+}
+
+/** The file may hold lines of several members, although nothing proves it. */
+function ofAssumedWriter(draft: Draft): Draft | [] {
+  const { cause, evidence, member } = draft
+  if (STATED.includes(cause)) return draft
+  // In a rolling restart, each member refutes its own leave once, and may find a seed down.
+  const symptoms = draft.symptoms.filter((event) => !hasPurpose(event, 'join'))
+  const mayBeRestarts =
+    symptoms.length > REPORTERS_MAX &&
+    symptoms.every(({ traits }) => traits.kind === 'refutation' && traits.of === 'dead') &&
+    peersIn(symptoms, member).size === symptoms.length
+  if (mayBeRestarts) return []
+  // A fault of the writer would affect all its peers alike.
+  const isSpread = ONE_TRANSPORT.includes(cause) && peersIn(evidence, member).size > 1
+  const peer = isSpread ? mostMentioned(evidence) : undefined
+  return { ...draft, member: peer ?? member, isCertain: false }
+}
+
+function ofMixedLines(drafts: readonly Draft[]): Draft[] {
+  const failures = drafts.flatMap(({ symptoms }) =>
+    symptoms.filter((one) => isFailure(one) || isDeath(one)),
+  )
+  const suspect = mostMentioned(failures)
+  const isSuspectNamed = drafts.some(({ member }) => member === suspect)
+  const hasSuspicions = only(failures, 'suspicion').length > 0
+  return drafts.flatMap((draft): Draft | [] => {
+    const { member, cause, variant, evidence } = draft
+    const isWriter = member === UNKNOWN_WRITER
+    const unlabelled = evidence.filter(({ observer, subject }) =>
+      [observer, subject].includes(UNKNOWN_WRITER),
+    )
+    if (!isWriter && (cause === 'name-conflict' || unlabelled.length * 2 < evidence.length))
+      return draft
+    const unconfirmed = { ...draft, isCertain: false, group: undefined }
+    if (STATED.includes(cause) || variant === 'reused') {
+      // A rejected join names the seed, not the member that tried to join.
+      const isSeed = evidence.every(
+        ({ traits }) => traits.kind === 'rejection' && traits.isOutbound,
+      )
+      return isWriter || isSeed
+        ? { ...unconfirmed, member: undefined, isUnattributed: true }
+        : unconfirmed
+    }
+    const isAboutSuspect = isWriter
+      ? !isSuspectNamed && mostMentioned(evidence) === suspect
+      : member === suspect
+    if (suspect === undefined || !isAboutSuspect) return []
+    // The other causes are told apart by each writer's own counts and timing.
+    const isShown = ONE_TRANSPORT.includes(cause) ? !hasSuspicions : cause === 'down'
+    return {
+      ...unconfirmed,
+      member: suspect,
+      cause: isShown ? cause : 'unreachable',
+      variant: undefined,
+    }
+  })
+}
+
+/** A faulty member is named by all its peers, and spreads its own complaints over them. */
+function mostMentioned(events: readonly Event[]): string | undefined {
+  const named = events.filter(({ subject }) => subject !== '' && subject !== UNKNOWN_WRITER)
+  const [first = [], second] = [...Map.groupBy(named, ({ subject }) => subject).values()].sort(
+    (one, other) => other.length - one.length,
+  )
+  const isDominant = second === undefined || first.length >= 2 * (second.length + 1)
+  return isDominant ? first[0]?.subject : undefined
+}
