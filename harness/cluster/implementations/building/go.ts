@@ -68,12 +68,15 @@ export function goModule(
       return (await run('go', args, GO_ENVIRONMENT)).trim()
     },
     async compile(build) {
-      const { source, output, run } = build
+      const { source, scratch, output, run } = build
       const isLocked = source.from === 'release' && source.isPinned
       if (!isLocked) await unlock(module, build)
       const executable = join(output, module.replace(/.*\//, ''))
       const mode = isLocked ? '-mod=readonly' : '-mod=mod'
-      await run('go', ['build', mode, '-buildvcs=false', '-o', executable, '.'], GO_ENVIRONMENT)
+      await run('go', ['build', mode, '-buildvcs=false', '-o', executable, '.'], {
+        ...GO_ENVIRONMENT,
+        GOTMPDIR: scratch,
+      })
     },
   }
 }

@@ -66,6 +66,7 @@ async function compileInGoPath({ scratch, output, run }: Build): Promise<void> {
   await run('go', ['build', '-o', join(output, library.name), 'member.go', 'contract.go'], {
     ...GO_ENVIRONMENT,
     GO111MODULE: 'off',
+    GOTMPDIR: scratch,
     GOPATH: [scratch, GO_PATH].join(delimiter),
   })
 }
