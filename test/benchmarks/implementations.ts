@@ -1,13 +1,12 @@
 /**
- * Does every scenario to members of every implementation that is here, once: `npm run bench:implementations`, about
- * fifteen minutes. What it prints is no benchmark of them: each run is short, and the machine may be busy.
+ * Runs every scenario once on each implementation: `npm run bench:implementations -- [NAME…]`. It shows which
+ * combinations work. The runs are too short to compare the implementations.
  */
 import { parseArgs } from 'node:util'
 import { runDocument } from '../../analysis/index.ts'
 import { measuredProgram } from '../../harness/cli/flags/measured-program.ts'
 import type { Column } from '../../harness/cli/terminal/table.ts'
-import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
-import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { findImplementation } from '../../harness/cluster/implementations/registry.ts'
 import { messageOf, UserError } from '../../harness/machine/errors.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import { SCENARIOS } from '../../harness/run/scenarios/registry.ts'
@@ -15,7 +14,8 @@ import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { printTable } from './rtt/targets.ts'
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     scenario: { type: 'string', multiple: true, default: Object.keys(SCENARIOS) },
     seconds: { type: 'string', default: '10' },
@@ -29,8 +29,7 @@ const COLUMNS: readonly Column[] = [
 ]
 const PRESET = 'local'
 
-const isHere = await Promise.all(KNOWN.map((one) => one.findVersion(thisMachine())))
-const names = ['swimbench', ...KNOWN.filter((_, index) => isHere[index]).map(({ name }) => name)]
+const names = positionals.length > 0 ? positionals : ['swimbench', 'serf', 'memberlist']
 const rows: string[][] = []
 for (const scenario of values.scenario) {
   for (const name of names) {
@@ -43,7 +42,8 @@ printTable(COLUMNS, rows)
 /** What the report of the run says first, or why there is none. */
 async function outcomeOf(scenario: string, name: string): Promise<string> {
   await using base = await temporaryFolder()
-  const flags = { preset: PRESET, transport: 'auto', realtime: false }
+  const preset = findImplementation(name).presets.find((one) => one === PRESET)
+  const flags = { preset, transport: 'auto', realtime: false }
   const measured = await measuredProgram(name, flags, console.error)
   const { program, ...settings } = measured
   const options = shortRun(base.path, {

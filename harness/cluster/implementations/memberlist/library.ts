@@ -28,14 +28,12 @@ export const library: Library = {
       await fromModules.compile(build)
     } catch (error) {
       const { source } = build
-      const lacksModules =
-        error instanceof BuildError &&
-        ['unreachable-registry', 'unknown-version'].includes(error.kind)
-      if (!lacksModules || source.from !== 'checkout' || !existsSync(DEBIAN_SOURCE)) throw error
+      const canRetry = error instanceof BuildError && existsSync(DEBIAN_SOURCE)
+      if (!canRetry || source.from !== 'checkout') throw error
       // Debian's packages may have the checkout's dependencies.
       await placeInGoPath(source.folder, build)
       await compileInGoPath(build).catch((second: unknown) => {
-        throw String(second).includes('cannot find package') ? error : second
+        throw /cannot find package|is not in (?:GOROOT|std)/.test(String(second)) ? error : second
       })
     }
   },
