@@ -97,6 +97,8 @@ function guarantees(protocol: ProtocolConfig): Guarantees {
   const announceMs = ANNOUNCE_TO_DOWN_MS[protocol.leaveMs === PRESETS.wan.leaveMs ? 'wan' : 'lan']
   return {
     ...swim,
+    // A member that misses the gossip must wait for its own probe to fail: only that starts a suspicion timer.
+    detectionMs: swim.detectionMs + 2 * protocol.probeIntervalMs,
     repairMs: 2 * Math.max(announceMs, protocol.antiEntropyMs) + swim.detectionMs,
     retentionMs: undefined,
     notGuaranteed: {
