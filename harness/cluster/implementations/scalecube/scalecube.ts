@@ -1,7 +1,7 @@
 /** scalecube-cluster: SWIM over TCP for the JVM. */
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../../agent/protocol/presets.ts'
-import { CASE_MEMBERS } from '../../../../analysis/conformance/guarantees.ts'
+import { CASE_MEMBERS, type Guarantees } from '../../../../analysis/conformance/guarantees.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
@@ -28,6 +28,8 @@ const JVM_FLAGS = [
 /** scalecube listens on all interfaces, and its default codec is Java serialization. */
 const SERIAL_FILTER = '-Djdk.serialFilter=io.scalecube.**;java.lang.*;java.util.*;!*'
 const WARMUP_MS = 20_000
+/** Sync partners are random. Four members all miss an isolated seed in six rounds with probability 0.75²⁴, or 0.1%. */
+const REPAIR_SYNCS = 6
 
 /** It has no Lifeguard. A join that times out is retried only at a later sync. */
 const DEFAULTS: Partial<ProtocolConfig> = {
@@ -72,8 +74,17 @@ export const scalecube: KnownImplementation = builtIn({
   ],
   suspicionTimeoutMs: (protocol, nodes) => atSize(protocol, nodes).suspicionMs,
   predictDetection: (protocol, nodes) => swimDetection(atSize(protocol, nodes), nodes),
-  guarantees: (protocol) => swimGuarantees(atSize(protocol, CASE_MEMBERS)),
+  guarantees,
 })
+
+function guarantees(protocol: ProtocolConfig): Guarantees {
+  return {
+    ...swimGuarantees(atSize(protocol, CASE_MEMBERS)),
+    // Departed members count towards the cluster size until they are removed.
+    detectionMs: swimGuarantees(atSize(protocol, 2 * CASE_MEMBERS)).detectionMs,
+    repairMs: REPAIR_SYNCS * protocol.antiEntropyMs,
+  }
+}
 
 function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
   if (changed.gossipIntervalMs === 0 || changed.antiEntropyMs === 0) {
