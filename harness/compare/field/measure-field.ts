@@ -82,8 +82,8 @@ export async function measureField(options: FieldOptions, perform = performRun):
   await runAll(first, 1)
   const restMs =
     (SERIAL_MARGIN * (performance.now() - firstStartedMs) * rest.length) / Math.max(1, first.length)
-  // Under a time limit, the parallel runs leave time for the remaining serial runs, up to a third of the limit.
-  await runAll(parallel, options.jobs, Math.min(restMs, (timeLimitMs ?? 0) / 3))
+  // Under a time limit, the parallel runs leave time for the remaining serial runs, up to 40 % of the limit.
+  await runAll(parallel, options.jobs, Math.min(restMs, 0.4 * (timeLimitMs ?? 0)))
   await runAll(rest, 1)
   return field
 }

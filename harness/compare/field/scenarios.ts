@@ -17,7 +17,7 @@ export const DESIGN: Design = {
   lateS: 8,
   loss: 0.4,
   cpuWindowS: 8,
-  joins: 3,
+  joins: 2,
 }
 
 /** Cost runs are serial and need no calibrated failure detector, so they cut a long warm-up short. */

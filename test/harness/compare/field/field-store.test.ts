@@ -36,7 +36,7 @@ test('resuming refuses another machine, design, version, adapter or setting', ()
 
 test('stored messages contain no folders or URLs', () => {
   assert.equal(
-    publishable('/home/me/bin/go: push/pull https://proxy.example/x failed\nlog'),
+    publishable('/usr/local/bin/go: push/pull https://proxy.example/x failed\nlog'),
     'go: push/pull (URL) failed',
   )
 })
