@@ -27,6 +27,13 @@ export function ownGuarantees(protocol: ProtocolConfig): Guarantees {
     ...swimGuarantees(protocol),
     notGuaranteed: {
       'udp-blocked': 'As in the SWIM paper, probes use UDP only. There is no TCP fallback.',
+      ...(protocol.relayCount === 0 && { 'cut-link': 'Indirect probes are disabled.' }),
+      ...(protocol.gossipIntervalMs === 0 && {
+        'short-pause': 'Gossip rounds are disabled, so a refutation can arrive too late.',
+      }),
+      ...(protocol.antiEntropyMs === 0 && {
+        'long-partition': 'State sync is disabled, so forgotten members are never contacted again.',
+      }),
     },
   }
 }
