@@ -19,9 +19,10 @@ export class Watchdog {
 
   /** Starts the clock for a step, unless it is already running. */
   watch(step: string, reason: Watch['reason']): Pick<Watch, 'reason'> {
+    if (this.#isStopped) return { reason }
     const watch = this.#watches.get(step) ?? {
       reason,
-      timer: setTimeout(() => this.#expire(step), this.#timeoutMs).unref(),
+      timer: setTimeout(() => this.#expire(step), this.#timeoutMs),
     }
     this.#watches.set(step, watch)
     return watch
@@ -47,7 +48,7 @@ export class Watchdog {
   }
 
   #expire(step: string): void {
-    if (this.#isPaused || this.#isStopped) return
+    if (this.#isPaused) return
     const reason = this.#watches.get(step)?.reason()
     if (reason === undefined) return
     this.stop()

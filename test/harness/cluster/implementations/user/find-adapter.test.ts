@@ -77,7 +77,10 @@ test('mistakes are refused with the name of the field', async () => {
     await assert.rejects(openWith(changes), { exitCode: 2, message })
 })
 
-test('callbacks that never return are interrupted', async () => {
+test('callbacks that never return are interrupted', async (t) => {
+  // With an empty event loop, prepare would fail at once instead of at its deadline.
+  const busy = setInterval(() => {}, 1000)
+  t.after(() => clearInterval(busy))
   const hanging = {
     name: 'mine',
     prepare: () => new Promise<never>(() => {}),
