@@ -1,6 +1,7 @@
 /** The expectations that a case can state. Its scenario marks the period of each in the run's record, by name. */
 import type { Limits } from './limits.ts'
 import {
+  admits,
   converged,
   detected,
   detectedByAny,
@@ -11,7 +12,7 @@ import {
   responsive,
   stillConverged,
 } from './liveness.ts'
-import { reportedAsDead, reportedAsLeft, stable, staysRemoved } from './safety.ts'
+import { neverRevived, reportedAsDead, reportedAsLeft, stable, staysRemoved } from './safety.ts'
 import { forgotten, quiet } from './traffic.ts'
 import { type Expectation, type History, MARKS, type Verdict } from './verdict.ts'
 
@@ -26,12 +27,14 @@ export const EXPECTATIONS = {
   recovered: { judge: recovered, reason: 'not-converged' },
   'still-converged': { judge: stillConverged, reason: 'not-converged' },
   stable: { judge: stable, reason: 'false-positive' },
+  'never-revived': { judge: neverRevived, reason: 'resurrected' },
   'stays-removed': { judge: staysRemoved, reason: 'resurrected' },
   'reported-as-dead': { judge: reportedAsDead, reason: 'wrong-state' },
   'reported-as-left': { judge: reportedAsLeft, reason: 'wrong-state' },
   forgotten: { judge: forgotten, reason: 'leak' },
   quiet: { judge: quiet, reason: 'flood' },
   responsive: { judge: responsive, reason: 'unresponsive' },
+  admits: { judge: admits, reason: 'unresponsive' },
 } as const satisfies Record<string, { judge: Expectation; reason: string }>
 
 export type ExpectationName = keyof typeof EXPECTATIONS

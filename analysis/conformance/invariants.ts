@@ -7,6 +7,8 @@ import { isListed, runningAt, transitionsOf } from './views.ts'
 
 /** Shorter bursts are normal, for example when held packets are released. */
 const FLOOD_S = 3
+/** A crash even while leaving, when exit codes vary too much between programs to judge. */
+const CRASH_SIGNALS = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
 
 export function brokenInvariant(history: History, limits: Limits): Finding | undefined {
   return flood(history, limits) ?? unexpectedExit(history) ?? bystanderRemoved(history)
@@ -14,7 +16,11 @@ export function brokenInvariant(history: History, limits: Limits): Finding | und
 
 function unexpectedExit({ lives }: History): Finding | undefined {
   const [first] = lives
-    .flatMap(({ member, exit }) => (exit?.outcome === 'died' ? { member, ...exit } : []))
+    .flatMap(({ member, exit }) =>
+      exit !== null && (exit.outcome === 'died' || CRASH_SIGNALS.includes(exit.signal ?? ''))
+        ? { member, ...exit }
+        : [],
+    )
     .sort((one, other) => one.atS - other.atS)
   if (first === undefined) return undefined
   const { member, signal, code, atS } = first
@@ -25,7 +31,7 @@ function unexpectedExit({ lives }: History): Finding | undefined {
 }
 
 export function exited(observed: string, atS: number): Finding {
-  const expected = 'no member exits unless it is stopped'
+  const expected = 'no member crashes, or exits unless it is stopped'
   return { state: 'violated', reason: 'exited', expected, observed, atS }
 }
 

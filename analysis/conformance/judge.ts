@@ -1,6 +1,7 @@
 /** Judges one run of a case from its record. */
 import { cpuShortage } from '../figures/cpu-shortage.ts'
 import { faultText } from '../figures/fault-text.ts'
+import { formatDurationShort } from '../figures/format.ts'
 import { NOT_FORMED } from '../figures/record-warnings.ts'
 import type { AgentRecord, RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'
@@ -84,7 +85,7 @@ function judgeHistory(
     history.marks.some(({ name }) => name === MARKS.finished) &&
     findings.every(({ state }) => state !== 'pending')
   if (failure === undefined && !isFinished) return unfinished(record)
-  return withoutEffect(record, declared) ?? failure ?? violations[0] ?? passed(findings)
+  return withoutEffect(record, declared) ?? failure ?? violations[0] ?? passed(record, findings)
 }
 
 function violation(record: CaseRecord, finding: Finding, exemption?: string): Judgement {
@@ -92,7 +93,7 @@ function violation(record: CaseRecord, finding: Finding, exemption?: string): Ju
   return {
     result: exemption === undefined ? 'failed' : 'not-guaranteed',
     reason,
-    expected,
+    expected: expected + pauseNote(record),
     observed: (reason === 'exited' ? warningOf(record, 'agent-last-words') : undefined) ?? observed,
     exemption: exemption ?? null,
     events: keyEvents(record.faults, record.timeline?.reports ?? [], finding),
@@ -136,7 +137,15 @@ function withoutEffect(
     : { ...judgement, result: 'not-guaranteed', exemption: declared }
 }
 
-function passed(findings: readonly Finding[]): Judgement {
+/** The length of a pause may have been measured rather than stated, so the result gives it. */
+function pauseNote({ faults }: CaseRecord): string {
+  const pause = faults.find(({ kind }) => kind === 'pause')
+  return pause?.endedAtS
+    ? ` (pauses of ${formatDurationShort(pause.endedAtS - pause.startedAtS)})`
+    : ''
+}
+
+function passed(record: CaseRecord, findings: readonly Finding[]): Judgement {
   // The case's own expectations lie between formation and the shared test for a flood.
   const sharedFrom = findings.findIndex(({ reason }) => reason === 'flood')
   const own = findings.slice(1, sharedFrom)
@@ -144,7 +153,7 @@ function passed(findings: readonly Finding[]): Judgement {
   return {
     result: 'passed',
     reason: null,
-    observed: [...lastOfEachKind.values()].join('; '),
+    observed: [...lastOfEachKind.values()].join('; ') + pauseNote(record),
     ...NO_VIOLATION,
   }
 }

@@ -52,6 +52,19 @@ export const responsive: Expectation = (history, period, { detectionS }) => {
   })
 }
 
+/** The hang test for a member without peers. The second member joins through the first. */
+export const admits: Expectation = (history, period, { repairS }) => {
+  const [agent = '', member = ''] = period.members
+  return eventually(history, period, {
+    expected: `${agent} is still responsive: it reports a new member that joins through it`,
+    reached: 'joined',
+    deadlineS: repairS,
+    settleS: 0,
+    pairs: [{ agent, member }],
+    problem: unlessAlive,
+  })
+}
+
 export const joined: Expectation = (history, period, { repairS }) =>
   eventually(history, period, {
     expected: `every member reports the new member ${period.members.join(', ')} alive`,

@@ -1,7 +1,7 @@
 /** Expectations that something is never reported. */
 import { formatDurationShort } from '../figures/format.ts'
-import type { Expectation, History, Period, Verdict } from './verdict.ts'
-import { isListed, lifeAt, runningAt, type Transition, transitionsOf, Views } from './views.ts'
+import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
+import { isListed, runningAt, type Transition, transitionsOf, Views } from './views.ts'
 
 type Rule = {
   readonly expected: string
@@ -42,16 +42,26 @@ export const staysRemoved: Expectation = (history, period) => {
     {
       expected: `${period.members.join(', ')} stays removed`,
       kept: `not revived in ${formatDurationShort(period.toS - period.fromS)}`,
-      problem: ({ member, after }) =>
-        period.members.includes(member) && isListed(after)
-          ? `reported the stopped member ${member} as ${after} again`
-          : undefined,
+      problem: (transition) => describeRevival(transition, period),
     },
   )
 }
 
+/** On a healthy network nothing excuses a revival, from each member's own first removal to the end of the run. */
+export const neverRevived: Expectation = (history, period) =>
+  never(
+    history,
+    { ...sinceFault(history, period), toS: history.endS },
+    {
+      expected: `no member lists ${period.members.join(', ')} again after removing it`,
+      kept: `not revived in ${formatDurationShort(history.endS - period.fromS)}`,
+      problem: (transition) =>
+        isListed(transition.before) ? undefined : describeRevival(transition, period),
+    },
+  )
+
 export const reportedAsDead: Expectation = (history, period) =>
-  never(history, sinceStart(history, period), {
+  never(history, sinceFault(history, period), {
     expected: `the crash of ${period.members.join(', ')} is not reported as a graceful leave`,
     kept: 'reported as dead',
     problem: ({ member, before, after }) =>
@@ -61,7 +71,7 @@ export const reportedAsDead: Expectation = (history, period) =>
   })
 
 export const reportedAsLeft: Expectation = (history, period) =>
-  never(history, sinceStart(history, period), {
+  never(history, sinceFault(history, period), {
     expected: `every member reports ${period.members.join(', ')} as left, not as dead`,
     kept: 'reported as left',
     problem: ({ member, before, after }) =>
@@ -71,10 +81,16 @@ export const reportedAsLeft: Expectation = (history, period) =>
         : undefined,
   })
 
-/** Extends a period back to the start of its member, or of the case: peers can learn of a leave before the process exits. */
-function sinceStart(history: History, period: Period): Period {
-  const life = lifeAt(history, period.members[0] ?? '', period.fromS)
-  return { ...period, fromS: Math.max(0, life?.startedAtS ?? 0) }
+function describeRevival({ member, after }: Transition, { members }: Period): string | undefined {
+  return members.includes(member) && isListed(after)
+    ? `reported the stopped member ${member} as ${after} again`
+    : undefined
+}
+
+/** Extends a period back to the fault: peers can learn of a leave before the process exits. */
+function sinceFault({ marks }: History, period: Period): Period {
+  const fault = marks.find(({ name }) => name === MARKS.affected)
+  return { ...period, fromS: fault?.atS ?? period.fromS }
 }
 
 function never(history: History, { fromS, toS }: Period, rule: Rule): Verdict {

@@ -3,7 +3,6 @@ import { EXPECTATIONS } from '../../analysis/conformance/expectations.ts'
 import { exemptionFor } from '../../analysis/conformance/judge.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import { MARKS } from '../../analysis/conformance/verdict.ts'
-import { Views } from '../../analysis/conformance/views.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'
 import type { Case } from './cases/case.ts'
 import { Trial, Violation } from './trial.ts'
@@ -36,6 +35,7 @@ export function caseScenario(
         await expectResponsive(trial).catch(ignoreIfExempt)
         if (hasPassed && !testCase.mayEndSplit)
           await trial.expect('still-converged').catch(ignoreIfExempt)
+        await expectLonerResponsive(trial)
         stage.mark(MARKS.finished)
       } catch (error) {
         if (!(error instanceof Violation)) throw error
@@ -46,8 +46,7 @@ export function caseScenario(
 
 /** A hung member looks like one with nothing to report, so kill a member of the largest connected group. */
 async function expectResponsive(trial: Trial): Promise<void> {
-  const history = trial.history()
-  const views = new Views(history, history.endS)
+  const views = trial.views()
   const peersOf = (member: string) => views.peersOf(member, trial.stage.members)
   const candidates = trial.others(...trial.victims)
   const most = Math.max(...candidates.map((member) => peersOf(member).length))
@@ -59,4 +58,15 @@ async function expectResponsive(trial: Trial): Promise<void> {
   const victim = trial.victim(candidates.filter((member) => peersOf(member).length === most))
   await trial.stage.crash(victim)
   await trial.expect('responsive', victim, ...peersOf(victim))
+}
+
+/** A victim that has not rejoined cannot see the final crash, so give it a new member to report. */
+async function expectLonerResponsive(trial: Trial): Promise<void> {
+  const { stage, victims } = trial
+  const views = trial.views()
+  const loner = stage.members.find(
+    (member) => victims.has(member) && views.peersOf(member, stage.members).length === 0,
+  )
+  if (loner === undefined) return
+  await trial.expect('admits', loner, trial.victim([await stage.join({ seeds: [loner] })]))
 }

@@ -6,6 +6,7 @@ import { EXPECTATIONS, type ExpectationName } from '../../analysis/conformance/e
 import { brokenInvariant } from '../../analysis/conformance/invariants.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import { type History, MARKS, type Verdict } from '../../analysis/conformance/verdict.ts'
+import { Views } from '../../analysis/conformance/views.ts'
 import type { Mark } from '../../analysis/records/timeline.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { End, Member, Stage } from '../run/scenarios/scenario.ts'
@@ -39,6 +40,11 @@ export class Trial {
   history(): History {
     const { nowS, ...timeline } = this.stage.timeline()
     return { ...timeline, marks: this.#marks, endS: nowS }
+  }
+
+  views(): Views {
+    const history = this.history()
+    return new Views(history, history.endS)
   }
 
   /** Chooses a member for a fault, at random. */

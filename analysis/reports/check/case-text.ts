@@ -1,4 +1,5 @@
 /** The wording of a case's result, shared by progress lines, reports and JUnit. */
+import type { CaseName } from '../../conformance/guarantees.ts'
 import type { CaseEvent, CaseResult, Reason, Result } from '../../conformance/result.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
 
@@ -9,7 +10,15 @@ export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly to
   inconclusive: { mark: '?', tone: 'attention' },
 }
 
-const ADVICE: Partial<Record<Reason, string>> = {
+const ADVICE: Partial<Record<Reason | `${CaseName} ${Reason}`, string>> = {
+  'graceful-leave wrong-state':
+    'If the protocol has no separate state for a leave, pass --not-guaranteed graceful-leave.',
+  'cut-link false-positive':
+    'This needs indirect probes or relayed heartbeats. If the design has neither, pass --not-guaranteed cut-link.',
+  'short-partition not-converged':
+    'If a death is final by design, pass --not-guaranteed short-partition.',
+  'short-pause false-positive':
+    'If the design tolerates only shorter pauses, state that with --tolerated-pause.',
   'cpu-shortage': 'Stop other work on this machine, or lower --jobs.',
   'not-formed':
     'Each member must join through its seeds, and report every peer by address in a "member" event. Check that its output is flushed.',
@@ -30,15 +39,27 @@ export function eventFact({ atS, text }: CaseEvent): Fact {
   return [`${atS.toFixed(2)} s`.padStart('Expected'.length), text]
 }
 
-export function caseFacts({ expected, observed, exemption, reason, events }: CaseResult): Fact[] {
-  const fact = (name: string, text: string | null | undefined): Fact | undefined =>
-    text ? [name, text] : undefined
+export function caseFacts({
+  name,
+  expected,
+  observed,
+  exemption,
+  reason,
+  events,
+}: CaseResult): Fact[] {
+  const fact = (label: string, text: string | null | undefined): Fact | undefined =>
+    text ? [label, text] : undefined
   return presentOf([
     fact('Expected', expected),
     fact('Observed', observed),
     ...events.map(eventFact),
     fact('Exempt', exemption),
-    fact('Advice', exemption === null && reason !== null ? ADVICE[reason] : null),
+    fact(
+      'Advice',
+      exemption === null && reason !== null
+        ? (ADVICE[`${name} ${reason}`] ?? ADVICE[reason])
+        : null,
+    ),
   ])
 }
 

@@ -1,4 +1,5 @@
 /** Cases in which members stop, for good or for a moment. */
+import type { Limits } from '../../../analysis/conformance/limits.ts'
 import type { Trial } from '../trial.ts'
 import type { Case } from './case.ts'
 
@@ -16,7 +17,7 @@ export const crash: Case = {
     await trial.stage.crash(victim)
     await trial.expect('detected', victim)
     await trial.expect('reported-as-dead', victim)
-    await expectNoResurrection(trial, victim)
+    await trial.expectFor(resurrectionWatchS(trial.limits), 'never-revived', [victim])
   },
 }
 
@@ -26,7 +27,7 @@ export const gracefulLeave: Case = {
     const victim = trial.victim()
     await trial.stage.leave(victim)
     await trial.expect('detected', victim)
-    await expectNoResurrection(trial, victim)
+    await trial.expectFor(resurrectionWatchS(trial.limits), 'never-revived', [victim])
     await trial.expect('reported-as-left', victim)
   },
 }
@@ -51,10 +52,8 @@ export const shortPause: Case = {
   },
 }
 
-export function expectNoResurrection(trial: Trial, victim: string): Promise<void> {
-  const { detectionS, repairS } = trial.limits
-  const watchS = Math.min(Math.max(detectionS, repairS), RESURRECTION_WATCH_S_MAX)
-  return trial.expectFor(watchS, 'stays-removed', [victim])
+export function resurrectionWatchS({ detectionS, repairS }: Limits): number {
+  return Math.min(Math.max(detectionS, repairS), RESURRECTION_WATCH_S_MAX)
 }
 
 /** The seconds from a crash until the first member declares it. */

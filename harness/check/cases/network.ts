@@ -2,7 +2,7 @@
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { Trial } from '../trial.ts'
 import type { Case } from './case.ts'
-import { expectNoResurrection } from './departures.ts'
+import { resurrectionWatchS } from './departures.ts'
 
 /** For implementations that never forget a dead member. */
 const LONG_PARTITION_S = 30
@@ -66,7 +66,7 @@ export const stalePackets: Case = {
     await trial.stage.crash(victim)
     await trial.heal()
     await trial.expect('recovered')
-    await expectNoResurrection(trial, victim)
+    await trial.expectFor(resurrectionWatchS(trial.limits), 'stays-removed', [victim])
     // On release, each side hears from members that it has declared dead. The shared final steps detect a flood.
     await isolateUntilDead(trial, { hold: true })
   },

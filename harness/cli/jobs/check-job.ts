@@ -7,6 +7,7 @@ import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import { junitXml } from '../../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../../check/check.ts'
 import { swimbench } from '../../cluster/implementations/own-agent.ts'
+import { UserError } from '../../machine/errors.ts'
 import { refuseUnwritable } from '../../machine/files/writable.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { checkArgs, checkFlags } from '../flags/check-flags.ts'
@@ -33,6 +34,12 @@ const NOT_REPEATED = [
 export async function checkJob(argv: readonly string[], frontend: Frontend): Promise<WrittenCheck> {
   const { args, flags, raw } = await parseArguments(argv, checkFlags, checkArgs)
   const { junit, seed, jobs, attempts } = flags
+  if (CASE_NAMES.some((name) => name === args.what)) {
+    throw new UserError(`${args.what} is a case, not an implementation`, {
+      suggestion: `Did you mean --case ${args.what}?`,
+      exitCode: 2,
+    })
+  }
   refuseInvalidGuarantees(flags)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
   const display = frontend.runDisplay({ quiet: flags.quiet, ui: false })

@@ -1,7 +1,7 @@
 /** Checks an output path before long work, without touching a file that is already there. */
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { messageOf, UserError } from '../errors.ts'
+import { messageOf, systemCode, UserError } from '../errors.ts'
 import { removeLeftovers, writeWhole } from './write.ts'
 
 export async function refuseUnwritable(path: string, flag: string): Promise<void> {
@@ -16,7 +16,8 @@ export async function refuseUnwritable(path: string, flag: string): Promise<void
   try {
     await writeWhole(dirname(path), probe, '')
   } catch (error) {
-    throw refusal(messageOf(error).replace(probe, () => basename(path)))
+    const code = error instanceof Error ? systemCode(error.cause) : undefined
+    throw refusal(`cannot create a file in ${dirname(path)} (${code ?? messageOf(error)})`)
   }
   await removeLeftovers([join(dirname(path), probe)])
 }

@@ -205,3 +205,27 @@ judged(
   null,
   crashed().report(6, 'ab', 'c', 'suspect').expect(5, 20, 'responsive', 'cab'),
 )
+
+judged(
+  'a revival before the last member detects the crash',
+  'resurrected',
+  detected()
+    .report(6, 'a', 'c', 'dead')
+    .report(7, 'a', 'c', 'alive')
+    .expect(9, 20, 'never-revived', 'c'),
+)
+judged(
+  'a revival during the final steps',
+  'resurrected',
+  detected().report(30, 'a', 'c', 'alive').expect(9, 20, 'never-revived', 'c'),
+)
+judged(
+  'a suspicion before the death',
+  null,
+  detected().report(6, 'a', 'c', 'suspect').expect(9, 20, 'never-revived', 'c'),
+)
+judged(
+  'a lone member that ignores a newcomer',
+  'unresponsive',
+  disturbed().start(6, 'd', 'd1').expect(6, 50, 'admits', 'cd'),
+)
