@@ -7,7 +7,8 @@ import type { Pair } from './verdict.ts'
 export const RESULTS = ['passed', 'failed', 'not-guaranteed', 'inconclusive'] as const
 export type Result = (typeof RESULTS)[number]
 
-export type Reason = ViolationReason | 'cpu-shortage' | 'no-effect' | 'incomplete' | 'interrupted'
+export const UNDECIDED_REASONS = ['cpu-shortage', 'no-effect', 'incomplete', 'interrupted'] as const
+export type Reason = ViolationReason | (typeof UNDECIDED_REASONS)[number]
 
 /** `atS` counts from the start of the case, after the cluster has formed. */
 export type CaseEvent = { readonly atS: number; readonly text: string }
@@ -64,4 +65,12 @@ export function overallResult(
   const results = cases.map(({ result }) => result)
   if (results.includes('failed')) return 'failed'
   return results.includes('inconclusive') ? 'inconclusive' : 'passed'
+}
+
+/** `12 passed, 2 not-guaranteed` */
+export function countsText(cases: readonly { readonly result: Result }[]): string {
+  return RESULTS.flatMap((kind) => {
+    const count = cases.filter((one) => one.result === kind).length
+    return count === 0 ? [] : `${count} ${kind}`
+  }).join(', ')
 }

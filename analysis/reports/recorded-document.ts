@@ -1,5 +1,5 @@
 /** All that was measured before, the newest first: what each run, comparison and capture found, and where its report is. */
-import { type CheckSummary, countsText } from '../conformance/summary.ts'
+import { type CheckResult, countsText } from '../conformance/result.ts'
 import { formatDuration, formatDurationShort, plural } from '../figures/format.ts'
 import type { Bisection } from '../records/bisection.ts'
 import type { CaptureRecord } from '../records/capture-record.ts'
@@ -24,7 +24,7 @@ export type Recorded = {
   readonly runs: readonly Filed<RunRecord>[]
   readonly captures: readonly Filed<CaptureRecord>[]
   readonly bisections?: readonly Filed<Bisection>[]
-  readonly checks?: readonly Filed<CheckSummary>[]
+  readonly checks?: readonly Filed<CheckResult>[]
   readonly surveys: readonly {
     readonly id: string
     readonly startedAt: string
@@ -198,7 +198,7 @@ const CHECK_COLUMNS: readonly Column[] = [
   { name: 'cases', ...text, rank: 0 },
 ]
 
-function checkRow({ record, page }: Filed<CheckSummary>): Cell[] {
+function checkRow({ record, page }: Filed<CheckResult>): Cell[] {
   const { id, startedAt, implementation, cases } = record
   return [{ text: id, leadsTo: page }, whenText(startedAt), implementation.name, countsText(cases)]
 }

@@ -1,17 +1,21 @@
-/** Finds a stored comparison, bisection or sweep by its id, and makes its report without measuring anything. */
+/** Finds a stored comparison, bisection, check or sweep by its id, and makes its report without measuring anything. */
 import { existsSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
+import type { CheckResult } from '../../analysis/conformance/result.ts'
 import { DEFAULT_MARGIN } from '../../analysis/figures/comparison/judge.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import { type Comparison, parseComparison } from '../../analysis/records/comparison.ts'
 import { bisectionDocument } from '../../analysis/reports/bisection-document.ts'
+import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { storedComparisonDocument } from '../../analysis/reports/comparison/comparison-document.ts'
 import type { Document, Link } from '../../analysis/reports/document.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
+import { readCheck } from '../records/read-check.ts'
 import {
   BISECTION_FILE,
   BLOCKS_FILE,
+  CHECK_FILE,
   COMPARISONS,
   recordedFolders,
   SURVEY_FILE,
@@ -28,13 +32,13 @@ import { writeComparison } from './comparison/write-comparison.ts'
 import { type SurveySummary, writeSurvey } from './survey/write-survey.ts'
 
 const COMPARISON_FILE = 'comparison.json'
-const RESULT_FILES = [COMPARISON_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE]
+const RESULT_FILES = [COMPARISON_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
 
 type Folders = { readonly resultsDir: string; readonly tracesDir: string }
 
 export type StoredResult = {
   /** What the command that measured it prints with `--json`. */
-  readonly summary: Comparison | Bisection | SurveySummary
+  readonly summary: Comparison | Bisection | SurveySummary | CheckResult
   readonly document: Document
   readonly files: readonly Link[]
   readonly page: string
@@ -76,6 +80,7 @@ export async function reportResult(
 ): Promise<StoredResult> {
   const has = (file: string) => existsSync(join(folder, file))
   if (has(SURVEY_FILE)) return writeSurvey(await readSurvey(folder), [], { html })
+  if (has(CHECK_FILE)) return reportCheck(folder, html)
   if (!has(BISECTION_FILE) && !has(COMPARISON_FILE)) return judgeBlocks(folder, folders, html)
   const summary = await (has(BISECTION_FILE) ? readBisection(folder) : readComparison(folder))
   const document =
@@ -87,6 +92,23 @@ export async function reportResult(
     { label: 'report', path: html, content: await readText(page) },
   ])
   return { summary, document, page, files: [{ label: 'report', path: page }, ...copy.files] }
+}
+
+async function reportCheck(folder: string, html: string | undefined): Promise<StoredResult> {
+  const summary = await readCheck(join(folder, CHECK_FILE))
+  const page = html ?? join(folder, 'report.html')
+  if (html !== undefined || !existsSync(page)) {
+    await writePage(
+      page,
+      checkDocument(summary, (path) => relative(dirname(page), path)),
+    )
+  }
+  return {
+    summary,
+    document: checkDocument(summary),
+    page,
+    files: [{ label: 'Report', path: page }],
+  }
 }
 
 function holdsResult(folder: string): boolean {

@@ -2,13 +2,14 @@
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, join, relative } from 'node:path'
-import { type CheckSummary, checkSummary } from '../../analysis/conformance/summary.ts'
+import type { CheckResult } from '../../analysis/conformance/result.ts'
 import { type Bisection, parseBisection } from '../../analysis/records/bisection.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { parseComparison } from '../../analysis/records/comparison.ts'
 import type { Filed, Recorded } from '../../analysis/reports/recorded-document.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
+import { readCheck } from './read-check.ts'
 import { listCaptures } from './store/capture-store.ts'
 import {
   BISECTION_FILE,
@@ -114,18 +115,14 @@ async function listBisections(resultsDir: string, from: string) {
 }
 
 async function listChecks(resultsDir: string, from: string) {
-  const checks: Filed<CheckSummary>[] = []
+  const checks: Filed<CheckResult>[] = []
   const broken: BrokenRun[] = []
   for (const folder of await foldersWith(CHECK_FILE, resultsDir)) {
     try {
-      const record = checkSummary.parse(JSON.parse(await readText(join(folder, CHECK_FILE))))
+      const record = await readCheck(join(folder, CHECK_FILE))
       checks.push({ record, page: pageAmong([join(folder, 'report.html')], from) })
-    } catch {
-      broken.push({
-        id: basename(folder),
-        folder,
-        problem: `${CHECK_FILE} is unreadable or damaged`,
-      })
+    } catch (error) {
+      broken.push({ id: basename(folder), folder, problem: messageOf(error) })
     }
   }
   return { checks, broken }

@@ -1,6 +1,10 @@
 /** The report of `swimbench check`: a line per case, then the details of those that did not pass. */
-import { type CaseResult, type CheckResult, overallResult } from '../../conformance/result.ts'
-import { countsText } from '../../conformance/summary.ts'
+import {
+  type CaseResult,
+  type CheckResult,
+  countsText,
+  overallResult,
+} from '../../conformance/result.ts'
 import { formatDurationShort } from '../../figures/format.ts'
 import { asideOf, type Block, type Document, part, presentOf, tableOf } from '../document.ts'
 import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'

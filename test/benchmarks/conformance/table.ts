@@ -4,14 +4,13 @@
  *
  *     node test/benchmarks/conformance/table.ts FILE...
  */
-import { readFileSync } from 'node:fs'
-import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
-import { type CheckSummary, checkSummary } from '../../../analysis/conformance/summary.ts'
-import { LOOKS, resultText } from '../../../analysis/reports/check/case-text.ts'
 
-const checks = process.argv
-  .slice(2)
-  .map((path) => checkSummary.parse(JSON.parse(readFileSync(path, 'utf8'))))
+import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
+import type { CheckResult } from '../../../analysis/conformance/result.ts'
+import { LOOKS, resultText } from '../../../analysis/reports/check/case-text.ts'
+import { readCheck } from '../../../harness/records/read-check.ts'
+
+const checks = await Promise.all(process.argv.slice(2).map(readCheck))
 const columns = Map.groupBy(checks, ({ implementation: { name, version } }) =>
   `${name} ${version ?? ''}`.trim(),
 )
@@ -22,7 +21,7 @@ const rows = CASE_NAMES.map((name) => [
 ])
 for (const row of [header, header.map(() => '---'), ...rows]) console.log(`| ${row.join(' | ')} |`)
 
-function cell(column: readonly CheckSummary[], name: string): string {
+function cell(column: readonly CheckResult[], name: string): string {
   const results = column
     .toSorted((one, other) => other.startedAt.localeCompare(one.startedAt))
     .flatMap(({ cases }) => cases.filter((one) => one.name === name))
