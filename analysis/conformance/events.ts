@@ -21,7 +21,7 @@ export function allEvents(faults: readonly Fault[], reports: readonly StateRepor
   return [...faults.flatMap(faultEvents), ...reports.map(reportEvent)].sort(byTime)
 }
 
-/** The last faults before a violation, and the last reports of the views that show it. */
+/** The last faults before a violation, and the last reports of the view that its description names. */
 export function keyEvents(
   faults: readonly Fault[],
   reports: readonly StateReport[],
@@ -29,8 +29,8 @@ export function keyEvents(
 ): CaseEvent[] {
   const last = (events: CaseEvent[], count: number) =>
     events.filter((event) => event.atS <= atS).slice(-count)
-  const relevant = reports.filter((report) =>
-    pairs.some(({ agent, member }) => agent === report.agent && member === report.member),
+  const relevant = reports.filter(
+    (report) => report.agent === pairs[0]?.agent && report.member === pairs[0].member,
   )
   return [
     ...last(allEvents(faults, []), KEY_FAULTS),

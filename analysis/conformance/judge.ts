@@ -94,7 +94,7 @@ function violation(record: CaseRecord, finding: Finding, exemption?: string): Ju
     result: exemption === undefined ? 'failed' : 'not-guaranteed',
     reason,
     expected: expected + pauseNote(record),
-    observed: (reason === 'exited' ? warningOf(record, 'agent-last-words') : undefined) ?? observed,
+    observed: (reason === 'exited' ? lastOutput(record) : undefined) ?? observed,
     exemption: exemption ?? null,
     events: keyEvents(record.faults, record.timeline?.reports ?? [], finding),
     wrongViews: pairs.map(({ agent, member }) => ({ agent, member })),
@@ -161,6 +161,11 @@ function passed(record: CaseRecord, findings: readonly Finding[]): Judgement {
 function unfinished(record: CaseRecord): Judgement {
   const cause = warningOf(record, ...HARNESS_FAILURES) ?? warningOf(record, 'scenario-failed')
   return inconclusive('incomplete', cause ?? 'the run ended before the case was decided')
+}
+
+/** The end of a crashed member's stderr on one line, without the indentation and carets of a traceback. */
+function lastOutput(record: CaseRecord): string | undefined {
+  return warningOf(record, 'agent-last-words')?.replace(/\s[\s^~]*\s|\n/g, ' ')
 }
 
 function warningOf({ warnings }: CaseRecord, ...codes: readonly string[]): string | undefined {

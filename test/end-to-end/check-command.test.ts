@@ -33,6 +33,7 @@ test('bad options are refused before anything is written', async () => {
     { junit: out },
     { junit: join(import.meta.filename, 'check.xml') },
     { detectionTime: 0 },
+    { detectionTime: 1000, toleratedPause: 2000 },
     { guaranteed: 'churn', notGuaranteed: 'churn' },
   ]) {
     await assert.rejects(check({ out, ...options }), { exitCode: 2 })

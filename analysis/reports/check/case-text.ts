@@ -16,7 +16,7 @@ const ADVICE: Partial<Record<Reason | `${CaseName} ${Reason}`, string>> = {
   'cut-link false-positive':
     'This needs indirect probes or relayed heartbeats. If the design has neither, pass --not-guaranteed cut-link.',
   'short-partition not-converged':
-    'If a death is final by design, pass --not-guaranteed short-partition.',
+    'Members must keep contacting recently dead peers for a while. If a death is final by design, pass --not-guaranteed short-partition.',
   'short-pause false-positive':
     'If the design tolerates only shorter pauses, state that with --tolerated-pause.',
   'cpu-shortage': 'Stop other work on this machine, or lower --jobs.',

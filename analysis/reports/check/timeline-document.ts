@@ -31,7 +31,12 @@ export function timelineDocument(result: CaseResult, record: RunRecord): Documen
     },
     about: [record.startedAt, `seed ${record.seed}`],
     blocks: presentOf<Block>([
-      { kind: 'facts', facts: [['Case', result.summary], ...caseFacts(result)] },
+      { kind: 'facts', facts: [['Case', result.summary], ...caseFacts({ ...result, events: [] })] },
+      tableOf(
+        'Key events',
+        { columns: ['time', 'key event'], rows: result.events.map(eventFact) },
+        { texts: [0, 1] },
+      ),
       repeatBlock(result),
       part('answer', 'timeline', 'Timeline', [
         chartsOf([

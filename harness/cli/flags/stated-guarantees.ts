@@ -17,6 +17,9 @@ export function refuseInvalidGuarantees(flags: Partial<CheckFlags>): void {
   for (const name of ['detection-time', 'repair-time', 'tolerated-pause'] as const) {
     if (flags[name] === 0) throw new UserError(`--${name} must be above zero`, { exitCode: 2 })
   }
+  if ((flags['tolerated-pause'] ?? 0) >= (flags['detection-time'] ?? Number.POSITIVE_INFINITY)) {
+    throw new UserError('--tolerated-pause must be shorter than --detection-time', { exitCode: 2 })
+  }
   const both = flags.guaranteed?.find((name) => flags['not-guaranteed']?.includes(name))
   if (both === undefined) return
   throw new UserError(`${both} cannot be both --guaranteed and --not-guaranteed`, { exitCode: 2 })
