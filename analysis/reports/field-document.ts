@@ -7,9 +7,11 @@ import {
   estimateOf,
   estimateText,
   FIELD_METRICS,
+  fallbackRuns,
   isClearlyBetter,
   MAIN_METRICS,
   type Metric,
+  numberText,
   placeIn,
   standings,
   targetRange,
@@ -58,7 +60,17 @@ export function fieldDocument(field: Field): Document {
       ...VARIANTS.map((variant) => results(field, variant)),
       losses(field),
       predictions(field),
-      part('detail', 'adapters', 'Versions, adapters and guarantees', entries.flatMap(adapter)),
+      part(
+        'detail',
+        'adapters',
+        'Versions, adapters and guarantees',
+        entries.flatMap((entry) =>
+          adapter({
+            ...entry,
+            version: entry.version ?? (entry.isOurs ? machine.swimbench : null),
+          }),
+        ),
+      ),
       part('detail', 'problems', 'Failed and incomplete runs', [problems(field)]),
     ]),
   }
@@ -69,7 +81,7 @@ export function fieldSummary(field: Field): Document {
   const cell = (estimate: Estimate) => {
     if (estimate.kind === 'missed')
       return `${estimate.missed}/${estimate.of} > ${field.design.timeoutS}`
-    if (estimate.kind === 'value') return formatNumber(estimate.mean)
+    if (estimate.kind === 'value') return numberText(estimate.mean)
     return estimate.kind === 'none' ? 'none' : ABSENT
   }
   const columns = ['', ...MAIN_METRICS.map(({ heading = '' }) => heading)]
@@ -82,7 +94,7 @@ export function fieldSummary(field: Field): Document {
     return part('answer', variant, title, [tableOf(title, { columns, rows })])
   })
   const legend = textOf(
-    'FP: false deaths per member-hour',
+    'False positives (FP): time wrongly dead under loss, and deaths per member-hour with slow members',
     'Check the confidence intervals in the report before relying on a difference',
   )
   return {
@@ -106,8 +118,15 @@ function gaps(field: Field): Doubt[] {
   const failed = runs.filter(({ problem }) => problem !== undefined).length
   if (failed > 0) {
     warnings.push({
-      message: `${failed} of ${runs.length} runs failed or ended early`,
+      message: `${failed} of ${runs.length} runs failed, ended early or were short of CPU`,
       advice: 'The end of the report lists them.',
+    })
+  }
+  const doubtful = new Set(fallbackRuns(field).map(({ name }) => name))
+  if (doubtful.size > 0) {
+    warnings.push({
+      message: `the figures for ${[...doubtful].join(', ')} include runs that were short of CPU, and may be too high`,
+      advice: 'Repeat the command with fewer --jobs to replace those runs.',
     })
   }
   for (const { entry, estimate } of standings(field, 'tuned', DETECTION)) {

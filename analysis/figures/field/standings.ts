@@ -1,6 +1,6 @@
 /** Estimates each metric of a field comparison, with the run as the unit, and ranks the implementations. */
 import { mean } from 'simple-statistics'
-import type { Entry, Field, Values, Variant } from '../../records/field.ts'
+import type { Entry, Field, FieldRun, Values, Variant } from '../../records/field.ts'
 import { formatNumber, plural } from '../format.ts'
 import { estimateRate } from '../statistics/event-rate.ts'
 import { estimateMeanDuration } from '../statistics/student-t.ts'
@@ -37,14 +37,15 @@ export const FIELD_METRICS: readonly Metric[] = [
     unit: 'seconds',
     miss: 'did not recover',
   },
-  { key: 'lossDeaths', heading: 'FP loss', title: 'False positives, packet loss', unit: DEATHS },
-  { key: 'slowDeaths', heading: 'FP slow', title: 'False positives, slow members', unit: DEATHS },
   {
     key: 'lossDeadShare',
-    title: 'Time wrongly dead, packet loss',
-    unit: '% of the time',
+    heading: 'FP loss %',
+    title: 'False positives, packet loss',
+    unit: '% of the time wrongly dead',
     scale: 100,
   },
+  { key: 'slowDeaths', heading: 'FP slow', title: 'False positives, slow members', unit: DEATHS },
+  { key: 'lossDeaths', title: 'False positive rate, packet loss', unit: DEATHS },
   { key: 'joinS', title: 'Join time', unit: 'seconds', miss: 'did not join' },
   { key: 'bytesPerS', heading: 'bytes/s', title: 'Traffic', unit: 'bytes/s per member' },
   { key: 'packetsPerS', title: 'Packets', unit: 'packets/s per member' },
@@ -77,6 +78,22 @@ export type Estimate =
 
 export type Standing = { readonly entry: Entry; readonly estimate: Estimate }
 
+/** The fewest runs that give a confidence interval. */
+export const RUNS_MIN = 3
+
+/** Runs that were short of CPU count only where too few others exist. The report then warns. */
+export function fallbackRuns({ runs }: Field): FieldRun[] {
+  const groups = Map.groupBy(runs, ({ name, variant, kind }) => `${name} ${variant} ${kind}`)
+  return [...groups.values()]
+    .filter((group) => group.filter(hasValues).length < RUNS_MIN)
+    .flat()
+    .flatMap((run) => (run.cpuShortValues ? { ...run, values: run.cpuShortValues } : []))
+}
+
+export function hasValues({ values }: Pick<FieldRun, 'values'>): boolean {
+  return Object.keys(values).length > 0
+}
+
 export function estimateOf(
   field: Field,
   entry: Entry,
@@ -85,7 +102,9 @@ export function estimateOf(
 ): Estimate {
   if (variant === 'tuned' && entry.tuned === 'untunable') return { kind: 'untunable', runs: 0 }
   const measured = entry.tuned === 'on-target' ? 'defaults' : variant
-  const own = field.runs.filter((run) => run.name === entry.name && run.variant === measured)
+  const own = [...field.runs, ...fallbackRuns(field)].filter(
+    (run) => run.name === entry.name && run.variant === measured,
+  )
   if (key !== 'lossDeaths' && key !== 'slowDeaths') {
     const samples = own.map(({ values }) => values[key] ?? [])
     return meanOfRuns(
@@ -142,7 +161,7 @@ export function standings(field: Field, variant: Variant, metric: Metric): Stand
 /** Whether `one`'s interval lies below `other`'s, or `one` never timed out where `other` usually did. */
 export function isClearlyBetter(one: Estimate, other: Estimate): boolean {
   if (!('interval' in one) || one.interval === undefined) return false
-  if (other.kind === 'missed') return other.runs >= 3 && other.missed > other.of / 2
+  if (other.kind === 'missed') return other.runs >= RUNS_MIN && other.missed > other.of / 2
   return (
     other.kind === 'value' && other.interval !== undefined && one.interval[1] < other.interval[0]
   )
@@ -172,6 +191,8 @@ export function estimateLabel(estimate: Estimate, metric: Metric, timeoutS: numb
     case 'none':
       return 'none observed'
     case 'missed':
+      if (estimate.missed < estimate.of)
+        return `${estimate.missed} of ${estimate.of} over ${timeoutS} s`
       return `${metric.miss ?? 'no value'} within ${timeoutS} s (${estimate.missed} of ${estimate.of})`
     case 'unmeasured':
       return 'not measured'
@@ -191,6 +212,6 @@ export function estimateText(estimate: Estimate, metric: Metric, timeoutS: numbe
 }
 
 /** A small value must not read as zero. */
-function numberText(value: number): string {
+export function numberText(value: number): string {
   return value > 0 && value < 0.001 ? value.toPrecision(1) : formatNumber(value)
 }

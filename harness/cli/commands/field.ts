@@ -10,7 +10,7 @@ export default class Field extends ReportCommand {
   static override description =
     'Measures detection time, false positives, partition recovery, join time, traffic, CPU and ' +
     'memory, at default settings and tuned to the same detection time. Without arguments it ' +
-    'measures all built-in implementations, which takes about 45 minutes. Ctrl-C reports the ' +
+    'measures all built-in implementations, which takes about an hour. Ctrl-C reports the ' +
     'finished runs; repeat the command to continue.'
   static override usage = 'field [IMPLEMENTATION...] [FLAGS]'
   static override strict = false
@@ -28,7 +28,8 @@ export default class Field extends ReportCommand {
     const options = fieldOptionsFrom(argv.map(String), flags)
     const { progressDisplay, silentProgress } = await import('../terminal/progress-display.ts')
     const { readField } = await import('../../compare/field/field-store.ts')
-    const { hasValues, measureField } = await import('../../compare/field/measure-field.ts')
+    const { hasValues } = await import('../../../analysis/figures/field/standings.ts')
+    const { measureField } = await import('../../compare/field/measure-field.ts')
     const { note, close } = flags.quiet ? silentProgress : progressDisplay(process.stderr)
     using interruption = listenForInterruption(() =>
       note('Stopping; finished runs are kept. Press Ctrl-C again to quit immediately.'),

@@ -1,12 +1,13 @@
 /** Schedules the runs of a field comparison, and saves the data after each. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { hasValues, RUNS_MIN } from '../../../analysis/figures/field/standings.ts'
 import { FIELD_VERSION, type Field, type RunKind } from '../../../analysis/records/field.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { type Jobs, RunPool } from '../../run/pool/run-pool.ts'
 import { type Entrant, openEntrants } from './entrants.ts'
-import { type Outcome, performRun, type RunContext, runLabel, type Task } from './field-run.ts'
+import { performRun, type RunContext, runLabel, type Task } from './field-run.ts'
 import { FIELD_FILE, readField, resumeField, saveField } from './field-store.ts'
 
 export type FieldOptions = RunContext & {
@@ -18,8 +19,6 @@ export type FieldOptions = RunContext & {
 }
 
 const ATTEMPTS_MAX = 2
-/** The fewest runs that give a confidence interval. */
-const SERIAL_ROUNDS_MIN = 3
 /** How much longer than the first round of serial runs a later one may take. */
 const SERIAL_MARGIN = 1.1
 
@@ -36,7 +35,7 @@ export async function measureField(options: FieldOptions, perform = performRun):
     tasksOf(entrants, kinds, count).filter(({ key }) => !finished.has(runLabel(key)))
   const serial = pending(
     ['cost', 'join'],
-    Math.max(Math.min(rounds, SERIAL_ROUNDS_MIN), Math.ceil(rounds / 2)),
+    Math.max(Math.min(rounds, RUNS_MIN), Math.ceil(rounds / 2)),
   )
   const parallel = pending(['failures', 'accuracy'], rounds)
   field.plannedRuns = new Set(
@@ -123,8 +122,4 @@ function tasksOf(entrants: readonly Entrant[], kinds: readonly RunKind[], rounds
       ),
     ),
   )
-}
-
-export function hasValues({ values }: Outcome): boolean {
-  return Object.keys(values).length > 0
 }

@@ -8,7 +8,7 @@ import type { Member, Scenario, Stage } from '../../run/scenarios/scenario.ts'
 export const DESIGN: Design = {
   nodes: 8,
   targetS: 6,
-  timeoutS: 90,
+  timeoutS: 180,
   settleS: 5,
   crashes: 3,
   partitionS: 60,
@@ -41,10 +41,11 @@ const SCRIPTS: Readonly<Record<RunKind, Script>> = {
   },
 
   async failures(stage, design, warmupS) {
+    await requireConverged(stage, design, 'start-up')
     const victims = stage.pick(stage.members.slice(1), design.crashes)
     for (const [index, victim] of victims.entries()) {
       // A restarted member needs its warm-up too, or it would be the last to detect the next crash.
-      await settle(stage, design, warmupS, index === 0 ? 'start-up' : 'a restart')
+      if (index > 0) await settle(stage, design, warmupS, 'a restart')
       await stage.wait(stage.random() * 1000 * design.settleS)
       const restart = await phase(stage, 'crash', [victim], async () => {
         const end = await stage.crash(victim)
@@ -68,8 +69,7 @@ const SCRIPTS: Readonly<Record<RunKind, Script>> = {
 
   async accuracy(stage, design, warmupS) {
     const phaseMs = 1000 * design.phaseS
-    // Periodic state sync starts late, and belongs in the traffic.
-    await settle(stage, design, Math.max(warmupS, design.phaseS / 2), 'start-up')
+    await requireConverged(stage, design, 'start-up')
     await phase(stage, 'traffic', [], () => stage.wait(phaseMs))
     const slow = stage.pick(stage.members, design.slowMembers)
     await phase(stage, 'slow', slow, async () => {
@@ -100,10 +100,16 @@ export function initialCluster(
   design: Design,
   warmupS: number,
 ): Pick<RunOptions, 'nodes' | 'warmupMs'> {
+  const warmupsS = {
+    cost: Math.min(warmupS, COST_WARMUP_S_MAX),
+    join: 1,
+    failures: warmupS,
+    // Periodic state sync starts one interval late, and belongs in the traffic.
+    accuracy: Math.max(warmupS, design.phaseS),
+  }
   return {
     nodes: design.nodes - (kind === 'join' ? design.joins : 0),
-    // CPU is measured over the whole scenario. The other scenarios include their warm-up.
-    warmupMs: 1000 * (kind === 'cost' ? Math.min(warmupS, COST_WARMUP_S_MAX) : 1),
+    warmupMs: 1000 * warmupsS[kind],
   }
 }
 
