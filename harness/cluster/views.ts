@@ -30,6 +30,7 @@ export class MemberViews {
    */
   readonly #aliveBy = new Map<string, number>()
   readonly #goneBy = new Map<string, number>()
+  readonly #suspectOrLeftBy = new Map<string, number>()
   /** How many pairs of running agents there are in which the first sees the second alive, counted in the same way. */
   #pairsAlive = 0
   /** The same, with members that do not run. */
@@ -122,10 +123,11 @@ export class MemberViews {
     return first + (this.#aliveBy.get(member) ?? 0)
   }
 
-  /** Whether every running agent other than `member` takes it for dead. */
+  /** Whether every other running agent that has ever listed `member` has declared it dead. */
   isGoneForAll(member: string): boolean {
     const others = this.#running.size - (this.#running.has(member) ? 1 : 0)
-    return (this.#goneBy.get(member) ?? 0) === others
+    const undecided = this.aliveBy(member) + (this.#suspectOrLeftBy.get(member) ?? 0)
+    return others === 0 || (undecided === 0 && (this.#goneBy.get(member) ?? 0) > 0)
   }
 
   /** How many running agents are seen alive by most others: one that has just begun sees nobody yet. */
@@ -174,6 +176,9 @@ export class MemberViews {
   #count(member: string, state: MemberView['state'] | undefined, by: 1 | -1): void {
     if (state === 'dead' || state === 'reaped') {
       this.#goneBy.set(member, (this.#goneBy.get(member) ?? 0) + by)
+    }
+    if (state === 'suspect' || state === 'left') {
+      this.#suspectOrLeftBy.set(member, (this.#suspectOrLeftBy.get(member) ?? 0) + by)
     }
     if (state !== 'alive') return
     this.#aliveBy.set(member, (this.#aliveBy.get(member) ?? 0) + by)

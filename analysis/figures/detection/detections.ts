@@ -95,6 +95,7 @@ export function detectionOf(
     const own = byAgent.get(agent) ?? []
     // Whoever still held an earlier death for true has nothing to detect.
     if (statusAt(own, crash.fromS) === 'dead') return []
+    if (hasNeverListed(agent, own, crash, outages)) return []
     return [{ agent, own, ...verdictOf(crash, own) }]
   })
   const survivors = learned.filter(
@@ -122,6 +123,20 @@ export function detectionOf(
         )
       : null,
   }
+}
+
+/** Whether an agent that started or restarted during the run has not heard of the crashed member since. */
+function hasNeverListed(
+  agent: string,
+  own: readonly ViewChange[],
+  crash: Outage,
+  outages: readonly Outage[],
+): boolean {
+  const absence = outages.findLast(
+    ({ member, kind, toS }) =>
+      member === agent && (kind === 'crash' || kind === 'leave') && toS <= crash.fromS,
+  )
+  return absence !== undefined && !own.some(({ atS }) => absence.toS <= atS && atS <= crash.toS)
 }
 
 type Verdict = {

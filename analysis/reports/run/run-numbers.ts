@@ -23,7 +23,8 @@ export type MetricGroup = (typeof METRIC_GROUPS)[number]
 
 export function groupNumbers(record: RunRecord, groups: readonly MetricGroup[]): HeadlineNumber[] {
   const numbersOf = { falsePositives: falsePositiveNumber, rtt: rttNumbers, cpu: cpuNumber }
-  return groups.flatMap((group) => numbersOf[group](record))
+  const measured = record.parallel ? groups.filter((group) => group === 'falsePositives') : groups
+  return measured.flatMap((group) => numbersOf[group](record))
 }
 
 /** Without faults, members only probe each other, so their CPU use is the protocol's idle cost. */

@@ -43,7 +43,7 @@ function population(progress: RunProgress): string {
   if (phase === 'bare-rtt') return ''
   return phase === 'starting'
     ? `${agentsRunning}/${agents} started`
-    : `${membersAlive}/${agents} alive`
+    : `${membersAlive}/${Math.max(agents, agentsRunning)} alive`
 }
 
 function bar(progress: RunProgress, paint: Paint): string {

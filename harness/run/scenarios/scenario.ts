@@ -117,7 +117,7 @@ export interface Stage {
 
   /** The peers that a member has reported to its application, one entry per address and identity. Empty if it is down. */
   view(member: Member): readonly PeerView[]
-  /** Waits until the condition holds; false after the timeout. It is evaluated whenever a view changes or a member exits. */
+  /** Waits until the condition holds; false after the timeout. It is evaluated whenever a view changes, and every 250 ms. */
   until(condition: () => boolean, timeoutMs: number): Promise<boolean>
   /** The record's `timeline` so far: processes, reported state changes and traffic. Needs `timeline`. */
   timeline(): Timeline & { readonly nowS: number }

@@ -1,8 +1,11 @@
 /** The stage's operations that start a member at a new address or under a new name. */
+import { z } from 'zod'
 import type { Cluster } from '../../cluster/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import type { Member, StartOptions } from './scenario.ts'
+
+const startOptions = z.strictObject({ seeds: z.array(z.string()).optional() })
 
 export class MemberStarter {
   readonly #cluster: Cluster
@@ -63,7 +66,14 @@ export class MemberStarter {
     }
   }
 
-  #seeds({ seeds }: StartOptions): StartOptions['seeds'] {
+  #seeds(options: StartOptions): StartOptions['seeds'] {
+    if (!startOptions.safeParse(options).success) {
+      throw new UserError(`invalid options for starting a member: ${JSON.stringify(options)}`, {
+        suggestion: 'Pass { seeds: [member] }, or nothing.',
+        exitCode: 2,
+      })
+    }
+    const { seeds } = options
     if (seeds !== undefined) checkMembers(this.#cluster, 'seeds', seeds)
     return seeds
   }

@@ -2,8 +2,8 @@
 import type { Cluster } from '../../cluster/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 
-/** Below the longest delay that `setTimeout` supports. */
-const TIMEOUT_DAYS_MAX = 24
+/** For conditions on time or traffic, which no event announces. */
+const POLL_MS = 250
 
 export async function waitUntil(
   cluster: Cluster,
@@ -11,9 +11,9 @@ export async function waitUntil(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  if (!Number.isFinite(timeoutMs) || timeoutMs > TIMEOUT_DAYS_MAX * 86_400_000) {
+  if (!Number.isFinite(timeoutMs)) {
     throw new UserError(`until: invalid timeout ${timeoutMs}`, {
-      suggestion: `Pass milliseconds, up to ${TIMEOUT_DAYS_MAX} days: until(condition, 30_000).`,
+      suggestion: 'Pass a number of milliseconds: until(condition, 30_000).',
       exitCode: 2,
     })
   }
@@ -26,7 +26,12 @@ export async function waitUntil(
       return true
     }
   }
-  const isMet = await cluster.until(isOver, Math.max(0, timeoutMs), signal)
+  const deadlineNs = cluster.nowNs() + Math.round(timeoutMs * 1e6)
+  let isMet = isOver()
+  while (!isMet && !signal.aborted && cluster.nowNs() < deadlineNs) {
+    const leftMs = Math.max(1, (deadlineNs - cluster.nowNs()) / 1e6)
+    isMet = (await cluster.until(isOver, Math.min(POLL_MS, leftMs), signal)) || isOver()
+  }
   if (errors.length > 0) throw errors[0]
   return isMet
 }

@@ -52,6 +52,23 @@ test('a late joiner has to detect later crashes only', async () => {
   assert.deepEqual(falsePositives, NONE)
 })
 
+test('a newcomer that never listed a crashed member is not waited for', async () => {
+  const { detection } = await complete(async (stage) => {
+    await stage.join({ seeds: [] })
+    await stage.crash(A)
+    assert.equal(await stage.declaredDead(A), true)
+  })
+  assert.deepEqual([detection[0]?.survivors, detection[0]?.detectedBy], [3, 3])
+})
+
+test('until notices a condition that no event announces', async () => {
+  await complete(async ({ members, pause, until, nowMs }) => {
+    for (const member of members) await pause(member)
+    assert.equal(await until(() => nowMs() > 600, 5000), true)
+    assert.equal(nowMs(), 750)
+  })
+})
+
 test('a member joins only through the seeds it is given', async () => {
   await complete(async (stage) => {
     const founder = await stage.join({ seeds: [] })
@@ -177,6 +194,7 @@ test('misuse fails the scenario and starts no extra member', async () => {
     'move while running': (stage) => stage.move(A),
     'replace while running': (stage) => stage.replace(A),
     'unknown seed': (stage) => stage.join({ seeds: ['10.0.0.99:9000'] }),
+    'seeds without their key': (stage) => Reflect.apply(stage.join, stage, [[A]]),
     'no timeout': (stage) => stage.until(() => false, Number.NaN),
     'hold and replay': (stage) => stage.disturb({ hold: true, replay: true }),
     'condition that throws later': async (stage) => {
