@@ -87,9 +87,9 @@ test('an unavailable implementation is reported, and an interrupted run is not s
   assert.ok(!JSON.stringify(field).includes(folder.path))
 })
 
-async function simulate(kind: 'join' | 'failures' | 'accuracy') {
+async function simulate(kind: 'join' | 'failures' | 'accuracy', loss = 0) {
   await using folder = await temporaryFolder()
-  using scenario = registerScenario(fieldScenario(kind, DESIGN, 5))
+  using scenario = registerScenario(fieldScenario(kind, { ...DESIGN, loss }, 5))
   const options = {
     ...initialCluster(kind, DESIGN, 5),
     scenario: scenario.key,
@@ -115,10 +115,13 @@ test('simulated detection times equal those of the run record, unless CPU was sh
   assert.deepEqual(outcomeOf('failures', { ...record, cpuDelay }).values, {})
 })
 
-test('both accuracy faults cause false positives at a short suspicion timeout', async () => {
-  const { values, problem } = outcomeOf('accuracy', await simulate('accuracy'))
-  assert.equal(problem, undefined)
-  assert.ok(values.slowDeaths?.events && values.lossDeaths?.events)
+test('false positives are charged to the phase that caused them', async () => {
+  const lossless = outcomeOf('accuracy', await simulate('accuracy', 0)).values
+  assert.ok(lossless.slowDeaths?.events)
+  assert.equal(lossless.lossDeaths?.events, 0)
+  const lossy = outcomeOf('accuracy', await simulate('accuracy', 0.9)).values
+  assert.deepEqual(lossy.slowDeaths, lossless.slowDeaths)
+  assert.ok(lossy.lossDeaths?.events)
 })
 
 test('every join is timed', async () => {
