@@ -1,5 +1,5 @@
 /**
- * Runs one part of the tests: `node test/main.ts unit|process|end-to-end`. Files run in batches that share a process,
+ * Runs one part of the tests: `node test/main.ts PART`. Files run in batches that share a process,
  * because most take longer to load than to run. Each worker takes the next batch when it is free.
  */
 import { spawn } from 'node:child_process'
@@ -17,7 +17,11 @@ const UNIT = globSync([
   // Processes that other files have started would end its waits with a signal when they end.
   'test/agent/transport/linux/epoll.test.ts',
 ])
-const END_TO_END = globSync(['test/end-to-end/**/*.test.ts', 'test/compatibility/built.test.ts'])
+/** Runs thirty clusters at once, which would starve other tests of CPU and be starved by them. */
+const CONFORMANCE = ['test/end-to-end/check-planted-bugs.test.ts']
+const END_TO_END = globSync(['test/end-to-end/**/*.test.ts', 'test/compatibility/built.test.ts'], {
+  exclude: CONFORMANCE,
+})
 
 type Part = { files: string[]; workers: number; batches: number }
 
@@ -25,17 +29,18 @@ type Part = { files: string[]; workers: number; batches: number }
 const PARTS: Record<string, Part> = {
   unit: { files: UNIT, workers: 2, batches: 2 },
   process: {
-    files: globSync('test/**/*.test.ts', { exclude: [...UNIT, ...END_TO_END] }),
+    files: globSync('test/**/*.test.ts', { exclude: [...UNIT, ...END_TO_END, ...CONFORMANCE] }),
     workers: 3,
     batches: 9,
   },
   'end-to-end': { files: END_TO_END, workers: 3, batches: END_TO_END.length },
+  conformance: { files: CONFORMANCE, workers: 1, batches: 1 },
 }
 
 /** Several times the longest test. A test that hangs fails, and the others still run. */
 const TEST_MS_MAX = 300_000
 /** Slow files start first, so that the workers finish together. For the others, size stands in for duration. */
-const SLOW = /simulation\/|cli-installed|end-to-end\/(?:hosts|check)|compatibility\/built/
+const SLOW = /simulation\/|cli-installed|end-to-end\/hosts|compatibility\/built/
 
 const part = PARTS[process.argv[2] ?? '']
 if (part === undefined) throw new Error(`say which part: ${Object.keys(PARTS).join(', ')}`)
