@@ -1,5 +1,6 @@
 /** What must hold throughout every case. */
 import { formatCount } from '../figures/format.ts'
+import type { Life } from '../records/timeline.ts'
 import type { Finding } from './expectations.ts'
 import type { Limits } from './limits.ts'
 import { type History, MARKS } from './verdict.ts'
@@ -7,20 +8,21 @@ import { isListed, runningAt, transitionsOf } from './views.ts'
 
 /** Shorter bursts are normal, for example when held packets are released. */
 const FLOOD_S = 3
-/** A crash even while leaving, when exit codes vary too much between programs to judge. */
+/** Success, and what shells and runtimes return after SIGINT, SIGKILL or SIGTERM. */
+const ORDERLY_CODES = [0, 130, 137, 143]
 const CRASH_SIGNALS = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
 
 export function brokenInvariant(history: History, limits: Limits): Finding | undefined {
-  return flood(history, limits) ?? unexpectedExit(history) ?? bystanderRemoved(history)
+  return flood(history, limits) ?? unexpectedExit(history, limits) ?? bystanderRemoved(history)
 }
 
-function unexpectedExit({ lives }: History): Finding | undefined {
+function unexpectedExit({ lives }: History, { leavesBySignal }: Limits): Finding | undefined {
+  const isCrash = ({ outcome, code, signal }: NonNullable<Life['exit']>) =>
+    outcome === 'died' ||
+    CRASH_SIGNALS.includes(signal ?? '') ||
+    (outcome === 'stopped' && !leavesBySignal && !ORDERLY_CODES.includes(code ?? 0))
   const [first] = lives
-    .flatMap(({ member, exit }) =>
-      exit !== null && (exit.outcome === 'died' || CRASH_SIGNALS.includes(exit.signal ?? ''))
-        ? { member, ...exit }
-        : [],
-    )
+    .flatMap(({ member, exit }) => (exit !== null && isCrash(exit) ? { member, ...exit } : []))
     .sort((one, other) => one.atS - other.atS)
   if (first === undefined) return undefined
   const { member, signal, code, atS } = first

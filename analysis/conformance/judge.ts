@@ -3,6 +3,7 @@ import { cpuShortage } from '../figures/cpu-shortage.ts'
 import { faultText } from '../figures/fault-text.ts'
 import { formatDurationShort } from '../figures/format.ts'
 import { NOT_FORMED } from '../figures/record-warnings.ts'
+import type { Fault } from '../records/fault.ts'
 import type { AgentRecord, RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'
 import { type Finding, judgeExpectations, type ViolationReason } from './expectations.ts'
@@ -54,6 +55,8 @@ export function exemptionFor(
   declared: string | undefined,
 ): string | undefined {
   if (COMMON.includes(reason)) return undefined
+  if ((reason === 'not-detected' || reason === 'resurrected') && !limits.isCrashExempt)
+    return undefined
   const isRetained = reason === 'leak' && limits.retentionS === null
   return (
     declared ??
@@ -121,17 +124,19 @@ function neverFormed(
   return { ...inconclusive('not-formed', observed), wrongViews: failure?.wrongViews ?? [] }
 }
 
-/** One direction of a cut may carry nothing, so any affected packet counts. */
+/** One direction of a cut may carry nothing, so faults that overlap in time count together. */
 function withoutEffect(
   { faults }: CaseRecord,
   declared: string | undefined,
 ): Judgement | undefined {
   const counted = faults.filter(({ packets }) => packets !== undefined)
-  if (counted[0] === undefined || counted.some(({ packets }) => packets !== 0)) return undefined
-  const judgement = inconclusive(
-    'no-effect',
-    `the fault affected no packets (${faultText(counted[0])})`,
+  const precedes = ({ endedAtS }: Fault, { startedAtS }: Fault) =>
+    endedAtS !== null && endedAtS <= startedAtS
+  const idle = counted.find((one) =>
+    counted.every((other) => other.packets === 0 || precedes(one, other) || precedes(other, one)),
   )
+  if (idle === undefined) return undefined
+  const judgement = inconclusive('no-effect', `the fault affected no packets (${faultText(idle)})`)
   return declared === undefined
     ? judgement
     : { ...judgement, result: 'not-guaranteed', exemption: declared }

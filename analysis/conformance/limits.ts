@@ -14,6 +14,10 @@ export type Limits = {
   readonly trafficWindowS: number
   /** A member that keeps sending more than this is flooding, whatever its baseline. */
   readonly floodPacketsPerS: number
+  /** Unless `crash` itself is exempt, no case excuses a missed death or a resurrection. */
+  readonly isCrashExempt: boolean
+  /** Exit codes after a signal vary too much between programs to be judged. */
+  readonly leavesBySignal: boolean
 }
 
 export type StatedGuarantees = Omit<Guarantees, 'toleratedOutageMs'> & {
@@ -26,7 +30,11 @@ const RETENTION_S_MAX = 300
 const FLOOD_PACKETS_PER_S = 1000
 const FLOOD_PACKETS_PER_PROBE = 50
 
-export function limitsOf(guarantees: StatedGuarantees, probeIntervalMs: number): Limits {
+export function limitsOf(
+  guarantees: StatedGuarantees,
+  probeIntervalMs: number,
+  leavesBySignal = false,
+): Limits {
   const { detectionMs, repairMs, toleratedOutageMs, syncIntervalMs = 0 } = guarantees
   const retentionS = (guarantees.retentionMs ?? Number.POSITIVE_INFINITY) / 1000
   const settleS = clamp(detectionMs / 4000, SETTLE_S)
@@ -41,6 +49,8 @@ export function limitsOf(guarantees: StatedGuarantees, probeIntervalMs: number):
       FLOOD_PACKETS_PER_S,
       (FLOOD_PACKETS_PER_PROBE * 1000) / probeIntervalMs,
     ),
+    isCrashExempt: guarantees.notGuaranteed?.crash !== undefined,
+    leavesBySignal,
   }
 }
 

@@ -43,6 +43,8 @@ const checkResult = z.object({
     settleS: seconds,
     trafficWindowS: seconds,
     floodPacketsPerS: z.number(),
+    isCrashExempt: z.boolean().default(false),
+    leavesBySignal: z.boolean().default(false),
   }),
   cases: z.array(caseResult),
 })

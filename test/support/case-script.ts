@@ -16,6 +16,8 @@ export const LIMITS: Limits = {
   settleS: 2,
   trafficWindowS: 5,
   floodPacketsPerS: 1000,
+  isCrashExempt: false,
+  leavesBySignal: false,
 }
 
 /** Members are single letters, so `'ab'` means a and b. The first identity of a is `a1`. */
@@ -48,9 +50,14 @@ export class CaseScript {
     return this
   }
 
-  stop(atS: number, member: string, outcome: 'killed' | 'stopped' | 'died' = 'killed'): this {
+  stop(
+    atS: number,
+    member: string,
+    outcome: 'killed' | 'stopped' | 'died' = 'killed',
+    code = 0,
+  ): this {
     for (const life of this.#lives) {
-      if (life.member === member) life.exit ??= { atS, outcome, code: 1, signal: null }
+      if (life.member === member) life.exit ??= { atS, outcome, code, signal: null }
     }
     return this.affect(atS, member)
   }

@@ -6,6 +6,7 @@ import { limitsOf } from '../../../analysis/conformance/limits.ts'
 import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import { junitXml } from '../../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../../check/check.ts'
+import { speaksContract } from '../../cluster/implementations/from-adapter.ts'
 import { swimbench } from '../../cluster/implementations/own-agent.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuseUnwritable } from '../../machine/files/writable.ts'
@@ -53,9 +54,12 @@ export async function checkJob(argv: readonly string[], frontend: Frontend): Pro
   const traits = measured.program ?? swimbench
   const guarantees = statedGuarantees(flags, protocol, traits.guarantees?.(protocol))
   const warmupMs = flags.warmup ?? guarantees.warmupMs ?? traits.warmupMs ?? 0
+  const adapter = measured.program?.adapted?.adapter
+  const leavesBySignal =
+    adapter !== undefined && (adapter.leave !== undefined || !speaksContract(adapter))
   const plan = {
     cases: CASE_NAMES.filter((name) => flags.case?.includes(name) ?? true),
-    limits: limitsOf(guarantees, protocol.probeIntervalMs),
+    limits: limitsOf(guarantees, protocol.probeIntervalMs, leavesBySignal),
     notGuaranteed: guarantees.notGuaranteed,
     attempts,
     jobs,

@@ -37,8 +37,9 @@ test('a failure names the wrong views, and only the events that led to it', () =
 })
 
 test('an exemption changes the result but not what was observed', () => {
-  assert.deepEqual(missedByB().judge({}, 'by design'), {
-    ...missedByB().judge(),
+  const script = correct().affect(5, 'c').report(6, 'a', 'c', 'dead')
+  assert.deepEqual(script.judge({}, 'by design'), {
+    ...script.judge(),
     result: 'not-guaranteed',
     exemption: 'by design',
   })
@@ -49,13 +50,42 @@ test('no exemption covers an exit, a flood, a hang or the removal of a bystander
   const scripts = [
     missedByB().stop(30, 'a', 'died'),
     missedByB().send(30, 33, 2000),
-    missedByB().stop(30, 'a').expect(30, 50, 'responsive', 'ab'),
+    correct().stop(30, 'a').expect(30, 50, 'responsive', 'ab'),
     missedByB().report(30, 'a', 'b', 'dead'),
   ]
   assert.deepEqual(
     scripts.map((script) => outcome(script.judge({}, 'by design'))),
     ['failed exited', 'failed flood', 'failed unresponsive', 'failed false-positive'],
   )
+})
+
+test('a missed death or a resurrection is excused only if crash is exempt too', () => {
+  const revived = new CaseScript()
+    .stop(5, 'c')
+    .report(6, 'ab', 'c', 'left')
+    .report(9, 'a', 'c', 'alive')
+    .expect(7, 20, 'never-revived', 'c')
+  for (const script of [missedByB(), revived]) {
+    assert.equal(script.judge({}, 'by design').result, 'failed')
+    assert.equal(
+      judgeCase(script.record(), { ...LIMITS, isCrashExempt: true }, 'by design').result,
+      'not-guaranteed',
+    )
+  }
+})
+
+test('an error exit on the leave command is a crash', () => {
+  const leaving = (code: number) => correct().stop(20, 'c', 'stopped', code)
+  assert.deepEqual(
+    [0, 1, 101, 143].map((code) => leaving(code).judge().reason),
+    [null, 'exited', 'exited', null],
+  )
+  assert.equal(judgeCase(leaving(1).record(), { ...LIMITS, leavesBySignal: true }).reason, null)
+})
+
+test('each phase of a case must affect packets', () => {
+  const later = { ...cut(0), startedAtS: 40, endedAtS: 50 }
+  assert.equal(correct().judge({ faults: [cut(3), later] }).reason, 'no-effect')
 })
 
 test('a short burst is not a flood', () => {

@@ -16,6 +16,8 @@ test('a quoted command gets the documented defaults', () => {
     settleS: 5,
     trafficWindowS: 10,
     floodPacketsPerS: 1000,
+    isCrashExempt: false,
+    leavesBySignal: false,
   })
 })
 
