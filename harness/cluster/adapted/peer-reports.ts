@@ -10,6 +10,8 @@ export class PeerReports {
   readonly #directory: MemberDirectory
   /** By id or name: where this member last saw it. */
   readonly #addresses = new Map<string, string>()
+  /** By address: the latest report of a live peer under each of its names. */
+  readonly #arrivals = new Map<string, readonly Peer[]>()
   #listed = new Map<string, Report>()
 
   constructor(directory: MemberDirectory) {
@@ -17,7 +19,8 @@ export class PeerReports {
   }
 
   /** Undefined if the peer is not a member of the cluster. */
-  resolve({ state, address, name, id = name }: Peer): Report | undefined {
+  resolve(reported: Peer): Report | undefined {
+    const { state, address, name, id = name } = reported
     const stated = address ? this.#directory.memberAt(address) : undefined
     if (id === undefined) return stated === undefined ? undefined : { peer: stated, state }
     const [seen, latest] = [this.#addresses.get(id), this.#directory.addressOf(name ?? id)]
@@ -25,7 +28,19 @@ export class PeerReports {
     const peer = stated ?? (state === 'alive' ? (latest ?? seen) : (seen ?? latest))
     if (peer === undefined) return undefined
     this.#addresses.set(id, peer)
+    if (state !== 'alive') return { peer, state, id: this.#arrivedAs(peer, reported) ?? id }
+    if (name !== undefined) this.#addresses.set(name, peer)
+    const others = (this.#arrivals.get(peer) ?? []).filter((one) => one.name !== name)
+    this.#arrivals.set(peer, [...others, reported])
     return { peer, state, id }
+  }
+
+  /** A program may print an id in only some of its lines. Those with and without it are about the same life. */
+  #arrivedAs(address: string, { name, id }: Peer): string | undefined {
+    const arrival = this.#arrivals
+      .get(address)
+      ?.findLast((one) => name === undefined || one.name === undefined || one.name === name)
+    return arrival?.id === undefined ? arrival?.name : (id ?? arrival.id)
   }
 
   /** The differences from the previous list. */
