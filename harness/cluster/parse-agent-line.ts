@@ -11,7 +11,7 @@ import { areMemberRows, type MemberRow } from './member-rows.ts'
 const count = z.number().int().nonnegative()
 const timeNs = z.number().int()
 const agent = z.string().min(1)
-const id = z.union([z.string().min(1).max(256), z.int().transform(String)])
+const id = z.union([z.string().min(1).max(256), z.number().transform(String)])
 const common = { agent, timeNs }
 const outcome = z.enum(PROBE_OUTCOMES)
 
@@ -141,7 +141,7 @@ export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
     return { ok: false, problem: `not JSON: ${excerpt(line)}` }
   }
   const parsed = agentEvent.safeParse(
-    isObject(value) ? { ...unsaid, ...withKnownReason(value) } : value,
+    isObject(value) ? { ...unsaid, ...withoutUnusable(value) } : value,
   )
   if (!parsed.success) {
     const [issue] = parsed.error.issues
@@ -168,11 +168,14 @@ export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
   return { ok: true, event }
 }
 
-/** Reasons in other words are left out: what happened counts without them. */
-function withKnownReason(line: object): object {
-  const { why } = line as { readonly why?: unknown }
-  if (why === undefined || MEMBER_REASONS.some((reason) => reason === why)) return line
-  return Object.fromEntries(Object.entries(line).filter(([key]) => key !== 'why'))
+/** An event counts without an unknown reason or an unset identity, which serializers print as null or "". */
+function withoutUnusable(line: object): object {
+  if (!('why' in line || 'id' in line || 'replaces' in line)) return line
+  const isUsable = ([key, value]: [string, unknown]) => {
+    if (key === 'why') return MEMBER_REASONS.some((reason) => reason === value)
+    return (key !== 'id' && key !== 'replaces') || id.safeParse(value).success
+  }
+  return Object.fromEntries(Object.entries(line).filter(isUsable))
 }
 
 function isObject(value: unknown): value is object {

@@ -185,3 +185,14 @@ function mutated(): fc.Arbitrary<string> {
       return JSON.stringify({ ...event, [keys[index % keys.length] ?? '']: value })
     })
 }
+
+test('an unusable identity is ignored, and a nanosecond timestamp is an identity', () => {
+  const event = { event: 'member', agent, timeNs: 1, peer: '127.0.0.1:9001', state: 'dead' }
+  const parse = (fields: object) => parseAgentLine(JSON.stringify({ ...event, ...fields }))
+  for (const id of [null, '', { generation: 1 }])
+    assert.deepEqual(parse({ id, replaces: id }), { ok: true, event })
+  assert.deepEqual(parse({ id: 1.7e18 }), {
+    ok: true,
+    event: { ...event, id: '1700000000000000000' },
+  })
+})
