@@ -41,7 +41,12 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
   )
   return {
     command: await start(speaksContract(adapter) ? command : withStderr(command)),
-    redact: redactor([command.args.join(' '), ...variables, ...Object.values(files)]),
+    redact: redactor([
+      command.args.join(' '),
+      ...command.args,
+      ...variables,
+      ...Object.values(files),
+    ]),
     drive: (listener) => new AdaptedMember(adapter, access, directory, listener),
   }
 }

@@ -97,3 +97,17 @@ test('secrets from arguments, variables and files are masked', () => {
     '*** *** *** *** /etc/keys node-one',
   )
 })
+
+test('passphrases with spaces and lists of keys are masked', () => {
+  const redact = redactor([
+    ...['--password', 'an old horse', '--auth', '--verbose'],
+    'DB_PASSWORD=my red barn',
+    'GOSSIP_KEYS=aaaaaa,bbbbbb',
+    'SECRET_KEY_BASE=cccccc',
+    '{"passphrase": "a tin roof"}',
+  ])
+  assert.equal(
+    redact('an old horse|my red barn|bbbbbb|aaaaaa|cccccc|a tin roof|--verbose'),
+    '***|***|***|***|***|***|--verbose',
+  )
+})
