@@ -91,7 +91,8 @@ async function subjectOf(repository: string, sha: string): Promise<string> {
 
 /** `main (1a2b3c4d)`; the working tree also says whether it has changes. */
 export function describeRevision({ name, commit, checkout }: Revision): string {
-  if (commit === null) return checkout
+  // `foca@2.0.0 2.0.0` would state its version twice.
+  if (commit === null) return checkout.replace(/(@v?(\S+)) v?\2$/, '$1')
   const short = commit.sha.slice(0, 8)
   if (commit.dirty) return `${name} (${short} with changes)`
   return commit.sha.startsWith(name) ? short : `${name} (${short})`

@@ -85,3 +85,10 @@ describe('the working tree', () => {
     assert.notEqual(one, other)
   })
 })
+
+test('a version is stated once', () => {
+  const labels = ['foca@2.0.0 2.0.0', 'serf@0.11.0 v0.11.0', 'consul@1.7 1.7.3'].map((checkout) =>
+    describeRevision({ name: '', commit: null, checkout, subject: '' }),
+  )
+  assert.deepEqual(labels, ['foca@2.0.0', 'serf@0.11.0', 'consul@1.7 1.7.3'])
+})
