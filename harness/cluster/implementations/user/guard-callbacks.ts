@@ -15,7 +15,14 @@ const PREPARE_NOTE_MS = 5000
 /** What a template literal makes of a misspelt field. */
 const UNDEFINED_VALUE = /^(?:\S*[=:])?undefined(?:$|[:/])/
 
-const text = z.string().refine((value) => !value.includes('\0'), 'contains a NUL character')
+const text = z
+  .string({
+    error: ({ input }) => {
+      if (typeof input === 'number') return 'expected a string; convert the number with String()'
+      return Array.isArray(input) ? 'expected a string; spread or join the array' : undefined
+    },
+  })
+  .refine((value) => !value.includes('\0'), 'contains a NUL character')
 const duration = z.number().nonnegative()
 const optionalText = z.string().optional()
 

@@ -122,7 +122,9 @@ export function problemWith(value: unknown, schema: z.ZodType): string | undefin
   const issues = schema.safeParse(value).error?.issues ?? []
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]
   if (issue === undefined) return undefined
-  return issue.path.length === 0 ? issue.message : `${issue.path.join('.')}: ${issue.message}`
+  const path = issue.path.join('.')
+  const place = typeof issue.path[0] === 'number' ? `at index ${path}` : path
+  return place === '' ? issue.message : `${place}: ${issue.message}`
 }
 
 export function validateAdapter(value: unknown, subject: string): asserts value is Adapter {

@@ -68,6 +68,8 @@ test('mistakes are refused with the name of the field', async () => {
     [{ command: () => 'mine --bind' }, /command .*array/],
     [{ command: ({ adress }) => ['mine', adress] }, /command .*undefined/],
     [{ command: ({ adress }) => ['mine', `--bind=${adress}`] }, /command .*undefined/],
+    [{ command: ({ port }) => ['mine', port] }, /index 1: .*String\(\)/],
+    [{ command: ({ seeds }) => ['mine', seeds] }, /index 1: .*spread/],
     [{ command: async () => ['mine'] }, /command .*async/],
     [{ environment: () => assert.fail('boom') }, /environment .*boom/],
     [{ files: () => ({ '../outside': '' }) }, /files /],
