@@ -5,10 +5,12 @@ import type { CheckResult } from '../../analysis/conformance/result.ts'
 import { DEFAULT_MARGIN } from '../../analysis/figures/comparison/judge.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import { type Comparison, parseComparison } from '../../analysis/records/comparison.ts'
+import type { Field } from '../../analysis/records/field.ts'
 import { bisectionDocument } from '../../analysis/reports/bisection-document.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { storedComparisonDocument } from '../../analysis/reports/comparison/comparison-document.ts'
 import type { Document, Link } from '../../analysis/reports/document.ts'
+import { fieldDocument, fieldSummary } from '../../analysis/reports/field-document.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { readCheck } from '../records/read-check.ts'
@@ -17,6 +19,7 @@ import {
   BLOCKS_FILE,
   CHECK_FILE,
   COMPARISONS,
+  FIELD_FILE,
   recordedFolders,
   SURVEY_FILE,
 } from '../records/store/recorded-folders.ts'
@@ -29,16 +32,24 @@ import { measuredBlocks, readBlocks } from './blocks/measured-blocks.ts'
 import { judgeSides } from './comparison/judge-sides.ts'
 import { measuredSides } from './comparison/measured-sides.ts'
 import { writeComparison } from './comparison/write-comparison.ts'
+import { readField } from './field/field-store.ts'
 import { type SurveySummary, writeSurvey } from './survey/write-survey.ts'
 
 const COMPARISON_FILE = 'comparison.json'
-const RESULT_FILES = [COMPARISON_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
+const RESULT_FILES = [
+  COMPARISON_FILE,
+  BLOCKS_FILE,
+  BISECTION_FILE,
+  SURVEY_FILE,
+  CHECK_FILE,
+  FIELD_FILE,
+]
 
 type Folders = { readonly resultsDir: string; readonly tracesDir: string }
 
 export type StoredResult = {
   /** What the command that measured it prints with `--json`. */
-  readonly summary: Comparison | Bisection | SurveySummary | CheckResult
+  readonly summary: Comparison | Bisection | SurveySummary | CheckResult | Field
   readonly document: Document
   readonly files: readonly Link[]
   readonly page: string
@@ -80,6 +91,7 @@ export async function reportResult(
 ): Promise<StoredResult> {
   const has = (file: string) => existsSync(join(folder, file))
   if (has(SURVEY_FILE)) return writeSurvey(await readSurvey(folder), [], { html })
+  if (has(FIELD_FILE)) return reportField(folder, html)
   if (has(CHECK_FILE)) return reportCheck(folder, html)
   if (!has(BISECTION_FILE) && !has(COMPARISON_FILE)) return judgeBlocks(folder, folders, html)
   const summary = await (has(BISECTION_FILE) ? readBisection(folder) : readComparison(folder))
@@ -108,6 +120,18 @@ async function reportCheck(folder: string, html: string | undefined): Promise<St
     document: checkDocument(summary),
     page,
     files: [{ label: 'Report', path: page }],
+  }
+}
+
+async function reportField(folder: string, html: string | undefined): Promise<StoredResult> {
+  const summary = await readField(join(folder, FIELD_FILE))
+  const page = html ?? join(folder, 'report.html')
+  await writePage(page, fieldDocument(summary))
+  return {
+    summary,
+    document: fieldSummary(summary),
+    page,
+    files: [{ label: 'report', path: page }],
   }
 }
 

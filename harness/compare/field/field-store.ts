@@ -4,9 +4,8 @@ import { maskCommand } from '../../machine/credentials.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { differencesBetween } from '../blocks/block-run-options.ts'
-
-export const FIELD_FILE = 'field.json'
 
 export async function readField(path: string): Promise<Field> {
   const stored = await readText(path).then(parseField, (error) => ({

@@ -5,10 +5,11 @@ import { hasValues, RUNS_MIN } from '../../../analysis/figures/field/standings.t
 import { FIELD_VERSION, type Field, type RunKind } from '../../../analysis/records/field.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { type Jobs, RunPool } from '../../run/pool/run-pool.ts'
 import { type Entrant, openEntrants } from './entrants.ts'
 import { performRun, type RunContext, runLabel, type Task } from './field-run.ts'
-import { FIELD_FILE, readField, resumeField, saveField } from './field-store.ts'
+import { readField, resumeField, saveField } from './field-store.ts'
 
 export type FieldOptions = RunContext & {
   readonly sides: readonly string[]

@@ -6,8 +6,9 @@ import type { Document, Link } from '../../../analysis/reports/document.ts'
 import { fieldDocument, VARIANTS } from '../../../analysis/reports/field-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { writePage } from '../../records/write-page.ts'
-import { FIELD_FILE, saveField } from './field-store.ts'
+import { saveField } from './field-store.ts'
 
 const PAGE_FILE = 'field-results.md'
 

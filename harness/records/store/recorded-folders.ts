@@ -14,6 +14,8 @@ export const BISECTION_FILE = 'bisection.json'
 export const SURVEY_FILE = 'survey.json'
 /** Marks a folder that holds the runs of a conformance check. */
 export const CHECK_FILE = 'check.json'
+/** Marks a folder that holds the runs of a field comparison. */
+export const FIELD_FILE = 'field.json'
 /** The folder of reports of comparisons: derived from runs, and none itself. */
 export const COMPARISONS = 'comparisons'
 
@@ -33,7 +35,7 @@ export function isCapture(folder: string): boolean {
 
 /** Also a folder with no record yet: runs are what leaves most of those. */
 export function isRun(folder: string): boolean {
-  const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
+  const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
   return !others.some((file) => existsSync(join(folder, file)))
 }
 
