@@ -29,6 +29,9 @@ export class PeerLives {
     this.#byPeer.set(key, lives)
     const { states, shown } = lives
     if (line.replaces !== undefined) states.set(line.replaces, 'reaped')
+    // Programs written before identities existed may number their events with `id`. Their deaths must still count.
+    const isUnrelated = currentId !== undefined && !states.has(currentId) && !states.has(line.id)
+    if (isUnrelated && !isLiving(line.state)) states.clear()
     states.delete(line.id)
     states.set(line.id, line.state)
     for (const oldest of [...states.keys()].slice(0, -LIVES_MAX)) states.delete(oldest)

@@ -34,3 +34,8 @@ test('an old life that is never removed does not hide the death of the current o
 test('a suspicion shows once the healthier life is gone', () => {
   assert.equal(statesAfter('old alive, new suspect, old dead'), 'alive - suspect')
 })
+
+test('deaths count if a program uses id as an event number', () => {
+  assert.equal(statesAfter('2 alive, 5 dead, 6 alive, 9 left', '1'), 'alive dead alive left')
+  assert.equal(statesAfter('new alive, unseen dead', 'new'), 'alive -')
+})
