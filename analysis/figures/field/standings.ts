@@ -119,7 +119,9 @@ export function estimateOf(
   // False deaths come in bursts, so a single run says nothing about their variance.
   const interval = runs > 1 ? rate.interval : undefined
   if (rate.events > 0) return { kind: 'value', runs, mean: rate.perHour, interval }
-  return { kind: 'none', runs, interval }
+  // One mistake can spread to every peer, and each of them counts it.
+  const burst = field.design.nodes - 1
+  return { kind: 'none', runs, interval: interval && [0, burst * interval[1]] }
 }
 
 function meanOfRuns(samples: readonly (readonly (number | null)[])[], scale: number): Estimate {

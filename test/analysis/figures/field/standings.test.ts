@@ -27,7 +27,7 @@ test('zero events give an upper bound instead of a value', () => {
     key: 'lossDeaths',
   })
   assert.ok(first?.estimate.kind === 'none')
-  assert.equal(first.estimate.interval?.[1].toFixed(3), (-Math.log(0.025)).toFixed(3))
+  assert.equal(first.estimate.interval?.[1].toFixed(3), (-7 * Math.log(0.025)).toFixed(3))
 })
 
 test('a prediction is contradicted only by a whole interval', () => {
