@@ -101,14 +101,18 @@ const field = z.object({
 export type Field = z.infer<typeof field>
 export type Design = z.infer<typeof design>
 export type Entry = z.infer<typeof entry>
-export type Configuration = z.infer<typeof configuration>
 export type FieldRun = z.infer<typeof run>
 export type Values = z.infer<typeof values>
 export type Variant = FieldRun['variant']
 export type RunKind = FieldRun['kind']
 
 export function parseField(text: string): Stored<Field> {
-  return parseStored(text, field, FIELD_VERSION)
+  const stored = parseStored(text, field, FIELD_VERSION)
+  if (!stored.ok) return stored
+  const names = new Set(stored.value.entries.map(({ name }) => name))
+  const orphan = stored.value.runs.find(({ name }) => !names.has(name))
+  if (orphan === undefined) return stored
+  return { ok: false, problem: `runs: no entry is named ${JSON.stringify(orphan.name)}` }
 }
 
 /** JSON with one line per implementation and run. */
