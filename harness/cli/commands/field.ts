@@ -1,4 +1,5 @@
 /** `swimbench field`: a fixed benchmark of many implementations. */
+import { Args } from '@oclif/core'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
@@ -13,7 +14,13 @@ export default class Field extends ReportCommand {
     'measures all built-in implementations, which takes about an hour. Ctrl-C reports the ' +
     'finished runs; repeat the command to continue.'
   static override usage = 'field [IMPLEMENTATION...] [FLAGS]'
-  static override strict = false
+  static override args = {
+    implementations: Args.string({
+      description: 'Names, NAME@version, adapter files or quoted commands.',
+      multiple: true,
+      ignoreStdin: true,
+    }),
+  }
   static override examples = [
     '<%= config.bin %> field',
     {
@@ -24,8 +31,8 @@ export default class Field extends ReportCommand {
   static override flags = fieldFlags
 
   override async run(): Promise<FieldData> {
-    const { argv, flags } = await this.parse(Field)
-    const options = fieldOptionsFrom(argv.map(String), flags)
+    const { args, flags } = await this.parse(Field)
+    const options = fieldOptionsFrom(args.implementations ?? [], flags)
     const { progressDisplay, silentProgress } = await import('../terminal/progress-display.ts')
     const { readField } = await import('../../compare/field/field-store.ts')
     const { hasValues } = await import('../../../analysis/figures/field/standings.ts')
