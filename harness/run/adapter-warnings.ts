@@ -21,7 +21,7 @@ export function adapterWarnings(
   return [
     {
       code: 'pattern-unmatched',
-      message: `a member was killed, but the adapter's patterns.dead never matched: ${pattern}`,
+      message: `a member was killed, but the adapter's patterns.dead never matched a member of the cluster: ${pattern}`,
       advice: "Compare the pattern with the members' output in events.jsonl, or run for longer.",
     },
   ]

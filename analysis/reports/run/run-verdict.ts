@@ -49,7 +49,7 @@ export function verdictOf(record: RunRecord): Verdict {
     care.push('pauses, crashes, CPU and memory figures may have missed the gossiping process')
   } else if (!reported.membership) {
     care.push('failure detection is unknown: the implementation reported no member states')
-  } else if (!reported.failures && record.faults.length > 0) {
+  } else if (!reported.failures && record.faults.some(({ kind }) => kind !== 'join')) {
     care.push(
       'no member was ever reported as suspect or dead: check that the implementation reports these states',
     )

@@ -69,13 +69,11 @@ function withEnoughCpu(side: RecordedSide): RecordedSide {
 }
 
 function shortageWarnings({ label, runs }: RecordedSide): Warning[] {
-  return runs
-    .filter(isShortOfCpu)
-    .map(({ id }) => ({
-      code: 'short-of-cpu',
-      message: `${id} was excluded from ${label}: it was short of CPU`,
-      advice: null,
-    }))
+  return runs.filter(isShortOfCpu).map(({ id }) => ({
+    code: 'short-of-cpu',
+    message: `${id} was excluded from ${label}: it was short of CPU`,
+    advice: null,
+  }))
 }
 
 function ofRuns({ label }: RecordedSide, stored: readonly StoredRun[]): ComparedSide {

@@ -172,7 +172,7 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
   return [
     {
       code: 'unreadable-events',
-      message: `${name} wrote ${problemCount} lines that are not valid events: ${problems[0]}`,
+      message: `${name} wrote ${plural(problemCount, 'line')} with no valid event: ${problems[0]}`,
       advice: 'They are saved in events.jsonl, and were ignored in the results.',
     },
   ]

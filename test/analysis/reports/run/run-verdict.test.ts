@@ -32,6 +32,11 @@ describe('the verdict', () => {
     assert.equal(subjectOf(silent), '4 members of serf, steady, 30 s')
   })
 
+  test('expects no failure reports after a join', () => {
+    const joined = { ...untold(steady), faults: [faultOf('join', '127.0.0.1:9001', 1)] }
+    assert.equal(verdictOf(joined).tone, 'good')
+  })
+
   test('of undetected pauses is good only if the implementation is known to report failures', () => {
     const unnoticed = { firstSuspectS: null, firstDeadS: null, allDeadS: null, detectedBy: 0 }
     const paused = {
