@@ -83,6 +83,7 @@ function guarantees(protocol: ProtocolConfig): Guarantees {
     // Departed members count towards the cluster size until they are removed.
     detectionMs: swimGuarantees(atSize(protocol, 2 * CASE_MEMBERS)).detectionMs,
     repairMs: REPAIR_SYNCS * protocol.antiEntropyMs,
+    notGuaranteed: { 'udp-blocked': 'The case does not apply: scalecube uses no UDP.' },
   }
 }
 
