@@ -77,8 +77,6 @@ const run = z.object({
   values,
   /** Why some or all values are missing. */
   problem: z.string().optional(),
-  /** The values of a parallel run that was short of CPU. Its `values` are empty. */
-  cpuShortValues: values.optional(),
 })
 
 const field = z.object({

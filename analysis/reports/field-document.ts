@@ -7,7 +7,6 @@ import {
   estimateOf,
   estimateText,
   FIELD_METRICS,
-  fallbackRuns,
   isClearlyBetter,
   MAIN_METRICS,
   type Metric,
@@ -119,14 +118,7 @@ function gaps(field: Field): Doubt[] {
   if (failed > 0) {
     warnings.push({
       message: `${failed} of ${runs.length} runs failed, ended early or were short of CPU`,
-      advice: 'The end of the report lists them.',
-    })
-  }
-  const doubtful = new Set(fallbackRuns(field).map(({ name }) => name))
-  if (doubtful.size > 0) {
-    warnings.push({
-      message: `the figures for ${[...doubtful].join(', ')} include runs that were short of CPU, and may be too high`,
-      advice: 'Repeat the command with fewer --jobs to replace those runs.',
+      advice: 'The end of the report lists them. Repeat the command to retry those without values.',
     })
   }
   for (const { entry, estimate } of standings(field, 'tuned', DETECTION)) {

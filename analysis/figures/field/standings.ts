@@ -81,15 +81,6 @@ export type Standing = { readonly entry: Entry; readonly estimate: Estimate }
 /** The fewest runs that give a confidence interval. */
 export const RUNS_MIN = 3
 
-/** Runs that were short of CPU count only where too few others exist. The report then warns. */
-export function fallbackRuns({ runs }: Field): FieldRun[] {
-  const groups = Map.groupBy(runs, ({ name, variant, kind }) => `${name} ${variant} ${kind}`)
-  return [...groups.values()]
-    .filter((group) => group.filter(hasValues).length < RUNS_MIN)
-    .flat()
-    .flatMap((run) => (run.cpuShortValues ? { ...run, values: run.cpuShortValues } : []))
-}
-
 export function hasValues({ values }: Pick<FieldRun, 'values'>): boolean {
   return Object.keys(values).length > 0
 }
@@ -102,9 +93,7 @@ export function estimateOf(
 ): Estimate {
   if (variant === 'tuned' && entry.tuned === 'untunable') return { kind: 'untunable', runs: 0 }
   const measured = entry.tuned === 'on-target' ? 'defaults' : variant
-  const own = [...field.runs, ...fallbackRuns(field)].filter(
-    (run) => run.name === entry.name && run.variant === measured,
-  )
+  const own = field.runs.filter((run) => run.name === entry.name && run.variant === measured)
   if (key !== 'lossDeaths' && key !== 'slowDeaths') {
     const samples = own.map(({ values }) => values[key] ?? [])
     return meanOfRuns(

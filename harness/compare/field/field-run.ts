@@ -17,7 +17,7 @@ export type Task = {
   readonly setup: Setup
   readonly warmupS: number
 }
-export type Outcome = Pick<FieldRun, 'values' | 'problem' | 'cpuShortValues'>
+export type Outcome = Pick<FieldRun, 'values' | 'problem'>
 export type RunContext = Pick<RunOptions, 'resultsDir' | 'tracesDir' | 'signal'> & {
   readonly design: Design
 }
@@ -58,19 +58,10 @@ export async function performRun(
   }
 }
 
-export function outcomeOf(kind: RunKind, record: RunRecord): Outcome {
-  const measured = measuredOutcome(kind, record)
-  const shortage = cpuShortage(record)
-  if (shortage === undefined) return measured
-  return {
-    values: {},
-    problem: `short of CPU: ${shortage}`,
-    ...(record.parallel && { cpuShortValues: measured.values }),
-  }
-}
-
 /** Phases that ended before a failure keep their values. */
-function measuredOutcome(kind: RunKind, record: RunRecord): Outcome {
+export function outcomeOf(kind: RunKind, record: RunRecord): Outcome {
+  const shortage = cpuShortage(record)
+  if (shortage !== undefined) return { values: {}, problem: `short of CPU: ${shortage}` }
   const { timeline, marks = [], warnings, outcome } = record
   if (timeline === undefined || timeline.isTruncated)
     return { values: {}, problem: 'the timeline is incomplete' }

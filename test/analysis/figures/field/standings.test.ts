@@ -56,24 +56,3 @@ test('the report separates clear losses of our agent from inconclusive ones', ()
   assert.ok(table?.kind === 'table')
   assert.deepEqual(table.rows[0]?.slice(1), ['defaults', '6.00', 'fast', 'noisy'])
 })
-
-test('a run that was short of CPU counts, with a warning, only if fewer than three others exist', () => {
-  const withShortRun = (...timesS: number[]) => {
-    const field = sampleField({ a: detections(...timesS) })
-    field.runs.push({
-      name: 'a',
-      variant: 'defaults',
-      kind: 'failures',
-      round: 9,
-      values: {},
-      cpuShortValues: { detectionS: [9] },
-    })
-    const estimate = standings(field, 'defaults', DETECTION)[0]?.estimate
-    return [
-      estimate?.kind === 'value' && estimate.mean,
-      fieldDocument(field).blocks.some(({ kind }) => kind === 'warnings'),
-    ]
-  }
-  assert.deepEqual(withShortRun(6, 6, 6), [6, false])
-  assert.deepEqual(withShortRun(6, 6), [7, true])
-})
