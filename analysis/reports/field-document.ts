@@ -181,7 +181,12 @@ function losses(field: Field): Block | undefined {
         )
         .map(({ entry, estimate }) => ({
           name: entry.name,
-          isClear: isClearlyBetter(estimate, own),
+          // No events at all is at least as good as a clearly better rate over as many runs.
+          isClear: all.some(
+            ({ estimate: other }) =>
+              (other === estimate || (estimate.kind === 'none' && other.runs <= estimate.runs)) &&
+              isClearlyBetter(other, own),
+          ),
         }))
       if (ahead.length === 0 || own.runs === 0 || own.kind === 'none') return []
       const names = (clear: boolean) =>

@@ -56,3 +56,15 @@ test('the report separates clear losses of our agent from inconclusive ones', ()
   assert.ok(table?.kind === 'table')
   assert.deepEqual(table.rows[0]?.slice(1), ['defaults', '6.00', 'fast', 'noisy'])
 })
+
+test('no false deaths is clearly better wherever one false death is', () => {
+  const deaths = (...counts) => counts.map((events) => ({ slowDeaths: { events, hours: 0.1 } }))
+  const field = sampleField({
+    swimbench: deaths(6, 6, 6, 6, 6),
+    one: deaths(1, 0, 0, 0, 0),
+    zero: deaths(0, 0, 0, 0, 0),
+  })
+  for (const entry of field.entries) entry.isOurs = entry.name === 'swimbench'
+  const losses = fieldDocument(field).blocks.find(({ id }) => id === 'losses')
+  assert.equal(losses.blocks[0].rows[0][3], 'zero, one')
+})
