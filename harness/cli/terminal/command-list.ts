@@ -8,8 +8,8 @@ type Described = {
   readonly description?: string | undefined
 }
 
-const GROUPS: readonly { readonly title: string; readonly ids: readonly string[] }[] = [
-  { title: 'Getting started', ids: ['run', 'compare', 'check', 'report', 'doctor', 'explain'] },
+const GROUPS: readonly { readonly title?: string; readonly ids: readonly string[] }[] = [
+  { ids: ['run', 'compare', 'report', 'doctor', 'check', 'explain'] },
   {
     title: 'Trace and profile',
     ids: ['trace-syscalls', 'flamegraph', 'perf-stat', 'clinic'],
@@ -32,8 +32,8 @@ export function commandList(commands: readonly Described[], { columns, paint }: 
   const hanging = ' '.repeat(INDENT.length + nameColumns)
   const lines = [...GROUPS, { title: 'More', ids: [...MORE, ...unsorted] }].flatMap(
     ({ title, ids }) => [
-      // All of it fits on a screen of 24 lines: there is no room for empty ones.
-      paint('bold', title),
+      // The list and the next prompt must fit in 24 lines, so there are no blank lines and no first heading.
+      ...(title === undefined ? [] : [paint('bold', title)]),
       ...ids.flatMap((id) => {
         const summary = known.get(id)
         if (summary === undefined) return []

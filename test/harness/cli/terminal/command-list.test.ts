@@ -14,7 +14,6 @@ describe('the list of commands', () => {
   test('has what most people need first, and what nobody has sorted last', () => {
     const lines = commandList(commands, { columns: 80, paint: plain }).split('\n')
     assert.deepEqual(lines.slice(1), [
-      'Getting started',
       '  run         Measure.',
       'Trace and profile',
       '  flamegraph  Look.',
