@@ -1,7 +1,9 @@
 /** Expectations that views reach a state by a deadline. */
+
+import { isListed, lifeAt } from '../figures/detection/member-lists.ts'
 import { formatDurationShort, plural } from '../figures/format.ts'
 import type { Expectation, History, Pair, Period, Verdict } from './verdict.ts'
-import { isListed, lifeAt, pairsOf, runningAt, Views } from './views.ts'
+import { pairsOf, runningAt, Views } from './views.ts'
 
 type Goal = {
   readonly expected: string

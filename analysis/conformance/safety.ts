@@ -1,7 +1,9 @@
 /** Expectations that something is never reported. */
+
+import { isListed } from '../figures/detection/member-lists.ts'
 import { formatDurationShort } from '../figures/format.ts'
 import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
-import { isListed, runningAt, type Transition, transitionsOf, Views } from './views.ts'
+import { runningAt, type Transition, transitionsOf, Views } from './views.ts'
 
 type Rule = {
   readonly expected: string

@@ -1,4 +1,5 @@
 /** Replays what members reported to their applications. */
+import { isListed, lifeAt } from '../figures/detection/member-lists.ts'
 import type { MemberStatus } from '../records/run-record.ts'
 import type { Life, StateReport, Timeline } from '../records/timeline.ts'
 import type { Pair } from './verdict.ts'
@@ -7,15 +8,6 @@ export type Status = MemberStatus | 'unknown'
 
 /** A report, with the status of the peer's address before and after it. */
 export type Transition = StateReport & { readonly before: Status; readonly after: Status }
-
-/** Whether the application still counts the peer as a member. */
-export function isListed(status: Status): boolean {
-  return status === 'alive' || status === 'suspect'
-}
-
-export function lifeAt({ lives }: Timeline, member: string, atS: number): Life | undefined {
-  return lives.findLast((life) => life.member === member && life.startedAtS <= atS)
-}
 
 export function runningAt({ lives }: Timeline, atS: number): string[] {
   return lives

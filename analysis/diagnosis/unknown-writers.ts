@@ -6,7 +6,7 @@ import type { Event } from './model/event.ts'
 import type { Cause, Draft } from './model/finding.ts'
 import { UNKNOWN_WRITER } from './model/observation-base.ts'
 
-/** The messages state these causes, whoever wrote them. */
+/** Log messages name these causes directly, so the member that logged them need not be known. */
 const STATED: readonly Cause[] = [
   'name-conflict',
   'key-mismatch',

@@ -1,8 +1,10 @@
 /** Reduces one run of a field comparison to its values, using only what members reported to their application. */
+
 import { sum } from 'simple-statistics'
 import type { Values } from '../../records/field.ts'
-import type { MemberStatus, RunRecord } from '../../records/run-record.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import type { Mark, Timeline } from '../../records/timeline.ts'
+import { isListed, lifeAt } from '../detection/member-lists.ts'
 
 /** A phase lasts from the mark with its name until the next mark. */
 export type Phase = 'crash' | 'recovery' | 'join' | 'traffic' | 'slow' | 'loss'
@@ -11,11 +13,6 @@ type Window = { readonly from: Mark; readonly to: Mark }
 type Pair = readonly [observer: string, peer: string]
 /** An observer added a peer to its member list, or removed it. */
 type Change = { readonly atS: number; readonly isListed: boolean }
-
-/** A suspect is still a member: most implementations do not tell their application about suspicions. */
-export function isListed(status: MemberStatus): boolean {
-  return status === 'alive' || status === 'suspect'
-}
 
 export function orderedPairs(members: readonly string[]): Pair[] {
   return members.flatMap((observer) =>
@@ -77,18 +74,11 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
 }
 
 /** Covers the observer's current life until the window ends. An address is listed while any of its identities is. */
-function changesOf(
-  { lives, reports }: Timeline,
-  [observer, peer]: Pair,
-  { from, to }: Window,
-): Change[] {
-  const life = lives.findLast(
-    ({ member, startedAtS }) => member === observer && startedAtS <= from.atS,
-  )
-  const sinceS = life?.startedAtS ?? from.atS
+function changesOf(timeline: Timeline, [observer, peer]: Pair, { from, to }: Window): Change[] {
+  const sinceS = lifeAt(timeline, observer, from.atS)?.startedAtS ?? from.atS
   const identities = new Set<string | null>()
   const changes: Change[] = [{ atS: sinceS, isListed: false }]
-  for (const { agent, member, atS, identity, status, replaces } of reports) {
+  for (const { agent, member, atS, identity, status, replaces } of timeline.reports) {
     if (agent !== observer || member !== peer || atS < sinceS || atS > to.atS) continue
     if (identity === null) identities.clear()
     for (const outdated of [null, identity, replaces ?? null]) identities.delete(outdated)

@@ -1,5 +1,6 @@
 /** The kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
-import { isListed, orderedPairs, type Phase } from '../../../analysis/figures/field/run-values.ts'
+import { isListed } from '../../../analysis/figures/detection/member-lists.ts'
+import { orderedPairs, type Phase } from '../../../analysis/figures/field/run-values.ts'
 import type { Design, RunKind } from '../../../analysis/records/field.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../../run/run-options.ts'
