@@ -296,6 +296,6 @@ function describeCluster(
     }),
     subject: program.name,
     ...(program.version !== undefined && { version: program.version }),
-    settings: Object.fromEntries(changed.map((name) => [name, protocol[name]])),
+    settings: Object.fromEntries(changed.map((name) => [name, protocol[name] ?? false])),
   }
 }
