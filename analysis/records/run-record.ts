@@ -223,6 +223,8 @@ const runRecord = z.object({
   seed: count,
   /** The cluster backend; see WORLDS. */
   world: z.enum(WORLDS),
+  /** Present if a library's own code was simulated. `isRepeatable`: the same seed gives the same run. */
+  simulation: z.object({ isRepeatable: z.boolean() }).exactOptional(),
   /** Null where members ran on this machine alone. */
   hosts: z.array(host).nullable().default(null),
   /** Traffic and overhead of the virtual network during the measurement. */

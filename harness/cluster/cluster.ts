@@ -59,6 +59,8 @@ export interface Cluster extends AsyncDisposable {
    * False when time ran out.
    */
   until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean>
+  /** Calls `tick` periodically until the returned function is called. If omitted, the machine's timers apply. */
+  every?(periodMs: number, tick: () => void): () => void
 
   /** Asks members, or all, for their probe cycles and counters. Returns those that have not answered in time. */
   report(

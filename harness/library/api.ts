@@ -27,6 +27,7 @@ import { checkOptions, performCheck } from './check.ts'
 import { compareOptions, performCompare } from './compare.ts'
 import { argumentsIn, hostCall } from './host-call.ts'
 import { withScenario } from './options/scenario.ts'
+import { isOwnSetting } from './options/sweep.ts'
 import { performRun, runOptions } from './run.ts'
 import type { Session } from './session.ts'
 import { performSimulate, simulateOptions } from './simulate.ts'
@@ -77,7 +78,11 @@ type WithSubject = {
 }
 
 export type RunOptions = OptionsOf<typeof runOptions> & WithScenario & WithSubject
-export type SimulateOptions = OptionsOf<typeof simulateOptions> & WithSweep
+export type SimulateOptions = OptionsOf<typeof simulateOptions> &
+  WithSweep & {
+    /** A library whose own code is simulated, such as `memberlist@v0.7.0` or `foca`. Default: the built-in agent. */
+    readonly implementation?: string | undefined
+  }
 export type CheckOptions = OptionsOf<typeof checkOptions> & Controls & WithSubject
 export type CompareOptions = OptionsOf<typeof compareOptions> &
   WithSweep & {
@@ -114,8 +119,11 @@ export function simulate(
 /** Resolves to a record if that makes a single run, and otherwise to a summary, which has `points`. */
 export function simulate(options: SimulateOptions): Promise<RunRecord | SurveySummary>
 export function simulate(options: SimulateOptions = {}): Promise<RunRecord | SurveySummary> {
-  return call<RunRecord | SurveySummary>(simulateOptions, options, [], (_, ...rest) =>
-    performSimulate(...rest),
+  return call<RunRecord | SurveySummary>(
+    simulateOptions,
+    options,
+    ['implementation'],
+    ([subject], ...rest) => performSimulate(...rest, subject),
   )
 }
 
@@ -168,8 +176,9 @@ async function call<Result>(
 function sweepsOf(table: OptionTable, sweep: unknown): string[] {
   requireObject('sweep', sweep)
   return Object.entries(sweep).map(([name, values]) => {
-    const option = findOption(table, name)
+    const option = 'set' in table && isOwnSetting(name) ? undefined : findOption(table, name)
     if (!Array.isArray(values)) invalidOption(`sweep.${name}`, 'an array', values)
+    if (option === undefined) return `${name}=${values.join()}`
     return `${flagName(name)}=${values.map((value) => textOf(name, option, value)).join()}`
   })
 }

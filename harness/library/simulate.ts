@@ -2,6 +2,7 @@
 import { runsToTell } from '../../analysis/figures/advising/wish.ts'
 import { swimbench } from '../cluster/implementations/own-agent.ts'
 import { chooseSettings } from '../cluster/implementations/settings.ts'
+import { parseDuration } from '../machine/duration.ts'
 import {
   duration,
   flagName,
@@ -10,6 +11,7 @@ import {
   integer,
   readOptions,
   refuse,
+  repeatable,
   text,
   type Values,
   withDefaults,
@@ -47,6 +49,12 @@ const sweepable = {
   ...scenarioOptions,
   ...conditionOptions,
   ...protocolOptions,
+  set: repeatable(
+    text(
+      "A library's setting by its own name, such as SuspicionMult=6 or probe_period=2s. --sweep takes these names too.",
+      { placeholder: '<name=value>', group: 'protocol' },
+    ),
+  ),
 }
 
 export const simulateOptions = {
@@ -72,9 +80,11 @@ export const simulateOptions = {
   out,
 }
 
+/** `spec`: a library whose own code is simulated. Default: the built-in agent. */
 export async function performSimulate(
   input: Input,
   session: Session,
+  spec?: string,
 ): Promise<RunOutcome | SweepOutcome> {
   const { signal } = session
   const table = await withScenario(simulateOptions, input['scenario'])
@@ -85,13 +95,20 @@ export async function performSimulate(
     asked.resume === undefined
       ? undefined
       : await findSurvey(asked.resume, folders.resultsDir, 'simulate')
-  const given = stored ? (await resumedOptions(table, stored.plan, asked, ['runs'])).given : asked
-  const conflict = ['sweep', 'threshold', ...Object.keys(protocolOptions)].find(
+  const named = spec === undefined || spec === swimbench.name ? [] : [spec]
+  const { sides, given } = stored
+    ? await resumedOptions(table, stored.plan, { ...asked, ...(spec && { sides: named }) }, [
+        'runs',
+      ])
+    : { sides: named, given: asked }
+  const [subject] = sides
+  const conflict = ['sweep', 'threshold', 'set', ...Object.keys(protocolOptions)].find(
     (name) => name in given,
   )
   if (given.advise !== undefined && conflict !== undefined) {
     refuse(`--${flagName(conflict)} cannot be used with --advise`, 'Remove one of the two flags.')
   }
+  if (subject !== undefined && given.advise !== undefined) refuse('--advise takes no subject')
   const defaults = { ...(given.advise !== undefined && ADVICE_DEFAULTS) }
   const valuesOf = (one: Given<typeof table>) => ({
     ...one,
@@ -99,7 +116,8 @@ export async function performSimulate(
   })
   const variations = variationsOf(sweepable, given)
   const runs: RunOptions[] = []
-  for (const one of variations) runs.push(await planSimulation(valuesOf(one.given), session))
+  for (const one of variations)
+    runs.push(await planSimulation(subject, valuesOf(one.given), session))
   const [first] = runs as [RunOptions]
   const wish =
     given.advise === undefined
@@ -114,7 +132,7 @@ export async function performSimulate(
   const { advise, simulateSweep } = await import('../compare/sweep/simulate-sweep.ts')
   const { finishSweep } = await import('../compare/sweep/sweep.ts')
   const request = {
-    ...{ args: flagWords(table, input), request: { sides: [], input } },
+    ...{ args: [...sides, ...flagWords(table, input)], request: { sides: [...sides], input } },
     ...{ seed: given.seed, resumed: stored, ...folders },
     rounds: asked.runs ?? stored?.plan.rounds ?? rounds,
     ...(await session.experimentContext()),
@@ -128,10 +146,11 @@ export async function performSimulate(
 }
 
 async function planSimulation(
+  spec: string | undefined,
   values: Values<typeof simulateOptions>,
-  { signal, isLive }: Session,
+  session: Session,
 ): Promise<RunOptions> {
-  const { preset, protocol } = chooseSettings(swimbench, settingsRequest(values))
+  const { signal, isLive } = session
   const options: RunOptions = {
     ...withDefaults(directOptions, {
       seed: values.seed,
@@ -140,9 +159,48 @@ async function planSimulation(
       bareRtt: false,
     }),
     ...(await workloadFrom(values)),
-    ...{ preset, protocol, signal, isSimulated: true },
     thresholds: (values.threshold ?? []).map(readThreshold),
+    ...(await subjectOptions(spec, values, session)),
+    ...{ signal, isSimulated: true },
   }
   refuseUndecidable(options, await plannedScenario(options), isLive)
   return options
+}
+
+async function subjectOptions(
+  spec: string | undefined,
+  values: Values<typeof simulateOptions>,
+  session: Session,
+): Promise<Pick<RunOptions, 'preset' | 'protocol' | 'program' | 'simulator'>> {
+  const own = readOwnSettings(values.set ?? [])
+  const request = settingsRequest(values)
+  if (spec === undefined) {
+    const [name] = Object.keys(own)
+    if (name !== undefined) {
+      refuse(
+        `${name} is not a setting of the built-in agent`,
+        'Name the library, as in: swimbench simulate memberlist --set SuspicionMult=6',
+      )
+    }
+    const { preset, protocol } = chooseSettings(swimbench, request)
+    return { preset, protocol }
+  }
+  if (parseDuration(spec).ok)
+    refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
+  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  const note = (text: string): void => session.note(text)
+  return (await openSimulated(spec, { ...request, own, nodes: values.nodes, note })).run
+}
+
+function readOwnSettings(texts: readonly string[]): Record<string, string> {
+  const own = new Map<string, string>()
+  for (const one of texts) {
+    const [, name, value] = /^\s*([\w.-]+)\s*=(.+)$/.exec(one) ?? []
+    if (name === undefined || value === undefined) {
+      refuse(`invalid --set ${one}: expected NAME=VALUE`, 'Example: --set SuspicionMult=6')
+    }
+    if (own.has(name)) refuse(`${name} is given twice`, 'Set or sweep it once.')
+    own.set(name, value)
+  }
+  return Object.fromEntries(own)
 }

@@ -6,6 +6,7 @@ import type { LiveObserver } from '../cluster/packets/live-observer.ts'
 import type { Place } from '../cluster/place.ts'
 import { ProcessCluster } from '../cluster/process-cluster.ts'
 import { type Heard, SimulatedCluster } from '../cluster/simulated/simulated-cluster.ts'
+import { SimulatorCluster } from '../cluster/simulator/simulator-cluster.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
 import type { RunOptions } from './run-options.ts'
 
@@ -42,7 +43,11 @@ export function ofProcesses(
 
 /** `isPaced`: virtual time is no faster than that of people who watch. */
 export function simulated(options: RunOptions, isPaced = false): OpenCluster {
-  return async (observer) => {
+  const { simulator } = options
+  return async (observer, signal) => {
+    if (simulator !== undefined) {
+      return await SimulatorCluster.start({ ...options, simulator, isPaced, signal }, observer)
+    }
     const heard: Heard = (process, event) => {
       if (event.event === 'member') observer.report?.(process, event)
       observer.event(process, event)

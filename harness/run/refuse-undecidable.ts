@@ -44,10 +44,9 @@ export function refuseUndecidable(
   isPlayedWith = false,
 ): void {
   const { thresholds = [], nodes, protocol, durationMs, bareRtt, program, preset } = options
-  refuseUncountedTraffic(
-    thresholds.map(({ metric }) => metric),
-    planned,
-  )
+  const metrics = thresholds.map(({ metric }) => metric)
+  if (options.simulator === undefined) refuseUncountedTraffic(metrics, planned)
+  else refuseUnsimulated(metrics)
   const crashS = planned.crashMs === undefined ? undefined : planned.crashMs / 1000
   const crashes = planned.endsRun ? planned.options['crashes'] : undefined
   const undecidable = findUndecidable(thresholds, {
@@ -64,6 +63,17 @@ export function refuseUndecidable(
   })
   if (undecidable === undefined) return
   throw new UserError(undecidable.problem, { suggestion: undecidable.advice, exitCode: 2 })
+}
+
+function refuseUnsimulated(metrics: readonly string[]): void {
+  const metric = metrics.find((id) =>
+    /^(?:rtt|bareRtt|relayed|lag|news|probes|messages|cpu|memory)\b/.test(id),
+  )
+  if (metric === undefined) return
+  throw new UserError(`${metric} is not measured when a library is simulated`, {
+    suggestion: 'Use metrics of detection, false positives or traffic, or use swimbench run.',
+    exitCode: 2,
+  })
 }
 
 /** Only the virtual switch counts traffic. */

@@ -6,6 +6,7 @@ import type { Threshold } from '../../analysis/figures/thresholds.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { MemberProgram } from '../cluster/implementations/implementation.ts'
+import type { SimulatorLaunch } from '../cluster/simulator/simulated-subject.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
@@ -95,6 +96,8 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly scenarioOptions: Readonly<Record<string, number>>
   /** Members exist on virtual time only. */
   readonly isSimulated?: boolean
+  /** Runs the code of `program` on virtual time. Without it, a simulation is of the built-in agent. */
+  readonly simulator?: SimulatorLaunch
   /** Network conditions for all packets, from the warm-up on. */
   readonly weather?: Conditions | undefined
   /** Default: this machine. */

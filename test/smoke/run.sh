@@ -64,6 +64,7 @@ for entry in "${PACKAGES[@]}"; do
 done
 
 "$NODE" test/smoke/main.ts "$@"
+"$NODE" test/smoke/simulators.ts "$@"
 if [[ $# -gt 0 ]]; then exit; fi
 "$NODE" test/smoke/planted-profiles.ts
 has kube-apiserver || install_from_conda kubernetes-server=1.34.3 kubernetes-client etcd ||

@@ -18,9 +18,12 @@ export function reportedStates(
 ): ReportedStates {
   const { suspicions, deaths } = record.falsePositives
   const outages = [...record.detection, ...record.interruptions]
-  // Our agents report every state, and so does the packet observer.
+  // Our agents report every state, and so do the packet observer and the simulators.
   const isComplete =
-    suspicions !== null && (record.implementation.name === 'swimbench' || record.witnessed !== null)
+    suspicions !== null &&
+    (record.implementation.name === 'swimbench' ||
+      record.witnessed !== null ||
+      record.world === 'simulated')
   // A false death also counts as a false suspicion, so only the surplus is evidence.
   const hasSuspect =
     outages.some(({ firstSuspectS }) => firstSuspectS !== null) || (suspicions ?? 0) > (deaths ?? 0)

@@ -16,6 +16,7 @@ import {
   warningsOf,
 } from '../document.ts'
 import { latencyTable } from '../latency-table.ts'
+import { repeatText } from '../simulation-text.ts'
 import { syscallBlocks } from '../syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
@@ -121,7 +122,7 @@ function aboutOf(record: RunRecord): string[] {
   return [
     id,
     `started ${startedAt.slice(0, 16).replace('T', ' ')} UTC`,
-    `seed ${seed}`,
+    `seed ${seed}${repeatText(record)}`,
     ...convergenceOf(record),
     ...(record.parallel ? ['parallel run: RTT and CPU not measured'] : []),
     // The setting is about the built-in agent's own spans.

@@ -107,7 +107,7 @@ export function subjectOf({ config, durationS, implementation, world }: RunRecor
   const agents =
     name === 'swimbench'
       ? plural(config.nodes, world === 'simulated' ? 'simulated agent' : 'agent')
-      : `${plural(config.nodes, 'member')} of ${name}${version === null ? '' : ` ${version}`}`
+      : `${plural(config.nodes, world === 'simulated' ? 'simulated member' : 'member')} of ${name}${version === null ? '' : ` ${version}`}`
   const preset = config.preset === null ? '' : `, preset ${config.preset}`
   return `${agents}, ${config.scenario}, ${formatDurationShort(durationS)}${preset}`
 }

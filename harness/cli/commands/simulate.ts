@@ -1,4 +1,5 @@
-/** `swimbench simulate`: the protocol of real agents, on virtual time. */
+/** `swimbench simulate`: a library's own code, or the built-in agent's, on virtual time. */
+import { Args } from '@oclif/core'
 import { performSimulate, simulateOptions } from '../../library/simulate.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
@@ -7,10 +8,27 @@ import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 export default class Simulate extends LibraryCommand {
   static override summary = 'Simulate a cluster of any size on virtual time.'
   static override description =
-    'Runs the protocol of the built-in agent on virtual time. The same seed gives the same run. Accepts the scenarios and settings of run; CPU time and host latency are not modelled. Writes results/<id>/ with a report and a record of each run. Ctrl-C keeps the finished runs.'
-  static override usage = 'simulate [FLAGS]'
+    'Runs the code of memberlist, foca or the built-in agent on virtual time. The same seed gives the same run, except with memberlist. Accepts the scenarios and settings of run; CPU time and host latency are not modelled. Writes results/<id>/ with a report and a record of each run. Ctrl-C keeps the finished runs.'
+  static override usage = 'simulate [SUBJECT] [FLAGS]'
+  static override args = {
+    subject: Args.string({
+      description:
+        'Library to simulate: memberlist or foca, optionally with @VERSION or @CHECKOUT. Its simulator is built on first use, with Go or Rust. Default: the built-in agent.',
+      ignoreStdin: true,
+    }),
+  }
   static override examples = [
     '<%= config.bin %> simulate --scenario crash --nodes 50 --runs 100 --duration 2m',
+    {
+      description: 'One crash among 1,000 members of unmodified memberlist',
+      command:
+        '<%= config.bin %> simulate memberlist@v0.7.0 --scenario crash --crashes 1 --nodes 1000 --runs 1',
+    },
+    {
+      description: "Sweep a setting by the library's own name",
+      command:
+        '<%= config.bin %> simulate memberlist --scenario crash --nodes 32 --loss 25% --sweep SuspicionMult=3,4,6',
+    },
     {
       description: 'Interact with 100 simulated members in the browser',
       command: '<%= config.bin %> simulate --ui --nodes 100 --duration 10m',
@@ -43,7 +61,9 @@ export default class Simulate extends LibraryCommand {
   }
 
   override async run(): Promise<unknown> {
-    const { input } = await this.parseOptions(simulateOptions)
-    return await this.perform(input, performSimulate)
+    const { args, input } = await this.parseOptions(simulateOptions)
+    return await this.perform(input, (options, session) =>
+      performSimulate(options, session, args[0]),
+    )
   }
 }

@@ -1,14 +1,20 @@
 /** Turns an adapter into the implementation that the harness runs. */
+import { join as joinPath } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import type { Finding, Machine } from '../../machine/doctor/finding.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
 import { decoderOf } from './adapter-decoder.ts'
+import { buildMember } from './building/build-member.ts'
 import { hostOf, identityOf, portOf } from './identity.ts'
 import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
+import type { LibrarySimulator } from './simulator.ts'
 
 export const POLL_INTERVAL_MS = 250
+
+const SIMULATED_NOTE =
+  'Simulated on virtual time: members start as a converged cluster and take no CPU time, and a packet takes 0.1 ms.'
 
 const SAMPLE_PEER = '10.77.0.253:9000'
 /** A member that is never started. Its command shows whether the adapter works, and what it needs. */
@@ -24,10 +30,11 @@ export type BuiltInAdapter = Adapter &
     /** Builds nothing. Undefined if it cannot be run here. */
     findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
     examine?(machine: Machine): Promise<Finding>
+    readonly simulator?: LibrarySimulator
   }
 
 export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementation {
-  const { packages, isIn, examine } = adapter
+  const { packages, isIn, examine, simulator } = adapter
   const implementation = fromAdapter(adapter, at)
   return {
     ...implementation,
@@ -35,8 +42,27 @@ export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementati
     ...(packages && { packages }),
     ...(isIn && { isIn }),
     ...(examine && { examine }),
+    ...(simulator && {
+      simulated: {
+        simulator,
+        implementation: fromAdapter(simulatorAdapter(adapter, simulator), at),
+      },
+    }),
     findVersion: (machine) => adapter.findVersion(machine, at),
     at: (place) => builtIn(adapter, place),
+  }
+}
+
+function simulatorAdapter(adapter: Adapter, { library, notes }: LibrarySimulator): Adapter {
+  return {
+    ...adapter,
+    notes: [...(adapter.notes ?? []), SIMULATED_NOTE, ...notes],
+    command: ({ program }) => program,
+    async prepare({ at, note }) {
+      const { folder, version, checkout } = await buildMember(library, at, note)
+      const executable = joinPath(folder, library.name)
+      return { program: [executable], files: [executable], version, checkout }
+    },
   }
 }
 

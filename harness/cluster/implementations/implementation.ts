@@ -9,6 +9,7 @@ import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import type { Finding, Machine } from '../../machine/doctor/finding.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import type { Adapter, Member, Setting, Traits } from './adapter.ts'
+import type { LibrarySimulator } from './simulator.ts'
 
 export type { Setting }
 
@@ -18,6 +19,11 @@ export interface Implementation extends Traits {
   readonly presets: readonly PresetName[]
   /** Those of our settings that can be turned one by one. */
   readonly knobs: readonly Setting[]
+  /** For a library with a simulator: the same implementation, with the simulator as its program. */
+  readonly simulated?: {
+    readonly simulator: LibrarySimulator
+    readonly implementation: Implementation
+  }
   /** All settings, when some were turned; `configFrom` where left out. */
   configure?(preset: PresetName, turned: Partial<ProtocolConfig>): ProtocolConfig
   /**

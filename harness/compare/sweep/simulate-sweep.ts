@@ -11,6 +11,7 @@ import { measuredPoints } from '../../../analysis/figures/survey.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { ADVICE_RULE, standingText } from '../../../analysis/reports/advice.ts'
 import { surveyFigures } from '../../../analysis/reports/survey-document.ts'
+import { fingerprintOf } from '../../cluster/implementations/fingerprint.ts'
 import { configure, turnedSettings } from '../../cluster/implementations/memberlist/settings.ts'
 import { openSubject } from '../../cluster/implementations/subject.ts'
 import { type Executor, simulationExecutor } from '../../experiment/executors.ts'
@@ -35,7 +36,10 @@ export async function simulateSweep(
   request: SweepRequest,
 ): Promise<MeasuredSweep> {
   const options = variations.map((variation) => variation.options)
-  const points = variations.map(({ settings }) => ({ side: 'swimbench', settings }))
+  const points = variations.map(({ settings, options: { program } }) => ({
+    side: program?.name ?? 'swimbench',
+    settings,
+  }))
   const survey = await openSweep(
     { command: 'simulate', points },
     request,
@@ -91,7 +95,7 @@ export async function advise(
   }
 }
 
-async function simulate(
+export async function simulate(
   survey: StoredSurvey,
   options: readonly RunOptions[],
   request: SweepRequest & { readonly executor: Executor },
@@ -114,16 +118,19 @@ async function simulate(
   return { survey, problems }
 }
 
-async function conditionsOf(options: readonly RunOptions[]): Promise<Conditions> {
+export async function conditionsOf(options: readonly RunOptions[]): Promise<Conditions> {
   // Bad options are refused here, before a thread starts.
   for (const one of options) await plannedScenario(one)
   const settings = options.map(
-    ({ seed: _s, signal: _a, resultsDir: _r, tracesDir: _t, ...rest }) => rest,
+    ({ seed: _s, signal: _a, resultsDir: _r, tracesDir: _t, program: _p, simulator, ...rest }) => ({
+      ...rest,
+      ...(simulator && { own: simulator.own }),
+    }),
   )
-  const agent = await openSubject()
+  const program = options[0]?.program ?? (await openSubject()).program
   const scenarios = options.map(({ scenario }) => scenario)
   return {
-    programs: { swimbench: await agent.fingerprint() },
+    programs: { [program.name]: await fingerprintOf(program) },
     settings: { ...settings },
     scenarios,
   }

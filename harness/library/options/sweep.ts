@@ -22,13 +22,18 @@ export const sweep = repeatable(
   ),
 )
 
+/** Whether a name is a library's own, such as `ProbeInterval` or `probe_period`, and so cannot be one of our options. */
+export function isOwnSetting(name: string): boolean {
+  return /^[A-Z]|_/.test(name)
+}
+
 export type Variation<Given> = {
   /** The value of each swept flag, as it was typed. */
   readonly settings: Readonly<Record<string, string>>
   readonly given: Given
 }
 
-/** One for each combination, or a single one without settings if nothing is swept. `table` has what can be swept. */
+/** One for each combination, or a single one without settings if nothing is swept. `table` has what can be swept; if that includes `set`, so can a library's own settings. */
 export function variationsOf<Given extends Input & { readonly sweep?: readonly string[] }>(
   table: OptionTable,
   given: Given,
@@ -36,7 +41,7 @@ export function variationsOf<Given extends Input & { readonly sweep?: readonly s
   const swept = new Set<string>()
   let variations: Variation<Given>[] = [{ settings: {}, given }]
   for (const sweep of given.sweep ?? []) {
-    const { flag, texts } = parseSweep(sweep, Object.keys(table).map(flagName))
+    const { flag, texts } = parseSweep(sweep, table)
     const name = optionName(flag)
     if (swept.has(name)) refuseSweep(`--sweep ${flag} is given twice`)
     swept.add(name)
@@ -44,8 +49,9 @@ export function variationsOf<Given extends Input & { readonly sweep?: readonly s
     if (variations.length * texts.length > POINTS_MAX) {
       refuseSweep(`--sweep produces more than ${plural(POINTS_MAX, 'combination')}`)
     }
-    const read = (text: string): Input => {
+    const read = (text: string, { set = [] }: Input): Input => {
       if (text === DEFAULT_SETTING) return {}
+      if (isOwnSetting(flag)) return { set: [set, `${flag}=${text}`].flat() }
       if (table[name]?.kind !== 'switch') return readOptions(table, { [name]: text })
       if (text === 'yes' || text === 'no') return readOptions(table, { [name]: text === 'yes' })
       return refuseSweep(`--sweep ${flag} takes yes, no and default, not ${text}`)
@@ -53,17 +59,20 @@ export function variationsOf<Given extends Input & { readonly sweep?: readonly s
     variations = variations.flatMap((one) =>
       texts.map((text) => ({
         settings: { ...one.settings, [flag]: text },
-        given: { ...one.given, ...read(text) },
+        given: { ...one.given, ...read(text, one.given) },
       })),
     )
   }
   return variations
 }
 
-function parseSweep(sweep: string, flags: readonly string[]): { flag: string; texts: string[] } {
-  const [, flag = '', list = ''] = /^(?:--)?([\w-]+)=(.+)$/.exec(sweep.trim()) ?? []
+function parseSweep(sweep: string, table: OptionTable): { flag: string; texts: string[] } {
+  const [, flag = '', list = ''] = /^(?:--)?([\w.-]+)=(.+)$/.exec(sweep.trim()) ?? []
   if (flag === '') refuseSweep(`invalid --sweep ${sweep}: expected FLAG=VALUE,VALUE`)
-  if (!flags.includes(flag)) {
+  const flags = Object.keys(table)
+    .map(flagName)
+    .filter((one) => one !== 'set')
+  if (!flags.includes(flag) && !('set' in table && isOwnSetting(flag))) {
     const near = closest(flag, flags)
     refuse(
       `--sweep ${flag}: this flag is unknown or cannot be swept`,

@@ -15,6 +15,7 @@ import {
 } from '../../../analysis/records/run-record.ts'
 import type { Setting } from '../../cluster/implementations/implementation.ts'
 import { ownAgent } from '../../cluster/implementations/own-agent.ts'
+import { ownText } from '../../cluster/simulator/simulated-subject.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
 import type { RunOptions } from '../run-options.ts'
@@ -87,6 +88,7 @@ export function buildRecord(
     durationS,
     seed: options.seed,
     world: facts.scenario.world,
+    ...(options.simulator && { simulation: { isRepeatable: options.simulator.isRepeatable } }),
     hosts: facts.hosts ?? null,
     network: facts.networkUsage === undefined ? null : networkUse(facts.networkUsage),
     witnessed: facts.witnessed?.figures ?? null,
@@ -164,7 +166,7 @@ export function sumsOf(
 
 /** The settings that the implementation has. Values that its members report override the requested ones. */
 export function settingsInForce(
-  { protocol: asked, nodes, program }: RunOptions,
+  { protocol: asked, nodes, program, simulator }: RunOptions,
   told: Readonly<Record<string, number | boolean>> = {},
 ): Pick<RunRecord['implementation'], 'settings' | 'ownDefaults' | 'suspicion'> {
   const reportedNames = (Object.keys(asked) as Setting[]).filter(
@@ -182,8 +184,9 @@ export function settingsInForce(
     leastS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
     mostS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
   }
+  const own = Object.entries(simulator?.own ?? {}).map(([name, one]) => [name, ownText(one)])
   return {
-    settings: inBaseUnits(protocol, settings),
+    settings: { ...inBaseUnits(protocol, settings), ...Object.fromEntries(own) },
     ownDefaults: Object.keys(inBaseUnits(protocol, ownDefaults)),
     suspicion: settings.includes('suspicionMs') ? suspicion : null,
   }
@@ -195,7 +198,10 @@ function inBaseUnits(
 ): Record<string, number | boolean> {
   return Object.fromEntries(
     settings
-      .map((setting) => [setting, protocol[setting]] as const)
+      // An optional setting that is not set is off.
+      .flatMap((setting) =>
+        protocol[setting] === undefined ? [] : [[setting, protocol[setting]] as const],
+      )
       .map(([setting, value]) =>
         typeof value === 'number' && setting.endsWith('Ms')
           ? [`${setting.slice(0, -2)}S`, value / 1000]

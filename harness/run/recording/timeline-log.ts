@@ -44,7 +44,9 @@ export class TimelineLog {
     for (const agent of members) {
       if (!this.isDetailed || this.#isTruncated) return
       for (const peer of members) {
-        if (peer !== agent) this.take({ event: 'member', agent, peer, state: 'alive', timeNs: 0 })
+        if (peer === agent) continue
+        const id = this.#measured.livesOf(peer)[0]?.ready?.id
+        this.take({ event: 'member', agent, peer, state: 'alive', timeNs: 0, ...(id && { id }) })
       }
     }
   }

@@ -4,7 +4,7 @@ import type { MemberTraffic, NetworkTraffic } from '../../../analysis/records/tr
 import type { Cluster } from '../../cluster/cluster.ts'
 
 type Reading = { readonly atNs: number; readonly members: readonly MemberTraffic[] }
-type Source = Pick<Cluster, 'traffic' | 'nowNs' | 'lives'>
+type Source = Pick<Cluster, 'traffic' | 'nowNs' | 'lives' | 'every'>
 
 const SAMPLE_MS = 1000
 const SAMPLES_MAX = 50_000
@@ -16,7 +16,7 @@ export class TrafficLog {
   readonly #secondsAt: (atNs: number) => number
   #first: Reading | undefined
   #last: Reading | undefined
-  #timer: NodeJS.Timeout | undefined
+  #stopSampling: (() => void) | undefined
 
   constructor(cluster: Source, secondsAt: (atNs: number) => number) {
     this.#cluster = cluster
@@ -26,12 +26,13 @@ export class TrafficLog {
   async start(isSampled: boolean): Promise<void> {
     this.#first = await this.#read()
     if (!isSampled || this.#first === undefined) return
-    this.#timer = setInterval(() => void this.#read(), SAMPLE_MS).unref()
+    const sample = (): void => void this.#read()
+    this.#stopSampling = this.#cluster.every?.(SAMPLE_MS, sample) ?? every(SAMPLE_MS, sample)
   }
 
   /** Undefined without a virtual network, or if it failed. */
   async stop(): Promise<NetworkTraffic | undefined> {
-    clearInterval(this.#timer)
+    this.#stopSampling?.()
     const [first, last] = [this.#first, await this.#read()]
     if (first === undefined || last === undefined) return undefined
     const runningS = this.#cluster.lives.reduce((sum, { startedAtNs, process }) => {
@@ -69,6 +70,11 @@ export class TrafficLog {
     const interval = { fromS: this.#secondsAt(from.atNs), toS: this.#secondsAt(to.atNs) }
     for (const sent of active) this.samples.push({ ...sent, ...interval })
   }
+}
+
+function every(periodMs: number, tick: () => void): () => void {
+  const timer = setInterval(tick, periodMs).unref()
+  return () => clearInterval(timer)
 }
 
 function sentBetween(from: Reading, to: Reading): MemberTraffic[] {

@@ -3,6 +3,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import { refusePacketSizes } from '../../cluster/simulated/simulated-network.ts'
+import { refuseUnmodelled } from '../../cluster/simulator/simulated-subject.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
@@ -92,14 +93,26 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
       exitCode: 2,
     })
   }
-  if (run.isSimulated && needs.includes('packet-sizes')) refusePacketSizes()
+  refuseUnsimulated(needs, run)
   refuseMisconfiguration(scenario, run)
   refuseNetwork(name, scenario, run)
 }
 
+function refuseUnsimulated(
+  needs: readonly Need[],
+  { isSimulated, simulator, weather }: RunOptions,
+): void {
+  const needsSizes = needs.includes('packet-sizes')
+  if (simulator !== undefined) {
+    refuseUnmodelled(simulator, { ...weather, ...(needsSizes && { largerThanBytes: 0 }) })
+  } else if (isSimulated) {
+    if (needsSizes) refusePacketSizes()
+    refuseUnsupported(needs, [], 'simulated members')
+  }
+}
+
 function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void {
   const { name, overridable, isOurs } = run.program ?? ownAgent()
-  if (run.isSimulated) refuseUnsupported(needs, [], 'simulated members')
   refuseUnsupported(needs, overridable, `${name} members`)
   // They read their key from a file, which exists on this machine only.
   if (isOurs && run.hosts !== undefined) refuseUnsupported(needs, [], `${name} members on --hosts`)

@@ -40,7 +40,7 @@ export async function performSimulated(
     ...{ id, options, scenario, sampler, spectator: observer?.spectator },
     open: async (hearing, signal) => {
       const event: typeof hearing.event = (process, event) => {
-        newsAges.take(event, run.measurement.isMeasured(event.timeNs))
+        if (!options.simulator) newsAges.take(event, run.measurement.isMeasured(event.timeNs))
         hearing.event(process, event)
       }
       const open = simulated(options, observer?.spectator !== undefined)
@@ -53,11 +53,14 @@ export async function performSimulated(
     ...{ captures: NOTHING_IS_KEPT, phases: phases ?? NOBODY_WATCHES },
     note: (text) => observer?.note(text),
   })
-  const { measurement, warnings, unaccounted } = run
+  const { measurement, unaccounted } = run
+  const { simulator, nodes } = options
+  const faults = run.faults()
+  const warnings = [...run.warnings, ...(simulator?.warnings({ nodes, faults }) ?? [])]
   return {
     ...{ id, options, scenario, measurement, sampler, startedAt, bareRtt: null, spansReceived: 0 },
-    ...{ faults: run.faults(), warnings, unaccounted, ...surroundings, ...told },
-    witnessed: newsAges.witnessed,
+    ...{ faults, warnings, unaccounted, ...surroundings, ...told },
+    witnessed: simulator === undefined ? newsAges.witnessed : undefined,
   }
 }
 
@@ -67,8 +70,9 @@ export async function simulateRun(
   surroundings: Surroundings,
   observer?: RunObserver,
 ): Promise<RunRecord> {
-  const { name: id, resultsDir, tracesDir, thresholds = [], report = true } = options
-  const facts = await performSimulated(options, surroundings, observer)
+  const { name: id, resultsDir, tracesDir, thresholds = [], report = true, program } = options
+  const commit = program === undefined ? surroundings.commit : program.commit
+  const facts = await performSimulated(options, { ...surroundings, commit }, observer)
   if (report) {
     const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
     const nothingLost = { spansPath: undefined, capturesLeftOut: 0, strangersRefused: 0 }

@@ -3,6 +3,7 @@ import { on } from 'node:events'
 import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { MemoryBudget } from '../../cluster/simulator/memory.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'
@@ -13,6 +14,8 @@ import { isScenarioObject } from '../scenarios/find-scenario.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
 import { type Surroundings, simulateRun } from './simulate-run.ts'
 import type { SimulationAnswer, SimulationRequest } from './simulation-worker.ts'
+
+const memory = new MemoryBudget()
 
 export async function readSurroundings(): Promise<Surroundings> {
   const [environment, commit] = await Promise.all([readEnvironment(), readCommit()])
@@ -41,8 +44,10 @@ export class Simulator implements AsyncDisposable {
     asked: RunOptions & { readonly name: string },
     observer?: RunObserver,
   ): Promise<RunRecord> {
-    // The functions of a scenario object or a live page cannot leave this thread.
-    if (isScenarioObject(asked.scenario) || observer?.spectator !== undefined) {
+    const { simulator, scenario, nodes } = asked
+    // The functions of a scenario object or a live page cannot leave this thread. A library has a process of its own.
+    if (simulator || isScenarioObject(scenario) || observer?.spectator !== undefined) {
+      using _reserved = simulator && (await memory.reserve(simulator.memoryBytes(nodes)))
       return await simulateRun(asked, this.#surroundings, observer)
     }
     const { signal, ...options } = asked

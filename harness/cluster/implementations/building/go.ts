@@ -50,7 +50,7 @@ export const go: Toolchain = {
       'unknown-version',
       /unknown revision|invalid version|version \S+ invalid|no matching versions|: (?:403|404|410) [A-Z]|reading file:/,
     ],
-    ['incompatible-api', /^\.[/\\](?:member|contract)\.go:\d+/m],
+    ['incompatible-api', /^\.[/\\][\w-]+\.go:\d+/m],
   ],
 }
 

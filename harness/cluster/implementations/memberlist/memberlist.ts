@@ -7,6 +7,7 @@ import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
 import { memberlistDeadlines } from './deadlines.ts'
 import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
 import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
+import { simulator } from './simulator.ts'
 
 const fromRegistry = libraryAdapter(library)
 
@@ -27,6 +28,7 @@ export const memberlist: KnownImplementation = builtIn({
     return libraryAdapter(installed).prepare(request)
   },
   notes: [JOIN_NOTE],
+  simulator,
   guarantees: (protocol) => ({
     ...memberlistDeadlines(protocol),
     notGuaranteed: {

@@ -1,0 +1,186 @@
+// One member's process: memberlist's Transport and EventDelegate.
+package main
+
+import (
+	"errors"
+	"io"
+	"log"
+	"net"
+	"net/netip"
+	"slices"
+	"syscall"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/memberlist"
+)
+
+const udpHeaderBytes = 28
+
+type process struct {
+	host      *host
+	advertise netip.AddrPort
+	config    *memberlist.Config
+	list      *memberlist.Memberlist
+	packets   chan *memberlist.Packet
+	streams   chan net.Conn
+	isDead    bool
+	// Not nil during a pause, which postpones input and events until it ends.
+	resumed   chan struct{}
+	postponed []func()
+	// The last update about each peer that was read from its packets.
+	gossiped        map[string]update
+	lastPacketBytes int
+}
+
+func start(c command) (*process, error) {
+	if c.Advertise == "" {
+		c.Advertise = c.Member
+	}
+	p := &process{
+		advertise: netip.MustParseAddrPort(c.Advertise),
+		packets:   make(chan *memberlist.Packet, 512),
+		streams:   make(chan net.Conn, 128),
+		gossiped:  map[string]update{},
+	}
+	world.Lock()
+	p.host = hostAt(c.Member)
+	p.host.process = p
+	if c.Name != c.Member {
+		ambiguous[c.Name], ambiguous[c.Member] = true, true
+	}
+	world.Unlock()
+	var err error
+	p.config, _ = configOf(setup)
+	p.config.Name, p.config.SecretKey = c.Name, c.Key
+	p.config.Transport, p.config.Events, p.config.Logger = p, p, log.New(io.Discard, "", 0)
+	p.list, err = memberlist.Create(p.config)
+	return p, err
+}
+
+// Like joinOnce in contract.go.
+func (p *process) join(seeds []string) {
+	for len(seeds) > 0 && !p.isDead {
+		if count, _ := p.list.Join(seeds); count > 0 {
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	p.report(event{"event": "joined"})
+}
+
+func (p *process) leave() {
+	// As in the member program, the process ends even if the leave timed out.
+	_ = p.list.Leave(duration(setup.Settings.LeaveMs))
+	p.report(event{"event": "left"})
+	check(p.list.Shutdown())
+}
+
+// Pings the member until its acks carry no more gossip. Each join queues a broadcast for every member it learns of.
+func (p *process) drainGossip() {
+	const bareAckBytesMax = 64
+	synctest.Wait()
+	for isQueued := true; isQueued; isQueued = p.lastPacketBytes > bareAckBytesMax {
+		p.lastPacketBytes = 0
+		p.packets <- &memberlist.Packet{Buf: emptyPing, From: p.host.endpoint, Timestamp: time.Now()}
+		synctest.Wait()
+	}
+}
+
+func (p *process) pause() {
+	if p.resumed == nil {
+		p.resumed = make(chan struct{})
+	}
+}
+
+func (p *process) resume() {
+	if p.resumed == nil {
+		return
+	}
+	close(p.resumed)
+	postponed := p.postponed
+	p.resumed, p.postponed = nil, nil
+	for _, action := range postponed {
+		p.whenRunning(action)
+	}
+}
+
+func (p *process) whenRunning(action func()) {
+	if p.resumed != nil {
+		p.postponed = append(p.postponed, action)
+	} else if !p.isDead {
+		action()
+	}
+}
+
+// Blocks until a pause is over, and reports whether there was one.
+func (p *process) awaitResume() bool {
+	world.Lock()
+	resumed := p.resumed
+	world.Unlock()
+	if resumed != nil {
+		<-resumed
+	}
+	return resumed != nil
+}
+
+// Silent while the cluster forms, and after Shutdown, which suspicion timers outlive.
+func (p *process) report(line event) {
+	defer lock()()
+	p.whenRunning(func() {
+		if !zero.IsZero() {
+			line["agent"], line["timeNs"] = p.host.address, time.Since(zero)
+			check(encoder.Encode(line))
+			offer(printed, struct{}{})
+		}
+	})
+}
+
+func (p *process) notify(node *memberlist.Node, state string) {
+	if !zero.IsZero() && node.Name != p.config.Name {
+		p.report(event{"event": "member", "peer": node.Address(), "id": node.Name, "state": state})
+	}
+}
+
+func (p *process) NotifyJoin(node *memberlist.Node)    { p.notify(node, "alive") }
+func (p *process) NotifyLeave(node *memberlist.Node)   { p.notify(node, "dead") }
+func (p *process) NotifyUpdate(*memberlist.Node)       {}
+func (p *process) PacketCh() <-chan *memberlist.Packet { return p.packets }
+func (p *process) StreamCh() <-chan net.Conn           { return p.streams }
+
+func (p *process) FinalAdvertiseAddr(string, int) (net.IP, int, error) {
+	return p.advertise.Addr().AsSlice(), int(p.advertise.Port()), nil
+}
+
+func (p *process) Shutdown() error {
+	defer lock()()
+	p.isDead = true
+	p.resume()
+	return nil
+}
+
+func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
+	if zero.IsZero() {
+		p.lastPacketBytes = len(packet)
+		return time.Now(), nil
+	}
+	p.readGossip(packet)
+	wasPaused := p.awaitResume()
+	defer lock()()
+	if p.isDead || p.host.isDown() {
+		return time.Now(), &net.OpError{Op: "write", Net: "udp", Err: syscall.ENETUNREACH}
+	}
+	packet, to := slices.Clone(packet), hosts[address]
+	send(p.host, to, "udp", udpHeaderBytes+len(packet), func() {
+		receiver := to.process
+		receiver.whenRunning(func() {
+			offer(receiver.packets, &memberlist.Packet{Buf: slices.Clone(packet), From: p.host.endpoint, Timestamp: time.Now()})
+		})
+	})
+	// Timers cannot be frozen, so a probe may have begun and expired during the pause. An error that is not
+	// the network's makes memberlist drop that probe, which a frozen process would never have started.
+	if wasPaused {
+		return time.Now(), errors.New("paused")
+	}
+	return time.Now(), nil
+}

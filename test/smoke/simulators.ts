@@ -1,0 +1,92 @@
+/** Builds each library's simulator, and checks its records under faults. One whose toolchain is missing is skipped. */
+import assert from 'node:assert/strict'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
+import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
+import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
+import { type SimulateOptions, simulate } from '../../harness/library/api.ts'
+import { messageOf } from '../../harness/machine/errors.ts'
+import type { Conditions } from '../../harness/network/conditions/conditions.ts'
+import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+type Run = (options: Omit<SimulateOptions, 'sweep' | 'resume' | 'advise'>) => Promise<RunRecord>
+
+const NODES = 8
+/** By library: settings that double the probe interval, and whether it can probe over TCP. */
+const LIBRARIES: Readonly<Record<string, { readonly slower: string; readonly hasTcp: boolean }>> = {
+  memberlist: { slower: 'ProbeInterval=2s', hasTcp: true },
+  foca: { slower: 'probe_period=2s', hasTcp: false },
+}
+
+const wanted = process.argv.slice(2)
+for (const { name, simulated } of KNOWN) {
+  if (simulated === undefined || (wanted.length > 0 && !wanted.includes(name))) continue
+  try {
+    await openSimulated(name, { nodes: NODES, note: console.log })
+    await verify(name)
+    console.log(`passed  simulate ${name}`)
+  } catch (error) {
+    const isSkipped =
+      error instanceof BuildError && !['incompatible-api', 'other'].includes(error.kind)
+    console.log(`${isSkipped ? 'skipped' : 'failed '} simulate ${name}: ${messageOf(error)}`)
+    if (!isSkipped) process.exitCode = 1
+  }
+}
+
+async function verify(implementation: string): Promise<void> {
+  await using out = await temporaryFolder()
+  const { slower = '', hasTcp } = LIBRARIES[implementation] ?? {}
+  const run: Run = (options) =>
+    simulate({ implementation, nodes: NODES, seed: 1, out: out.path, ...options, runs: 1 })
+
+  const crashes = await run({ scenario: 'crash', scenarioOptions: { crashes: 5 } })
+  assert.deepEqual(
+    crashes.detection.map(({ detectedBy }) => detectedBy),
+    Array(5).fill(NODES - 1),
+  )
+  assert.equal(crashes.falsePositives.deaths, 0)
+  for (const { firstSuspectS, firstDeadS } of crashes.detection) {
+    const suspectedS = (firstDeadS ?? 0) - (firstSuspectS ?? Number.NaN)
+    assert.ok(suspectedS > 3.5, `declared dead ${suspectedS} s after the first suspicion`)
+  }
+
+  // A ping and an ack per member and probe interval, and no gossip left from the start.
+  for (const [set, expected] of [
+    [[], 2],
+    [[slower], 1],
+  ] as const) {
+    const { traffic } = await run({ set, duration: '10s' })
+    const rate = traffic?.packetsPerMemberPerSecond ?? 0
+    assert.ok(Math.abs(rate - expected) < 0.3, `${rate} packets per second with [${set}]`)
+  }
+
+  const isDeclaredDead = async (conditions: Conditions): Promise<boolean> => {
+    const scenario: Scenario = {
+      summary: 'Disturbs the packets to one member.',
+      needs: ['network', 'timeline'],
+      run: async (stage) => void (await stage.disturb({ ...conditions, to: stage.members[0] })),
+    }
+    const { outcome, timeline } = await run({ scenario, duration: '60s' })
+    assert.equal(outcome, 'complete')
+    return timeline?.reports.some(({ status }) => status === 'dead') === true
+  }
+  assert.equal(await isDeclaredDead({ cut: true }), true, 'cut')
+  assert.equal(await isDeclaredDead({ hold: true }), true, 'hold')
+  assert.equal(await isDeclaredDead({ interfaceDown: true }), true, 'interface down')
+  assert.equal(await isDeclaredDead({ delayMs: 50, jitterMs: 20 }), false, 'delay')
+  assert.equal(await isDeclaredDead({ protocol: 'udp', cut: true }), !hasTcp, 'UDP blocked')
+
+  const pause: Scenario = {
+    summary: 'Pauses one member until it is declared dead.',
+    async run(stage) {
+      const [member = ''] = stage.members
+      const resume = await stage.pause(member)
+      assert.ok(await stage.declaredDead(member))
+      await resume()
+      assert.ok(await stage.agreed())
+    },
+  }
+  const paused = await run({ scenario: pause })
+  assert.equal(paused.outcome, 'complete', paused.warnings.map(({ message }) => message).join('; '))
+}
