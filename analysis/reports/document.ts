@@ -24,7 +24,13 @@ export type Document = {
 
 /** `good`: no action needed. `attention`: usable with care. `bad`: a failure. */
 export type Tone = 'good' | 'attention' | 'bad'
-export type Verdict = { readonly tone: Tone; readonly word?: string; readonly text: string }
+export type Verdict = {
+  readonly tone: Tone
+  readonly word?: string
+  readonly text: string
+  /** The text continues the word, after a mark and a colon. */
+  readonly isLabelled?: boolean
+}
 
 /** Text with a look of its own. What is quiet steps back; code can be copied as it stands. */
 export type Styled = {
@@ -41,6 +47,8 @@ export type Block =
   | Table
   /** `isUnbroken` keeps a command on one line in a terminal, so that it can be copied. */
   | { readonly kind: 'text'; readonly text: Text; readonly isUnbroken?: boolean }
+  /** Lines to copy, which are never wrapped. */
+  | { readonly kind: 'code'; readonly lines: readonly string[] }
   /** The figures that a reader looks for first. */
   | { readonly kind: 'numbers'; readonly numbers: readonly HeadlineNumber[] }
   | { readonly kind: 'facts'; readonly facts: readonly Fact[] }

@@ -97,3 +97,10 @@ export function markdownCode(text: string): string {
   const space = longest > 0 ? ' ' : ''
   return `${fence}${space}${plain}${space}${fence}`
 }
+
+/** Lines as a code block, with a fence that none of them can close. */
+export function markdownFence(lines: readonly string[]): string {
+  const code = lines.map(printable).join('\n')
+  const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map((run) => run.length)) + 1)
+  return `${fence}\n${code}\n${fence}`
+}

@@ -21,6 +21,7 @@ a{color:var(--first);text-underline-offset:.15em}
 .skip:focus{left:.75rem}
 .muted{color:var(--muted)}
 code{font:.9em ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace}
+pre.copy{margin:0 0 .75rem;padding:.75rem 1rem;background:var(--page);border-radius:6px;overflow-x:auto}
 h1{font-size:clamp(1.35rem,4.5vw,1.9rem);line-height:1.2;margin:0 0 .25rem;letter-spacing:-.01em;text-wrap:balance}
 h2{font-size:1.2rem;line-height:1.3;margin:0 0 .75rem;letter-spacing:-.005em}
 h3{font-size:1rem;margin:0}

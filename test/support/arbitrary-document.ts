@@ -40,6 +40,7 @@ export function arbitraryDocument(text = foreignText): fc.Arbitrary<Document> {
     block: fc.oneof(
       { maxDepth: 2 },
       fc.record({ kind: fc.constant('text'), text: words }),
+      fc.record({ kind: fc.constant('code'), lines: some(text) }),
       fc.record({ kind: fc.constant('numbers'), numbers: some(number) }),
       fc.record({ kind: fc.constant('facts'), facts: some(fc.tuple(text, text)) }),
       fc.record({

@@ -65,6 +65,8 @@ function blockHtml(block: Block): Html {
         : html`<h3 class="table-title" id="${block.id}">${block.title}</h3>${block.blocks.map(blockHtml)}\n`
     case 'text':
       return html`<p>${textHtml(block.text)}</p>`
+    case 'code':
+      return html`<pre class="copy" tabindex="0"><code>${block.lines.map((line) => html`${line}\n`)}</code></pre>`
     case 'numbers':
       return html`<dl class="numbers">${block.numbers.map(numberHtml)}</dl>`
     case 'facts':

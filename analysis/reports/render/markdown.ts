@@ -11,7 +11,7 @@ import {
   type Text,
   tellingColumns,
 } from '../document.ts'
-import { markdownCode, markdownSummary, markdownText } from '../escape.ts'
+import { markdownCode, markdownFence, markdownSummary, markdownText } from '../escape.ts'
 
 const MARKS = { good: '✅', attention: '⚠️', bad: '❌' } as const
 /** In a comment nobody reads on after these. */
@@ -34,6 +34,8 @@ function blockText(block: Block, level: number): string {
       return partText(block, level)
     case 'text':
       return textText(block.text)
+    case 'code':
+      return markdownFence(block.lines)
     case 'numbers':
       return tableLines(
         ['', 'value', ''],

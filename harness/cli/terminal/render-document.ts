@@ -56,8 +56,9 @@ export function renderDocument(document: Document, layout: Layout): string {
 
 function verdictLines({ verdict }: Document, { columns, paint }: Layout): string[] {
   if (verdict === undefined) return []
-  const { tone, word, text } = verdict
-  const mark = paint(FORMATS[tone], word === undefined ? MARKS[tone] : `${printable(word)}.`)
+  const { tone, word, text, isLabelled } = verdict
+  const head = isLabelled ? `${MARKS[tone]} ${word}:` : `${word}.`
+  const mark = paint(FORMATS[tone], word === undefined ? MARKS[tone] : printable(head))
   return wrap(printable(text), columns, `${mark} `, INDENT)
 }
 
@@ -69,6 +70,8 @@ function blockLines(block: Block, layout: Layout): string[] {
     case 'text':
       if (block.isUnbroken) return [INDENT + paintText(block.text, paint)]
       return wrap(paintText(block.text, paint), columns, INDENT)
+    case 'code':
+      return block.lines.map((line) => (INDENT + printable(line)).trimEnd())
     case 'numbers':
       return numberLines(block.numbers, layout)
     case 'facts':

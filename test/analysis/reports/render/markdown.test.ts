@@ -129,7 +129,7 @@ describe('whatever a document holds, its Markdown', () => {
 
   test('has no element, link, mention or reference that was not put there', () => {
     always((markdown) => {
-      const marked = markdown.replaceAll('<!-- -->', '¦')
+      const marked = markdown.replace(FENCED, '').replaceAll('<!-- -->', '¦')
       // The only place where Markdown means nothing.
       const summaries = marked.match(SUMMARIES) ?? []
       for (const summary of summaries) {
@@ -142,7 +142,7 @@ describe('whatever a document holds, its Markdown', () => {
 
   test('has tables with as many cells in every line', () => {
     always((markdown) => {
-      for (const [table] of markdown.matchAll(/(?:^\|.*\n)+/gm)) {
+      for (const [table] of markdown.replace(FENCED, '').matchAll(/(?:^\|.*\n)+/gm)) {
         const cells = table
           .trimEnd()
           .split('\n')
@@ -157,6 +157,8 @@ describe('whatever a document holds, its Markdown', () => {
   })
 })
 
+/** A code block ends at the first fence that is at least as long. */
+const FENCED = /^(`{3,})\n.*?^ {0,3}\1`* *$/gms
 const SUMMARIES = /<details><summary>(.*)<\/summary>/g
 
 /** Without escaped characters and spans of code, which mean nothing but themselves. */
