@@ -6,8 +6,20 @@ import { EXPECTATIONS } from './expectations.ts'
 import { CASE_NAMES } from './guarantees.ts'
 import { limits } from './limits.ts'
 
-export const RESULTS = ['passed', 'failed', 'not-guaranteed', 'inconclusive'] as const
-const UNDECIDED_REASONS = ['cpu-shortage', 'no-effect', 'incomplete', 'interrupted'] as const
+export const RESULTS = [
+  'passed',
+  'failed',
+  'not-guaranteed',
+  'inconclusive',
+  'not-simulated',
+] as const
+const UNDECIDED_REASONS = [
+  'cpu-shortage',
+  'no-effect',
+  'incomplete',
+  'interrupted',
+  'not-modelled',
+] as const
 
 const text = z.string()
 const violations = Object.values(EXPECTATIONS).map(({ reason }) => reason)
@@ -36,14 +48,21 @@ const judgement = outcome.extend({
 const caseResult = judgement.extend({
   name: z.enum(CASE_NAMES),
   summary: text,
-  /** The first run gives the result; a failure is then repeated. `folder` is null if nothing was recorded. */
-  runs: z.array(outcome.extend({ folder: text.nullable() })).readonly(),
-  /** The duration of the first run's scenario. */
+  /**
+   * On real processes, the first run gives the result, and a failure is then repeated. Simulated runs have a `seed`
+   * each. `folder` is null if nothing was recorded.
+   */
+  runs: z
+    .array(outcome.extend({ folder: text.nullable(), seed: z.number().optional() }))
+    .readonly(),
+  /** The duration of the scenario in the run that gives the result. */
   durationS: z.number(),
   /** The path of the timeline page; null if the case passed or nothing was recorded. */
   timeline: text.nullable(),
-  /** The shell command that repeats this case. */
+  /** The shell command that runs this case on real processes. */
   repeat: text,
+  /** Only if simulated: how the model differs from real processes under this case's faults. */
+  approximations: z.array(text).readonly().optional(),
 })
 
 const checkResult = z.object({
@@ -59,6 +78,10 @@ const checkResult = z.object({
   seed: z.number(),
   limits,
   cases: z.array(caseResult).readonly(),
+  /** Only with `--simulate`. `runs` is the number of seeds per case. */
+  simulation: z
+    .object({ runs: z.number(), isRepeatable: z.boolean(), notes: z.array(text).readonly() })
+    .optional(),
   invalidRuns: invalidRuns.optional(),
 })
 
@@ -73,13 +96,14 @@ export function parseCheck(json: string): Stored<CheckResult> {
   return parseStored(json, checkResult)
 }
 
-/** A not-guaranteed case does not affect the overall result. */
+/** Cases that are not guaranteed or not simulated do not affect the overall result, unless no case was simulated. */
 export function overallResult(
   cases: readonly Pick<Judgement, 'result'>[],
-): Exclude<Result, 'not-guaranteed'> {
+): Exclude<Result, 'not-guaranteed' | 'not-simulated'> {
   const results = cases.map(({ result }) => result)
   if (results.includes('failed')) return 'failed'
-  return results.includes('inconclusive') ? 'inconclusive' : 'passed'
+  const isUntested = results.length > 0 && results.every((result) => result === 'not-simulated')
+  return isUntested || results.includes('inconclusive') ? 'inconclusive' : 'passed'
 }
 
 /** `12 passed, 2 not-guaranteed` */

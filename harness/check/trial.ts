@@ -24,6 +24,10 @@ export interface Case {
   readonly isSlow?: boolean
   /** The case isolates a member and does not require it to rejoin. */
   readonly mayEndSplit?: boolean
+  /** The network conditions that it injects. A simulator that lacks one does not run the case. */
+  readonly conditions?: readonly (keyof Conditions)[]
+  /** Its own expectation is about traffic, which not every simulation records. */
+  readonly judgesTraffic?: boolean
   run(trial: Trial): Promise<void>
 }
 

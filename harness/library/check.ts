@@ -1,12 +1,14 @@
 /** `check`: its options, and the function behind both the command and the library. */
 import { basename, dirname } from 'node:path'
-import { CASE_NAMES, type CaseName } from '../../analysis/conformance/guarantees.ts'
+import { CASE_MEMBERS, CASE_NAMES, type CaseName } from '../../analysis/conformance/guarantees.ts'
 import { limitsOf, type StatedGuarantees } from '../../analysis/conformance/limits.ts'
 import { shellWord } from '../../analysis/figures/shell-word.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
+import type { CheckPlan } from '../check/plan.ts'
 import type { Adapter } from '../cluster/implementations/adapter.ts'
 import { leaveSignalOf } from '../cluster/implementations/from-adapter.ts'
+import { pinnedSpec } from '../cluster/implementations/pinned-spec.ts'
 import type { Subject } from '../cluster/implementations/subject.ts'
 import { swimGuarantees } from '../cluster/implementations/swim-guarantees.ts'
 import { storedRequest } from '../experiment/storage.ts'
@@ -25,18 +27,20 @@ import {
   refuse,
   repeatable,
   text,
+  toggle,
   withDefaults,
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { CHECK_FILE } from '../records/store/recorded-folders.ts'
 import { directOptions } from '../run/run-options.ts'
 import { jobs, out } from './options/common.ts'
-import { protocolOptions } from './options/protocol.ts'
+import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import { flagWords, setIn } from './options/recorded-command.ts'
 import type { Session } from './session.ts'
 import { openMeasured } from './subject.ts'
 
 const GUARANTEE = { group: 'guarantee' }
+const SEEDS = 20
 const SYNC_INTERVAL_MS = 10_000
 const BEYOND_SWIM = {
   'udp-blocked': 'SWIM does not require a TCP fallback. --guaranteed udp-blocked requires it.',
@@ -71,6 +75,10 @@ export const checkOptions = {
     min: 1,
     max: 100,
   }),
+  simulate: toggle(
+    'Run each case on virtual time with many seeds, instead of on real processes. For memberlist, foca and the built-in agent.',
+  ),
+  runs: integer(`With --simulate: seeds per case (default: ${SEEDS}).`, { min: 1, max: 10_000 }),
   junit: text('Write the results as JUnit XML.', { placeholder: '<file>' }),
   resume: text('Continue an interrupted check: its id, or `latest`.', { placeholder: '<id>' }),
   out,
@@ -93,6 +101,7 @@ export const checkOptions = {
   ...protocolOptions,
 }
 
+type CheckedSubject = Subject & { readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'> }
 type Asked = Given<typeof checkOptions>
 
 export async function performCheck(
@@ -114,17 +123,18 @@ export async function performCheck(
   }
   refuseContradictions(given)
   if (junit !== undefined) await refuseUnwritable(junit, '--junit')
-  const subject = await openMeasured(spec, given, (text) => session.note(text))
+  const { subject, simulation } = await openChecked(spec, given, session)
   const adapter = subject.program.adapted?.adapter
   const guarantees = statedGuarantees(given, subject, adapter)
   const warmupMs = given.warmup ?? guarantees.warmupMs ?? subject.warmupMs
   const leavesBySignal = adapter !== undefined && leaveSignalOf(adapter) !== undefined
+  const real = spec && simulation ? pinnedSpec(spec, subject.program) : spec
   const plan = {
     cases: CASE_NAMES.filter((name) => given.case?.includes(name) ?? true),
     limits: limitsOf(guarantees, subject.protocol.probeIntervalMs, leavesBySignal),
-    ...{ notGuaranteed: guarantees.notGuaranteed, attempts, jobs },
+    ...{ notGuaranteed: guarantees.notGuaranteed, attempts, jobs, simulation },
     run: { ...subject.run, seed, warmupMs },
-    ...{ ...folders, command: suiteCommand(spec, input), resumed: stored?.folder },
+    ...{ ...folders, command: suiteCommand(real, input), resumed: stored?.folder },
     request: { ...input, subject: spec, seed, junit: undefined, out: undefined },
   }
   const suite = await import('../check/check.ts')
@@ -134,9 +144,38 @@ export async function performCheck(
   return written
 }
 
+async function openChecked(
+  spec: string | undefined,
+  given: Asked,
+  session: Session,
+): Promise<Pick<CheckPlan, 'simulation'> & { readonly subject: CheckedSubject }> {
+  const note = (text: string): void => session.note(text)
+  if (!given.simulate) return { subject: await openMeasured(spec, given, note) }
+  const { simulationOf } = await import('../check/plan.ts')
+  const runs = given.runs ?? SEEDS
+  if (spec === undefined || spec === 'swimbench') {
+    const agent = await openMeasured(spec, given, note)
+    const run = { ...agent.run, isSimulated: true }
+    return { subject: { ...agent, run }, simulation: simulationOf(undefined, runs) }
+  }
+  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  const subject = await openSimulated(spec, {
+    ...settingsRequest(given),
+    nodes: CASE_MEMBERS,
+    note,
+  })
+  return {
+    subject,
+    simulation: simulationOf(
+      { ...subject.run.simulator, notes: subject.program.notes ?? [] },
+      runs,
+    ),
+  }
+}
+
 /** Without the options that the command for repeating one case replaces, or does not need. */
 function suiteCommand(spec: string | undefined, input: Input): string {
-  const { case: _, seed, jobs, attempts, junit, out, ...kept } = input
+  const { case: _, seed, jobs, attempts, simulate, runs, junit, out, ...kept } = input
   return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, kept)]
     .flat()
     .map(shellWord)
@@ -144,6 +183,13 @@ function suiteCommand(spec: string | undefined, input: Input): string {
 }
 
 function refuseContradictions(given: Asked): void {
+  if (given.runs !== undefined && !given.simulate) {
+    refuse('--runs needs --simulate', 'On real processes, --attempts repeats a failing case.')
+  }
+  for (const name of ['attempts', 'jobs'] as const) {
+    if (given.simulate && given[name] !== undefined)
+      refuse(`--${name} does not apply to --simulate`, '--runs sets the number of seeds per case.')
+  }
   for (const name of ['detectionTime', 'repairTime', 'toleratedPause'] as const) {
     if (given[name] === 0) refuse(`--${flagName(name)} must be above zero`)
   }

@@ -1,6 +1,7 @@
 /** The wording of a case's result, shared by progress lines, reports and JUnit. */
 import type { CaseName } from '../../conformance/guarantees.ts'
 import type { CaseEvent, CaseResult, Reason, Result } from '../../conformance/result.ts'
+import { plural } from '../../figures/format.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
 
 export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly tone?: Tone }>> = {
@@ -8,6 +9,7 @@ export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly to
   failed: { mark: '✗', tone: 'bad' },
   'not-guaranteed': { mark: '-' },
   inconclusive: { mark: '?', tone: 'attention' },
+  'not-simulated': { mark: '·', tone: 'attention' },
 }
 
 const ADVICE: Partial<Record<Reason | `${CaseName} ${Reason}`, string>> = {
@@ -28,11 +30,18 @@ const ADVICE: Partial<Record<Reason | `${CaseName} ${Reason}`, string>> = {
   leak: 'If departed members are kept for longer by design, state that with --retention.',
 }
 
-/** `failed 3 of 3`. Inconclusive repeats are not counted. */
-export function resultText(result: Result, runs: readonly { readonly result: Result }[]): string {
+/** `failed 3 of 3`, or for simulated runs `passed 20 of 20 seeds`. Inconclusive repeats are not counted. */
+export function resultText(
+  result: Result,
+  runs: readonly Pick<CaseResult['runs'][number], 'result' | 'seed'>[],
+): string {
+  const count = runs.filter((run) => run.result === result).length
+  if (runs[0]?.seed !== undefined && count > 0) {
+    const preposition = result === 'failed' || result === 'passed' ? '' : ' on'
+    return `${result}${preposition} ${count} of ${plural(runs.length, 'seed')}`
+  }
   if (result !== 'failed') return result
-  const decided = runs.filter((run) => run.result !== 'inconclusive')
-  return `failed ${decided.filter((run) => run.result === 'failed').length} of ${decided.length}`
+  return `failed ${count} of ${runs.filter((run) => run.result !== 'inconclusive').length}`
 }
 
 export function eventFact({ atS, text }: CaseEvent): Fact {
@@ -46,6 +55,7 @@ export function caseFacts({
   exemption,
   reason,
   events,
+  approximations = [],
 }: CaseResult): Fact[] {
   const fact = (label: string, text: string | null | undefined): Fact | undefined =>
     text ? [label, text] : undefined
@@ -54,6 +64,7 @@ export function caseFacts({
     fact('Observed', observed),
     ...events.map(eventFact),
     fact('Exempt', exemption),
+    ...approximations.map((text) => fact('Model', text)),
     fact(
       'Advice',
       exemption === null && reason !== null
@@ -63,6 +74,7 @@ export function caseFacts({
   ])
 }
 
-export function repeatBlock({ repeat }: CaseResult): Block {
-  return { kind: 'text', text: ['Repeat    ', { text: repeat, look: 'code' }], isUnbroken: true }
+export function repeatBlock({ repeat, approximations }: CaseResult): Block {
+  const label = approximations === undefined ? 'Repeat    ' : 'On real processes: '
+  return { kind: 'text', text: [label, { text: repeat, look: 'code' }], isUnbroken: true }
 }

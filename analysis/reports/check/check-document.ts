@@ -12,6 +12,7 @@ import {
   asideOf,
   type Block,
   type Document,
+  type Doubt,
   part,
   presentOf,
   tableOf,
@@ -21,25 +22,32 @@ import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
 
 /** `linkTo` makes a path relative to the document. */
 export function checkDocument(check: CheckResult, linkTo = (path: string) => path): Document {
-  const { implementation, cases, limits } = check
+  const { implementation, cases, limits, simulation } = check
   const having = (result: CaseResult['result']) => cases.filter((one) => one.result === result)
   const rows = cases.map(({ name, result, runs, durationS }) => [
     `${LOOKS[result].mark} ${name}`,
     { text: resultText(result, runs), tone: LOOKS[result].tone },
     formatDurationShort(durationS > 0 ? durationS : null),
   ])
-  const detailed = [...having('not-guaranteed'), ...having('inconclusive'), ...having('failed')]
+  const detailed = (['not-simulated', 'not-guaranteed', 'inconclusive', 'failed'] as const).flatMap(
+    having,
+  )
   const passed = having('passed').map(({ name, observed }) => [name, observed] as const)
   return {
     command: 'check',
-    title: `Conformance of ${implementation.name} ${implementation.version ?? ''}`.trim(),
+    title:
+      `${simulation ? 'Simulated conformance' : 'Conformance'} of ${implementation.name} ${implementation.version ?? ''}`.trim(),
     verdict: {
       tone: LOOKS[overallResult(cases)].tone ?? 'attention',
       text: `${countsText(cases)} in ${formatDurationShort(check.durationS)}${check.interrupted ? ' (interrupted)' : ''}`,
     },
-    about: [check.id, `seed ${check.seed}`],
+    about: [check.id, `${simulation ? 'seeds from' : 'seed'} ${check.seed}`],
     blocks: presentOf([
-      tableOf('Cases', { columns: ['case', 'result', 'time'], rows }, { texts: [0, 1] }),
+      tableOf(
+        'Cases',
+        { columns: ['case', 'result', simulation ? 'simulated time' : 'time'], rows },
+        { texts: [0, 1] },
+      ),
       ...detailed
         .filter(({ reason }) => reason !== 'interrupted')
         .map((one) => casePart(one, linkTo)),
@@ -49,12 +57,32 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         'Passed cases',
         passed.length === 0 ? [] : [{ kind: 'facts', facts: passed }],
       ),
-      warningsOf(invalidRunWarnings(check.invalidRuns)),
+      warningsOf([...invalidRunWarnings(check.invalidRuns), ...approximatePasses(cases)]),
+      simulation && asideOf(simulationText(simulation)),
       asideOf(
         `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${having('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
       ),
     ]),
   }
+}
+
+/** The other results show their approximations with their details. */
+function approximatePasses(cases: readonly CaseResult[]): Doubt[] {
+  return cases.flatMap(({ name, result, approximations = [], repeat }) =>
+    result === 'passed' && approximations.length > 0
+      ? {
+          message: `${name} passed on an approximation: ${approximations.join('; ')}`,
+          advice: `On real processes: ${repeat}`,
+        }
+      : [],
+  )
+}
+
+function simulationText({ isRepeatable, notes }: NonNullable<CheckResult['simulation']>): string {
+  const seed = isRepeatable
+    ? 'A seed repeats its simulated run.'
+    : 'A seed repeats the choice of victims, but not the whole simulated run.'
+  return [seed, ...notes].join(' ')
 }
 
 function casePart(one: CaseResult, linkTo: (path: string) => string): Block | undefined {

@@ -3,17 +3,28 @@ import type { CaseResult, CheckResult, Result } from '../../conformance/result.t
 import { type Html, html } from '../escape.ts'
 import { caseFacts, resultText } from './case-text.ts'
 
-const ELEMENTS = { failed: 'failure', inconclusive: 'error', 'not-guaranteed': 'skipped' } as const
+const ELEMENTS = {
+  failed: 'failure',
+  inconclusive: 'error',
+  'not-guaranteed': 'skipped',
+  'not-simulated': 'skipped',
+} as const
 /** XML 1.0 forbids these even as references. `html` already spells out control characters. */
 const NOT_XML = /[\p{Surrogate}\ufffe\uffff]/gu
 
-export function junitXml({ implementation, cases, durationS, startedAt }: CheckResult): string {
+export function junitXml({
+  implementation,
+  cases,
+  durationS,
+  startedAt,
+  simulation,
+}: CheckResult): string {
   const count = (result: Result) => cases.filter((one) => one.result === result).length
-  const suite = `swimbench.check.${implementation.name}`
+  const suite = `swimbench.check.${implementation.name}${simulation ? '.simulated' : ''}`
   const totals = html`tests="${cases.length}" failures="${count('failed')}" errors="${count('inconclusive')}" time="${durationS.toFixed(3)}"`
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites ${totals}>
-  <testsuite name="${suite}" ${totals} skipped="${count('not-guaranteed')}" timestamp="${startedAt.replace(/\.\d+Z$/, '')}">
+  <testsuite name="${suite}" ${totals} skipped="${count('not-guaranteed') + count('not-simulated')}" timestamp="${startedAt.replace(/\.\d+Z$/, '')}">
 ${cases.map((one) => testCase(one, suite))}  </testsuite>
 </testsuites>
 `.text.replace(NOT_XML, '\ufffd')

@@ -56,6 +56,7 @@ export const seedLost: Case = {
 export const churn: Case = {
   summary: 'After joins and leaves, views and traffic return to normal.',
   members: CASE_MEMBERS - 1,
+  judgesTraffic: true,
   isSlow: true,
   async run(trial) {
     // The second window is the baseline: members often delay their first state sync by up to one interval.

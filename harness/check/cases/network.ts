@@ -8,11 +8,13 @@ const LONG_PARTITION_S = 30
 
 export const cutLink: Case = {
   summary: 'One cut link gets no member declared dead.',
+  conditions: ['cut'],
   run: (trial) => expectTolerated(trial, trial.victim(), [trial.victim()], { cut: true }),
 }
 
 export const udpBlocked: Case = {
   summary: 'A member that is reachable only over TCP stays alive.',
+  conditions: ['cut', 'protocol'],
   run(trial) {
     const victim = trial.victim()
     return expectTolerated(trial, victim, trial.others(victim), { cut: true, protocol: 'udp' })
@@ -21,6 +23,7 @@ export const udpBlocked: Case = {
 
 export const interfaceDown: Case = {
   summary: 'A member whose sends fail notices that it is alone.',
+  conditions: ['interfaceDown'],
   mayEndSplit: true,
   async run(trial) {
     const victim = trial.victim()
@@ -32,6 +35,7 @@ export const interfaceDown: Case = {
 
 export const shortPartition: Case = {
   summary: 'Views converge after a split that ends at the first death.',
+  conditions: ['cut'],
   async run(trial) {
     const minority = [trial.victim(), trial.victim()]
     await trial.separate(minority, trial.others(...minority), { cut: true })
@@ -43,6 +47,7 @@ export const shortPartition: Case = {
 
 export const longPartition: Case = {
   summary: 'Views converge after both sides have given each other up.',
+  conditions: ['cut'],
   isSlow: true,
   async run(trial) {
     const { retentionS, repairS, settleS } = trial.limits
@@ -55,6 +60,8 @@ export const longPartition: Case = {
 
 export const stalePackets: Case = {
   summary: 'Late packets cause no lasting resurrection and no flood.',
+  conditions: ['hold'],
+  judgesTraffic: true,
   mayEndSplit: true,
   isSlow: true,
   async run(trial) {

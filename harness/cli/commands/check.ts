@@ -18,7 +18,7 @@ const ownOptions = { list: toggle('List the cases without running them.'), open,
 export default class Check extends ReportCommand {
   static override summary = 'Test a membership implementation for correctness.'
   static override description =
-    'Runs each case on a small cluster in a virtual network, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
+    'Runs each case on a small cluster in a virtual network, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive; with --simulate, one that cannot be modelled is not-simulated. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
   static override usage = 'check [WHAT] [FLAGS]'
   static override args = {
     what: Args.string({
@@ -29,6 +29,10 @@ export default class Check extends ReportCommand {
   }
   static override examples = [
     '<%= config.bin %> check memberlist',
+    {
+      description: 'Look for rare failures on virtual time',
+      command: '<%= config.bin %> check foca --simulate --runs 100',
+    },
     {
       description: 'One case for your own program, with a report for CI',
       command:

@@ -1,0 +1,78 @@
+/** What a check is asked to do, and the trials that follow from it. */
+import {
+  CASE_MEMBERS,
+  type CaseName,
+  type Guarantees,
+} from '../../analysis/conformance/guarantees.ts'
+import type { Limits } from '../../analysis/conformance/limits.ts'
+import type { LibrarySimulator } from '../cluster/implementations/simulator.ts'
+import type { Jobs } from '../experiment/executors.ts'
+import type { Values } from '../experiment/storage.ts'
+import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
+import type { RunOptions } from '../run/run-options.ts'
+import { CASES } from './cases/registry.ts'
+
+export type CheckPlan = {
+  readonly cases: readonly CaseName[]
+  readonly limits: Limits
+  readonly notGuaranteed: Guarantees['notGuaranteed']
+  /** The total number of runs of a failing case, on real processes. */
+  readonly attempts: number
+  readonly jobs: Jobs
+  readonly run: Pick<
+    RunOptions,
+    'preset' | 'protocol' | 'program' | 'seed' | 'warmupMs' | 'isSimulated' | 'simulator'
+  >
+  readonly simulation?: Simulation | undefined
+  readonly resultsDir: string
+  readonly tracesDir: string
+  /** The shell command for this plan on real processes, without its cases and seed. */
+  readonly command: string
+  /** The caller's options, for `storedRequest`. */
+  readonly request?: Values
+  /** The folder of the check to resume. */
+  readonly resumed?: string | undefined
+}
+
+type Simulation = {
+  /** Seeds per case. */
+  readonly runs: number
+  readonly isRepeatable: boolean
+  readonly notes: readonly string[]
+  /** The cases that are not run, and why. */
+  readonly unmodelled: Partial<Record<CaseName, string>>
+}
+
+export type CaseTrial = Trial & { readonly label: CaseName }
+
+const NO_TRAFFIC = "The built-in agent's simulation does not record traffic over time"
+
+/** Without a simulator, the subject is the built-in agent. */
+export function simulationOf(
+  simulator: Pick<LibrarySimulator, 'isRepeatable' | 'notes' | 'unsupported'> | undefined,
+  runs: number,
+): Simulation {
+  const unmodelled = Object.entries(CASES).flatMap(([name, { conditions = [], judgesTraffic }]) => {
+    if (simulator === undefined) return judgesTraffic ? [[name, NO_TRAFFIC]] : []
+    const lacking = conditions.filter((one) => simulator.unsupported?.includes(one))
+    return lacking.length === 0 ? [] : [[name, `The simulator lacks: ${lacking.join(', ')}`]]
+  })
+  const { isRepeatable = true, notes = [`${NO_TRAFFIC}, so no case can find a flood.`] } =
+    simulator ?? {}
+  return { runs, isRepeatable, notes, unmodelled: Object.fromEntries(unmodelled) }
+}
+
+/** One trial on real processes, or one per simulated seed. `scenario` is the case's registered key. */
+export function trialsOf(
+  name: CaseName,
+  scenario: string,
+  { run, simulation }: CheckPlan,
+): CaseTrial[] {
+  const options = { ...SCRIPTED, ...run, scenario, nodes: CASES[name].members ?? CASE_MEMBERS }
+  if (simulation === undefined) return [{ name, label: name, options }]
+  if (name in simulation.unmodelled) return []
+  return Array.from({ length: simulation.runs }, (_, index) => ({
+    ...{ name: `${name}.run${index + 1}`, label: name },
+    options: { ...options, seed: seedOf(run.seed, index) },
+  }))
+}
