@@ -3,6 +3,7 @@
  * all its runs, because whoever turns one knob is sooner and wrong more often, or neither.
  */
 import type { RunRecord } from '../records/run-record.ts'
+import type { SearchRole } from './advising/library-search.ts'
 import { type RunsFigure, type RunsFigureName, runsFigures } from './repeated-runs.ts'
 
 /** One configuration in a sweep: an implementation and its settings. */
@@ -13,6 +14,8 @@ export type SurveyPoint = {
   readonly records: readonly RunRecord[]
   /** Equivalent configuration lines, by program. */
   readonly inOtherWords?: Readonly<Record<string, readonly string[]>> | undefined
+  /** Only in a search for a library's settings. */
+  readonly role?: SearchRole | undefined
 }
 
 export type MeasuredPoint = SurveyPoint & {

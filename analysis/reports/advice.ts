@@ -1,4 +1,4 @@
-/** What a search for settings says: what to choose, what each choice costs, and how to tell other programs. */
+/** The report of `simulate --advise` without a subject: settings for our own agent, and what each choice costs. */
 import { advised, hoursOf, type Standing, type Tried, triedOf } from '../figures/advising/search.ts'
 import { isLikely, LATE_MAX, runsToTell, type Wish } from '../figures/advising/wish.ts'
 import {
@@ -11,6 +11,7 @@ import {
 } from '../figures/format.ts'
 import { figureText } from '../figures/runs-figure-text.ts'
 import type { MeasuredPoint } from '../figures/survey.ts'
+import { rangeText } from './advice-library.ts'
 import {
   type Block,
   type Cell,
@@ -26,7 +27,14 @@ import {
 
 /** Describes the search order; printed before the search starts. */
 export const ADVICE_RULE =
-  'The search tries the memberlist and Serf presets (wan, lan, local), then probe intervals from 5s down to 100ms, each with suspicion timeouts from long to short. It skips settings that cannot meet the detection time. The first configuration that meets both targets is recommended: presets need no tuning, and each later configuration sends more messages or has more false positives'
+  'The search tries the built-in agent with the presets wan, lan and local, then probe intervals from 5s down to 100ms, each with suspicion timeouts from long to short. It skips settings that cannot meet the detection time. The first configuration that meets both targets is recommended: presets need no tuning, and each later configuration sends more messages or has more false positives'
+
+const OUR_AGENT_ONLY: Doubt = {
+  message:
+    "This result holds for swimbench's own agent only. Other implementations can have far more false deaths with the same settings",
+  advice:
+    'For memberlist, Serf or Consul: swimbench simulate memberlist --advise. For foca: swimbench simulate foca --advise. Both take the same goal and flags.',
+}
 
 const COLUMN_LEGEND =
   '“late” is the share of crashes not fully detected in time. “healthy dead/day” is the 95 % interval for healthy members declared dead'
@@ -57,6 +65,7 @@ export function adviceOf(
   const likely = tried.find(({ standing, judged }) => standing === 'open' && isLikely(judged, wish))
   const more = (runs: number) => `swimbench simulate --resume ${survey.id} --runs ${runs}`
   const doubts = [
+    OUR_AGENT_ONLY,
     best?.standing === 'unseen' ? tooShort(best, wish, more) : undefined,
     best === undefined && likely ? notCertain(likely, more) : undefined,
   ]
@@ -144,9 +153,9 @@ function triedTable(tried: readonly TriedPoint[]): Table {
         ...settingsIn(point),
         STANDINGS[standing],
         ...(late
-          ? [formatPercent(late.mean), ends(late.interval, formatPercent)]
+          ? [formatPercent(late.mean), rangeText(late.interval, formatPercent)]
           : [ABSENT, ABSENT]),
-        deaths ? ends(deaths.interval, formatNumber) : ABSENT,
+        rangeText(deaths?.interval),
         messages ? figureText(messages).mean : ABSENT,
         bytes ? figureText(bytes).mean : ABSENT,
       ]
@@ -160,16 +169,8 @@ function settingsIn({ settings }: MeasuredPoint): [string, suspicion: string] {
   return [interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`, suspicion]
 }
 
-function ends([low, high]: readonly [number, number], write: (value: number) => string): string {
-  return low === 0 ? `at most ${write(high)}` : `${write(low)} … ${write(high)}`
-}
-
-function optionsOf({ inOtherWords = {} }: MeasuredPoint): Block {
-  return {
-    kind: 'list',
-    items: Object.entries(inOtherWords).map(([program, lines]) => ({
-      text: program,
-      notes: lines.map((text) => ({ text, look: 'code' as const })),
-    })),
-  }
+/** The lines for memberlist and Serf remain in `--json`, but nothing here supports them as advice. */
+function optionsOf({ inOtherWords = {} }: MeasuredPoint): Block | undefined {
+  const lines = inOtherWords['swimbench']
+  return lines && { kind: 'code', lines }
 }

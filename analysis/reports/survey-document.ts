@@ -4,6 +4,7 @@ import { detectionOverRuns } from '../charts/detection-chart.ts'
 import { speedAndMistakesChart } from '../charts/speed-and-mistakes.ts'
 import { surveySizesChart } from '../charts/survey-sizes.ts'
 import { sweptFigureChart } from '../charts/swept-figure.ts'
+import { libraryAdvice, type SearchState } from '../figures/advising/library-advice.ts'
 import type { Wish } from '../figures/advising/wish.ts'
 import { ABSENT, formatDurationShort, plural } from '../figures/format.ts'
 import { invalidRunWarnings } from '../figures/invalid-runs.ts'
@@ -13,6 +14,7 @@ import { type MeasuredPoint, measuredPoints, type SurveyPoint, soonest } from '.
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { adviceOf } from './advice.ts'
+import { libraryAdviceReport } from './advice-library.ts'
 import {
   type Block,
   type Cell,
@@ -25,12 +27,20 @@ import {
   textOf,
   warningsOf,
 } from './document.ts'
+import { repeatText } from './simulation-text.ts'
 
 /** Longer names, of commands mostly, tell enough by their beginning. */
 const NAME_MAX = 40
 const FIGURE_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
 /** What a terminal keeps where there is little room, most important first. */
 const BY_WEIGHT: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
+
+type SearchedSurvey = {
+  readonly id: string
+  readonly points: readonly SurveyPoint[]
+  readonly wish: Wish
+  readonly search: SearchState
+}
 
 /** The report of a sweep. */
 export function surveyDocument(survey: {
@@ -39,6 +49,8 @@ export function surveyDocument(survey: {
   readonly points: readonly SurveyPoint[]
   /** The targets, if the sweep searched for settings. */
   readonly wish?: Wish | undefined
+  /** Present if the search was on a library rather than our agent. */
+  readonly search?: SearchState | undefined
   /** Number of planned runs, if the sweep was interrupted. */
   readonly planned?: number | undefined
   /** Implementations that could not be installed or built. */
@@ -53,6 +65,8 @@ export function surveyDocument(survey: {
     const blocks = presentOf([warningsOf(invalid)])
     return { command: survey.command, title: 'no valid runs', verdict, about: [survey.id], blocks }
   }
+  if (survey.wish && survey.search)
+    return libraryAdviceDocument({ ...survey, wish: survey.wish, search: survey.search }, records)
   const { config, seed, environment, world } = records[0]
   // What differs between points stands in their names.
   const isSame = (of: (record: RunRecord) => unknown) => new Set(records.map(of)).size === 1
@@ -67,6 +81,7 @@ export function surveyDocument(survey: {
     advice: `When it is available: swimbench compare --resume ${survey.id}`,
   }))
   const what = [
+    ...(records[0].simulation ? [subjectText(records[0])] : []),
     `${plural(records.length, isSimulated ? 'simulated run' : 'run')} of ${hasOneSize ? plural(config.nodes, 'member') : 'clusters'}`,
     ...(isSame((record) => record.config.scenario) ? [config.scenario] : []),
     ...(isSame((record) => record.config.requestedDurationS)
@@ -81,7 +96,7 @@ export function surveyDocument(survey: {
     title: what.join(', '),
     ...(verdict && { verdict }),
     about: [
-      `seeds from ${seed}`,
+      `seeds from ${seed}${repeatText(records[0])}`,
       survey.id,
       ...(records.some(({ parallel }) => parallel)
         ? ['parallel runs: RTT and CPU not measured']
@@ -97,6 +112,33 @@ export function surveyDocument(survey: {
     ]),
     note: `Written by swimbench ${environment.swimbench}. Means over runs${isSimulated ? ', on virtual time' : ''}; rates are per 1,000 member-hours.`,
   }
+}
+
+function libraryAdviceDocument(
+  { id, points, wish, search }: SearchedSurvey,
+  records: readonly RunRecord[],
+): Document {
+  const [first] = records as [RunRecord]
+  const advice = libraryAdvice(points, wish, search)
+  const { verdict, blocks, warnings } = libraryAdviceReport(advice, wish, { id, ...search })
+  // Rejected settings have warnings that say nothing about the advice.
+  const doubts = doubtsOf(advice.advised?.records ?? records)
+  return {
+    command: 'simulate',
+    title: `settings for ${subjectText(first)}, ${plural(first.config.nodes, 'member')}, ${first.config.scenario}`,
+    verdict,
+    about: [
+      plural(records.length, 'simulated run'),
+      `seeds from ${first.seed}${repeatText(first)}`,
+      id,
+    ],
+    blocks: presentOf([...blocks, warningsOf([...warnings, ...doubts])]),
+    note: `Written by swimbench ${first.environment.swimbench}. The library's own code ran on virtual time. A false death is a healthy member declared dead; rates are for the whole cluster.`,
+  }
+}
+
+function subjectText({ implementation }: RunRecord): string {
+  return presentOf([implementation?.name, implementation?.version ?? undefined]).join(' ')
 }
 
 /** Interim metrics of a sweep. At least one configuration must have a run. */

@@ -1,8 +1,7 @@
 /**
- * Which settings to simulate next, and which to advise. They are tried in the order in which they are given: the first
- * that does what is wanted is the advice. A few runs show what is far too slow or far too often wrong. The others get
- * as many as it takes if nothing ever goes wrong, and then, where something did but not too often, all that they may
- * have. Only these two times can any be advised: whoever looks again and again finds some good by luck.
+ * The search for our own agent's settings. Candidates are tried in order, and the first that meets the goal is advised.
+ * A few runs reject hopeless ones. The others get the runs that would suffice without any false death, and then, if
+ * they meet the goal on average, the maximum. Only those two looks can accept: more would accept some by luck.
  */
 import type { RunRecord } from '../../records/run-record.ts'
 import { isLikely, type Judged, judge, runsToTell, type Wish } from './wish.ts'
@@ -42,7 +41,7 @@ export function nextTrial<T extends Candidate>(
     if (standing === 'open' && records.length < runs && isLikely(judged, wish)) {
       return { candidate, runs }
     }
-    if (standing === 'good' || standing === 'unseen') return undefined
+    if (isAdvised(standing)) return undefined
     const mayBeSeldom = isOut || judged.deaths?.count === 0
     if (judged.isSeldomWrong === 'no' || !mayBeSeldom) hopeless.add(candidate.family)
   }
@@ -59,7 +58,11 @@ export function hoursOf(records: readonly RunRecord[]): number {
  */
 export type Standing = 'good' | 'unseen' | 'slow' | 'wrong' | 'open'
 
-function standingOf({ isInTime, isSeldomWrong, deaths }: Judged): Standing {
+export function isAdvised(standing: Standing): boolean {
+  return standing === 'good' || standing === 'unseen'
+}
+
+export function standingOf({ isInTime, isSeldomWrong, deaths }: Judged): Standing {
   if (isInTime === 'no') return 'slow'
   if (isSeldomWrong === 'no') return 'wrong'
   if (isInTime === 'open') return 'open'

@@ -1,4 +1,4 @@
-/** What somebody wants of a failure detector, held against simulated runs. */
+/** The goal of `--advise`, and whether simulated runs meet it. */
 import type { RunRecord } from '../../records/run-record.ts'
 import { healthyDeaths } from '../detection/healthy-members.ts'
 import { estimateRate, type RateEstimate } from '../statistics/event-rate.ts'
@@ -53,6 +53,18 @@ export function judge(records: readonly RunRecord[], wish: Wish): Judged {
     isInTime: isBelow(late && inUnits(late, 1), LATE_MAX),
     isSeldomWrong: isBelow(deaths && inUnits(deaths, DAY_HOURS), wish.deathsPerDay),
   }
+}
+
+/** A quantile of the full detection time: infinite if it falls on a missed crash, and undefined without crashes. */
+export function detectionQuantile(
+  records: readonly RunRecord[],
+  share: number,
+): number | undefined {
+  const times = Float64Array.from(
+    records.flatMap(({ detection }) => detection),
+    ({ allDeadS }) => allDeadS ?? Infinity,
+  ).sort()
+  return times[Math.max(0, Math.ceil(share * times.length) - 1)]
 }
 
 /** The number of runs without a false positive needed to show that the rate is below the target. */

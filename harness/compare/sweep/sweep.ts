@@ -2,6 +2,11 @@
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
+import {
+  type AdviceMetrics,
+  libraryAdvice,
+} from '../../../analysis/figures/advising/library-advice.ts'
+import type { Stage } from '../../../analysis/figures/advising/library-search.ts'
 import { advised, type Standing, triedOf } from '../../../analysis/figures/advising/search.ts'
 import type { Wish } from '../../../analysis/figures/advising/wish.ts'
 import { healthyDeaths } from '../../../analysis/figures/detection/healthy-members.ts'
@@ -141,7 +146,7 @@ export async function measureSweep(
 
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
-  own: Pick<SurveyPlan, 'command' | 'points' | 'wish'>,
+  own: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search'>,
   { args, request, seed, rounds, resumed, resultsDir, observer }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {
@@ -172,13 +177,15 @@ export async function runSweep(
 ): Promise<string[]> {
   const most = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
   const order = shuffledRounds([...plan.points.entries()], most, plan.seed)
-  const groups = order.flatMap(({ item: [point, { side, settings }], round }): SweepTrial[][] => {
-    const own = options[point]
-    if (own === undefined || round > roundsOf(plan, point)) return []
-    const label = [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
-    const trial = { name: surveyRunName(point + 1, round), label, arm: `${point}`, point }
-    return [[{ ...trial, options: { ...own, seed: seedOf(plan.seed, round - 1) } }]]
-  })
+  const groups = order.flatMap(
+    ({ item: [point, { side, settings, seedOffset = 0 }], round }): SweepTrial[][] => {
+      const own = options[point]
+      if (own === undefined || round > roundsOf(plan, point)) return []
+      const label = [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
+      const trial = { name: surveyRunName(point + 1, round), label, arm: `${point}`, point }
+      return [[{ ...trial, options: { ...own, seed: seedOf(plan.seed, seedOffset + round - 1) } }]]
+    },
+  )
   const problems: string[] = []
   const finished = ([result]: readonly TrialResult<SweepTrial>[], position: Position) => {
     if (result?.problem?.kind === 'failed') problems.push(result.problem.message)
@@ -255,6 +262,8 @@ export type SurveySummary = {
     /** Folders beside `survey.json`. */
     readonly runs: readonly string[]
     readonly figures: MeasuredPoint['figures']
+    /** Only with `--advise` on a library. */
+    readonly stage?: Stage
   })[]
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
@@ -263,7 +272,14 @@ export type SurveySummary = {
   readonly advice?: Advised | null | undefined
 }
 
-type Advised = Pick<SurveyPoint, 'settings' | 'inOtherWords'> & { readonly standing: Standing }
+type Advised = Pick<SurveyPoint, 'settings' | 'inOtherWords'> & {
+  readonly standing: Standing
+  /** The only implementation for which the advice holds. */
+  readonly implementation: string
+  /** Only for a library: the metrics of the confirmation, and those of its defaults. */
+  readonly metrics?: AdviceMetrics
+  readonly defaults?: AdviceMetrics | undefined
+}
 
 export async function finishSweep(
   { survey, problems }: MeasuredSweep,
@@ -295,19 +311,43 @@ export async function writeSurvey(
   const missed = records.filter(({ thresholds }) => thresholds.some(({ isMet }) => !isMet)).length
   const summary = {
     id: plan.id,
-    points: measuredPoints(points).map(({ side, settings, figures, records: own }) => {
-      return { side, settings, runs: own.map(({ id }) => id), figures }
+    points: measuredPoints(points).map(({ side, settings, figures, records: own, role }) => {
+      return {
+        side,
+        settings,
+        runs: own.map(({ id }) => id),
+        figures,
+        ...(role && { stage: role.stage }),
+      }
     }),
     invalidRuns,
     ...(skipped.length > 0 && { skipped }),
-    ...(plan.wish && { advice: adviceIn(points, plan.wish) }),
+    ...(plan.wish && { advice: adviceIn(points, plan.wish, plan.search) }),
   }
   return { ...written, files, missed, summary }
 }
 
-function adviceIn(points: readonly SurveyPoint[], wish: Wish): Advised | null {
+function adviceIn(
+  points: readonly SurveyPoint[],
+  wish: Wish,
+  search: SurveyPlan['search'],
+): Advised | null {
+  const implementation = points[0]?.side ?? ''
+  if (search !== undefined) {
+    const { advised: found, defaults } = libraryAdvice(points, wish, search)
+    if (found === undefined) return null
+    const { settings, standing, inOtherWords, metrics } = found
+    return {
+      settings,
+      standing,
+      inOtherWords,
+      implementation,
+      metrics,
+      defaults: defaults?.metrics,
+    }
+  }
   const best = advised(points.map((point) => triedOf(point, wish)))
   if (best === undefined) return null
   const { settings, inOtherWords } = best.point
-  return { settings, standing: best.standing, inOtherWords }
+  return { settings, standing: best.standing, inOtherWords, implementation }
 }

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
+import { STAGES } from '../../../analysis/figures/advising/library-search.ts'
 import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
 import type { SurveyPoint } from '../../../analysis/figures/survey.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
@@ -36,6 +37,14 @@ const surveyPlan = z.object({
   wish: z
     .object({ withinS: z.number().positive(), deathsPerDay: z.number().positive() })
     .optional(),
+  /** With `--advise` on a library. `advised` is the label of the confirmed settings, and `runs` is from `--runs`. */
+  search: z
+    .object({
+      isOver: z.boolean(),
+      advised: z.string().optional(),
+      runs: z.number().int().positive().optional(),
+    })
+    .optional(),
   points: z
     .array(
       z.object({
@@ -46,6 +55,11 @@ const surveyPlan = z.object({
         /** Why the side could not be installed or built. */
         unavailable: z.string().optional(),
         rounds: z.number().int().positive().optional(),
+        /** Added to the plan's seed, so that a confirmation shares no seed with the search. */
+        seedOffset: z.number().int().nonnegative().optional(),
+        role: z
+          .object({ stage: z.enum(STAGES), label: z.string(), suspicionS: z.number().nullable() })
+          .optional(),
         /** The settings as configuration lines, by program. */
         inOtherWords: z.record(z.string(), z.array(z.string())).optional(),
       }),
@@ -128,31 +142,39 @@ export async function surveyedPoints({
       .filter(({ record }) => runProblem(record) === undefined)
       .map(({ id, record }) => [/^point-\d+-run-\d+/.exec(id)?.[0], withoutDetails(record)]),
   )
-  const points = plan.points.map(({ side, settings, inOtherWords }, point) => {
+  const points = plan.points.map(({ side, settings, inOtherWords, role }, point) => {
     const names = Array.from({ length: roundsOf(plan, point) }, (_, round) =>
       surveyRunName(point + 1, round + 1),
     )
     const records = names.flatMap((name) => usable.get(name) ?? [])
-    return { side, settings, records, ...(inOtherWords && { inOtherWords }) }
+    return { side, settings, records, ...(inOtherWords && { inOtherWords }), ...(role && { role }) }
   })
   return { points, invalidRuns: countInvalid(runs.map(({ record }) => runProblem(record))) }
 }
 
 /** The command that repeats one run of a simulated sweep. */
-export async function commandOfRun(folder: string, { seed }: RunRecord): Promise<string> {
+export async function commandOfRun(folder: string, { seed, config }: RunRecord): Promise<string> {
   const { plan } = await readSurvey(dirname(folder))
   const [, point = ''] = /^point-(\d+)/.exec(basename(folder)) ?? []
   const settings = Object.entries(plan.points[Number(point) - 1]?.settings ?? {})
   const own = settings.flatMap(([flag, value]) => {
-    if (value === 'default' || value === 'no') return []
+    if (value === 'default') return []
+    // A library's own settings are named like `ProbeInterval` or `probe_period`.
+    if (/^[A-Z]|_/.test(flag)) return ['--set', `${flag}=${value}`]
+    if (value === 'no') return []
     return value === 'yes' ? [`--${flag}`] : [`--${flag}`, value]
   })
-  const others = plan.args.filter((word, at) => {
-    const before = plan.args[at - 1] ?? ''
-    return (
-      ![word, before].some((one) => /^--(?:sweep|runs|seed|out)$/.test(one)) &&
-      !/^--(?:sweep|runs|seed|out)=/.test(word)
-    )
-  })
-  return ['swimbench', plan.command, ...others, ...own, '--runs 1', `--seed ${seed}`].join(' ')
+  // A search has defaults of its own for these.
+  const workload = plan.wish
+    ? ['--scenario', config.scenario, '--duration', `${config.requestedDurationS}s`]
+    : []
+  const replaced = ['sweep', 'runs', 'seed', 'out', 'advise', 'false-deaths']
+    .map((name) => `--${name}`)
+    .concat(workload.filter((word) => word.startsWith('--')))
+  const others = plan.args.filter(
+    (word, at) =>
+      !replaced.includes(word.replace(/=.*/, '')) && !replaced.includes(plan.args[at - 1] ?? ''),
+  )
+  const words = [...others, ...workload, ...own, '--runs 1', `--seed ${seed}`]
+  return ['swimbench', plan.command, ...words].join(' ')
 }

@@ -7,7 +7,10 @@ const pointOf = (preset: string, runs: AdvisedRuns) => ({
   side: 'swimbench',
   settings: { preset },
   records: advisedRuns(runs),
-  inOtherWords: { Serf: [`serf agent -profile=${preset}`] },
+  inOtherWords: {
+    swimbench: [`swimbench run --preset ${preset}`],
+    Serf: [`serf agent -profile=${preset}`],
+  },
 })
 const slow = pointOf('wan', { runs: 4, late: 60, wrong: 0, hours: 24 })
 const textOf = (...points: ReturnType<typeof pointOf>[]) =>
@@ -19,13 +22,14 @@ const textOf = (...points: ReturnType<typeof pointOf>[]) =>
   )
 
 describe('the report of a search for settings', () => {
-  test('names those that do, what each costs, and the options of others', () => {
+  test('names those that do, what each costs, and the command for other implementations', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 96 }))
     assert.match(text, /With preset lan, 95 % of crashes are fully detected within 5 s/)
     assert.match(text, /preset wan \| too slow \| 60\.0 %/)
     assert.match(text, /preset lan \| meets targets \| 0 % \| at most .* \| at most 0\.922 \|/)
-    assert.match(text, /`serf agent -profile=lan`/)
-    assert.doesNotMatch(text, /-profile=wan/)
+    assert.match(text, /^swimbench run --preset lan$/m)
+    assert.match(text, /swimbench simulate memberlist --advise/)
+    assert.doesNotMatch(text, /serf agent|--preset wan/)
   })
 
   test('says what the time that was simulated cannot show, and how much can', () => {

@@ -1,0 +1,151 @@
+/**
+ * The search of `simulate SUBJECT --advise`. A few runs screen each candidate: one that is too slow gets shorter
+ * timeouts, and one with false deaths more redundancy. A candidate that passes is judged on fresh seeds alone, because
+ * the runs that selected it flatter it. The same records always lead to the same steps, so a search resumes by replay.
+ */
+import type { RunRecord } from '../../records/run-record.ts'
+import {
+  type AdvisedLibrary,
+  type Candidate,
+  type ClusterShape,
+  candidateOf,
+  LEVELS,
+  MULTIPLIER_MIN,
+  tuningFor,
+} from './library-settings.ts'
+import { isAdvised, standingOf } from './search.ts'
+import { detectionQuantile, isLikely, judge, LATE_MAX, type Wish } from './wish.ts'
+
+/** `idle` runs have no crashes, and only measure traffic. */
+export const STAGES = ['search', 'confirmation', 'idle'] as const
+export type Stage = (typeof STAGES)[number]
+
+/** The part that a point of the sweep has in the search. */
+export type SearchRole = {
+  readonly stage: Stage
+  readonly label: string
+  /** Null for defaults that are not known beforehand. */
+  readonly suspicionS: number | null
+}
+
+/** Without a candidate, the library's defaults. */
+export type Batch = {
+  readonly candidate: Candidate | undefined
+  readonly stage: Stage
+  readonly runs: number
+}
+
+export type LibrarySearch = {
+  readonly library: AdvisedLibrary
+  readonly cluster: ClusterShape
+  readonly wish: Wish
+  /** The runs of a confirmation, if the user has fixed them. */
+  readonly runs: number | undefined
+  /** Performs the batches, and returns the records of the first. */
+  measure(batches: readonly [Batch, ...Batch[]]): Promise<readonly RunRecord[]>
+}
+
+type Fault = 'slow' | 'wrong'
+
+const SCREENING_RUNS = 2
+const FIRST_LOOK_RUNS = 4
+const CONFIRMATION_RUNS = { min: 12, max: 40 }
+/** Enough to show that under 5 % are late, if hardly any is. */
+const CONFIRMATION_CRASHES = 120
+export const STEPS_MAX = 8
+const CONFIRMATIONS_MAX = 3
+/** The share of its time budget that a candidate which was too slow leaves to the next. */
+const SHRINK = { min: 0.5, max: 0.85 }
+/** The budgets, relative to the goal, of candidates that only show the trade-off. */
+const NEIGHBOURS = [0.6, 1.5]
+
+/** The confirmed candidate, or undefined if there is none. */
+export async function searchSettings(search: LibrarySearch): Promise<Candidate | undefined> {
+  const { library, cluster, wish } = search
+  const goalMs = wish.withinS * 1000
+  const at = (budgetMs: number, level: number): Candidate =>
+    candidateOf(library, cluster, tuningFor(cluster, budgetMs, level))
+  await search.measure([
+    { candidate: undefined, stage: 'search', runs: FIRST_LOOK_RUNS },
+    ...[1, ...NEIGHBOURS].map((share) => screening(at(share * goalMs, 0))),
+  ])
+  let [budgetMs, level, confirmations] = [goalMs, 0, 0]
+  for (let step = 0; step < STEPS_MAX && confirmations < CONFIRMATIONS_MAX; step++) {
+    const candidate = at(budgetMs, level)
+    let records = await search.measure([screening(candidate)])
+    if (faultOf(records, wish) === undefined) {
+      confirmations++
+      records = await confirm(candidate, records, search)
+      if (isAdvised(standingOf(judge(records, wish)))) {
+        const idle = { stage: 'idle', runs: 1 } as const
+        await search.measure([
+          { ...idle, candidate },
+          { ...idle, candidate: undefined },
+        ])
+        return candidate
+      }
+      if (needsMoreRuns(records, search)) return undefined
+    }
+    const isWrong = (judge(records, wish).deaths?.count ?? 0) > 0 && !isSeldom(records, wish)
+    if (level + 1 < LEVELS.length && (isWrong || hasStragglers(records, candidate, wish))) level++
+    else if (isWrong || candidate.multiplier <= MULTIPLIER_MIN) return undefined
+    else {
+      const ratio = wish.withinS / (detectionQuantile(records, 1 - LATE_MAX) ?? Infinity)
+      budgetMs *= Math.min(SHRINK.max, Math.max(SHRINK.min, SHRINK.max * ratio))
+      while (at(budgetMs, level).label === candidate.label) budgetMs *= SHRINK.max
+    }
+  }
+  return undefined
+}
+
+/** What speaks against settings in a few runs, significant or not. */
+export function faultOf(records: readonly RunRecord[], wish: Wish): Fault | undefined {
+  const { late, deaths } = judge(records, wish)
+  if ((deaths?.mean ?? 0) >= wish.deathsPerDay) return 'wrong'
+  return late === undefined || late.mean >= LATE_MAX ? 'slow' : undefined
+}
+
+function screening(candidate: Candidate): Batch {
+  return { candidate, stage: 'search', runs: SCREENING_RUNS }
+}
+
+/** The first look can only reject. Each of the two later ones accepts wrongly in at most 2.5 % of cases. */
+async function confirm(
+  candidate: Candidate,
+  screened: readonly RunRecord[],
+  { wish, runs: fixed, measure }: LibrarySearch,
+): Promise<readonly RunRecord[]> {
+  const perRun = judge(screened, wish).crashes / screened.length
+  const { min, max } = CONFIRMATION_RUNS
+  const runs = fixed ?? Math.min(max, Math.max(min, Math.ceil(CONFIRMATION_CRASHES / perRun)))
+  const look = (count: number): Promise<readonly RunRecord[]> =>
+    measure([{ candidate, stage: 'confirmation', runs: count }])
+  const first = await look(Math.min(FIRST_LOOK_RUNS, runs))
+  if (faultOf(first, wish) !== undefined) return first
+  const second = await look(runs)
+  const judged = judge(second, wish)
+  const isOpen = standingOf(judged) === 'open' && isLikely(judged, wish)
+  return isOpen && fixed === undefined ? await look(2 * runs) : second
+}
+
+/** Nothing speaks against the candidate, so another would do no better in as few runs. */
+function needsMoreRuns(records: readonly RunRecord[], { wish, runs }: LibrarySearch): boolean {
+  const judged = judge(records, wish)
+  const isFlawless = judged.late?.mean === 0 && judged.deaths?.count === 0
+  return isLikely(judged, wish) && (runs !== undefined || isFlawless)
+}
+
+function isSeldom(records: readonly RunRecord[], wish: Wish): boolean {
+  return judge(records, wish).isSeldomWrong === 'yes'
+}
+
+/** Most crashes were detected in good time, so the late ones come from lost updates rather than long timeouts. */
+function hasStragglers(
+  records: readonly RunRecord[],
+  { probeIntervalMs }: Candidate,
+  { withinS }: Wish,
+): boolean {
+  const marginS = (5 * probeIntervalMs) / 1000
+  const [median = Infinity, slowest = 0] = [0.5, 1].map((at) => detectionQuantile(records, at))
+  return median < withinS && slowest > withinS + marginS
+}

@@ -1,0 +1,204 @@
+/**
+ * The settings that `--advise` may choose for each library, and their form in a configuration. The formulas here only
+ * propose candidates. Every figure in a report comes from simulating the library.
+ */
+
+/** The cluster that the advice is for. */
+export type ClusterShape = {
+  readonly members: number
+  readonly loss: number
+  /** One way, with jitter. */
+  readonly delayMs: number
+}
+
+/** Settings in terms that both libraries share. */
+export type Tuning = {
+  readonly probeIntervalMs: number
+  /** The suspicion timeout in probe intervals, before it is scaled by the cluster size. */
+  readonly multiplier: number
+  /** An index into `LEVELS`. */
+  readonly level: number
+}
+
+export type Candidate = Tuning & {
+  /** For tables and charts. */
+  readonly label: string
+  readonly suspicionMs: number
+  /** Every setting that the search decides, by the library's name for it. */
+  readonly settings: Readonly<Record<string, string>>
+  /** The same settings as configuration lines, by program. */
+  readonly configurations: Readonly<Record<string, readonly string[]>>
+  /** The settings are those of the library's LAN defaults, in its released versions. */
+  readonly isDefault: boolean
+}
+
+/** Levels of protection against lost packets. Each sends more, and spends more of the goal on the suspicion timeout. */
+export const LEVELS = [
+  { multiplierMin: 4, redundancy: 1 },
+  { multiplierMin: 4, redundancy: 2 },
+  { multiplierMin: 8, redundancy: 3 },
+  { multiplierMin: 12, redundancy: 5 },
+] as const
+
+const PROBE_INTERVALS_MS = [5000, 3000, 2000, 1500, 1000, 750, 500, 400, 300, 200, 150, 100]
+export const MULTIPLIER_MIN = 2
+/** The wait for the first probe of a crashed member is exponential: 99 % are below 4.6 intervals. It fails one later. */
+const INTERVALS_TO_SUSPICION = 5.6
+const GOSSIP_ROUNDS = 3
+const DEFAULT = { probeIntervalMs: 1000, multiplier: 4, level: 0 } as const
+
+type Values = Readonly<Record<'probeMs' | 'gossipMs' | 'suspicionMs' | 'redundancy', number>> &
+  Pick<Tuning, 'multiplier'>
+type Written = Pick<Candidate, 'settings' | 'configurations'>
+
+const LIBRARIES = {
+  /** Probe cycles per run, which keeps a run to a few seconds of CPU time. */
+  memberlist: { write: memberlistSettings, probesPerRun: 20_000, hasDefaultLevel: true },
+  foca: { write: focaSettings, probesPerRun: 100_000, hasDefaultLevel: false },
+}
+
+export type AdvisedLibrary = keyof typeof LIBRARIES
+
+export function isAdvisable(name: string): name is AdvisedLibrary {
+  return Object.hasOwn(LIBRARIES, name)
+}
+
+export function candidateOf(
+  library: AdvisedLibrary,
+  cluster: ClusterShape,
+  { probeIntervalMs, multiplier, level }: Tuning,
+): Candidate {
+  const { write, hasDefaultLevel } = LIBRARIES[library]
+  const { redundancy } = LEVELS[level] ?? LEVELS[0]
+  const suspicionMs = Math.round((multiplier * probeIntervalMs * scaleOf(cluster)) / 10) * 10
+  const gossipMs = gossipIntervalMs(probeIntervalMs)
+  const values = { probeMs: probeIntervalMs, gossipMs, suspicionMs, multiplier, redundancy }
+  const timing = `probe ${duration(probeIntervalMs)}, suspicion ${duration(Number(suspicionMs.toPrecision(2)))}`
+  return {
+    ...{ probeIntervalMs, multiplier, level, suspicionMs, ...write(values, cluster) },
+    label: redundancy === 1 ? timing : `${timing}, redundancy ×${redundancy}`,
+    isDefault:
+      hasDefaultLevel &&
+      probeIntervalMs === DEFAULT.probeIntervalMs &&
+      multiplier === DEFAULT.multiplier &&
+      level === DEFAULT.level,
+  }
+}
+
+/**
+ * The slowest probing that leaves room for the level's suspicion multiplier, with the longest suspicion timeout that
+ * should detect 99 % of crashes in `budgetMs`. If nothing fits, the fastest settings.
+ */
+export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number): Tuning {
+  // An indirect probe takes two round trips.
+  const usable = PROBE_INTERVALS_MS.filter((ms, index) => index === 0 || ms >= 4 * cluster.delayMs)
+  const tunings = usable.map((probeIntervalMs) => {
+    const spreadMs = GOSSIP_ROUNDS * (gossipIntervalMs(probeIntervalMs) + cluster.delayMs)
+    const leftMs = budgetMs - INTERVALS_TO_SUSPICION * probeIntervalMs - spreadMs
+    const multiplier = Math.floor(leftMs / (probeIntervalMs * scaleOf(cluster)))
+    return { probeIntervalMs, multiplier: Math.max(MULTIPLIER_MIN, multiplier), level }
+  })
+  const { multiplierMin } = LEVELS[level] ?? LEVELS[0]
+  return (tunings.find(({ multiplier }) => multiplier >= multiplierMin) ?? tunings.at(-1)) as Tuning
+}
+
+/** A crash, its detection and the restart take about as long as the suspicion and this many probe intervals. */
+const INTERVALS_PER_CRASH = 5
+const CRASHES_PER_RUN = { min: 8, max: 100 }
+
+/** Undefined `tuning` stands for the defaults. */
+export function runDurationMs(
+  library: AdvisedLibrary,
+  cluster: ClusterShape,
+  { probeIntervalMs, multiplier }: Tuning = DEFAULT,
+): number {
+  const perCrash = multiplier * scaleOf(cluster) + INTERVALS_PER_CRASH
+  const affordable = LIBRARIES[library].probesPerRun / cluster.members
+  const { min, max } = CRASHES_PER_RUN
+  const intervals = Math.max(min * perCrash, Math.min(max * perCrash, affordable))
+  return Math.ceil((intervals * probeIntervalMs) / 1000) * 1000
+}
+
+function scaleOf({ members }: ClusterShape): number {
+  return Math.max(1, Math.log10(members))
+}
+
+/** As in both libraries' defaults, five rounds per probe, and never slower than there. */
+function gossipIntervalMs(probeIntervalMs: number): number {
+  return Math.min(200, probeIntervalMs / 5)
+}
+
+/** Only fields that Consul's `gossip_lan` has too, so that both forms say the same. */
+function memberlistSettings({ probeMs, gossipMs, multiplier, redundancy }: Values): Written {
+  const fields = [
+    ['ProbeInterval', 'probe_interval', { ms: probeMs }],
+    ['ProbeTimeout', 'probe_timeout', { ms: probeMs / 2 }],
+    ['SuspicionMult', 'suspicion_mult', multiplier],
+    ['RetransmitMult', 'retransmit_mult', 4 * redundancy],
+    ['GossipInterval', 'gossip_interval', { ms: gossipMs }],
+    ['GossipNodes', 'gossip_nodes', Math.max(3, 1 + redundancy)],
+  ] as const
+  const written = (value: number | { ms: number }, time: (ms: number) => string): string =>
+    typeof value === 'number' ? String(value) : time(value.ms)
+  const go = (ms: number): string =>
+    ms % 1000 === 0 ? `${ms / 1000} * time.Second` : `${ms} * time.Millisecond`
+  const hcl = (ms: number): string => `"${duration(ms)}"`
+  return {
+    settings: Object.fromEntries(fields.map(([name, , value]) => [name, written(value, duration)])),
+    configurations: {
+      memberlist: [
+        'config := memberlist.DefaultLANConfig()',
+        ...fields.map(([name, , value]) => `config.${name} = ${written(value, go)}`),
+      ],
+      Consul: [
+        'gossip_lan {',
+        ...fields.map(([, name, value]) => `  ${name.padEnd(15)} = ${written(value, hcl)}`),
+        '}',
+      ],
+    },
+  }
+}
+
+/** With t transmissions by each member, an update misses one of n members with a probability of about n·e^−t. */
+const TRANSMISSIONS_MARGIN = 7
+const TRANSMISSIONS_MAX = 255
+
+/**
+ * foca has no state sync, so a member that misses an update must wait for its own probe. Its default number of
+ * transmissions lets that happen too often for a 95 % goal.
+ */
+function focaSettings(values: Values, { members, loss }: ClusterShape): Written {
+  const { probeMs, gossipMs, suspicionMs, redundancy } = values
+  const needed = (Math.log(members) + TRANSMISSIONS_MARGIN) / (1 - loss)
+  const transmissions = Math.min(TRANSMISSIONS_MAX, Math.ceil((needed * (1 + redundancy)) / 2))
+  const relays = 3 * redundancy
+  const time = (ms: number): string => `Duration::from_millis(${ms})`
+  return {
+    settings: {
+      probe_period: duration(probeMs),
+      probe_rtt: duration(probeMs / 2),
+      suspect_to_down_after: duration(suspicionMs),
+      num_indirect_probes: String(relays),
+      max_transmissions: String(transmissions),
+      'periodic_gossip.frequency': duration(gossipMs),
+    },
+    configurations: {
+      foca: [
+        'use std::{num::NonZero, time::Duration};',
+        '',
+        `let mut config = foca::Config::new_lan(NonZero::new(${members}).unwrap());`,
+        `config.probe_period = ${time(probeMs)};`,
+        `config.probe_rtt = ${time(probeMs / 2)};`,
+        `config.suspect_to_down_after = ${time(suspicionMs)};`,
+        `config.num_indirect_probes = NonZero::new(${relays}).unwrap();`,
+        `config.max_transmissions = NonZero::new(${transmissions}).unwrap();`,
+        `config.periodic_gossip.as_mut().unwrap().frequency = ${time(gossipMs)};`,
+      ],
+    },
+  }
+}
+
+/** As Go and our flags read it. */
+function duration(ms: number): string {
+  return ms < 1000 ? `${ms}ms` : `${ms / 1000}s`
+}

@@ -1,0 +1,228 @@
+/** The report of `simulate SUBJECT --advise`: the confirmed settings beside the defaults, and how to apply them. */
+import { tradeOffCharts } from '../charts/trade-off.ts'
+import type { LibraryAdvice, TriedSettings } from '../figures/advising/library-advice.ts'
+import { faultOf } from '../figures/advising/library-search.ts'
+import { isLikely, LATE_MAX, runsToTell, type Wish } from '../figures/advising/wish.ts'
+import {
+  ABSENT,
+  formatBytes,
+  formatCount,
+  formatDuration,
+  formatDurationShort,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../figures/format.ts'
+import {
+  asideOf,
+  type Block,
+  type Cell,
+  chartsOf,
+  type Doubt,
+  part,
+  presentOf,
+  type Table,
+  tableOf,
+  textOf,
+  type Verdict,
+} from './document.ts'
+
+/** Printed before the search starts, and in its report. */
+export const SEARCH_METHOD =
+  'The search starts with the slowest probing and the longest suspicion timeout that should meet the goal. It shortens them if detection is late, and adds redundancy (retransmissions, gossip targets or relays) if updates are lost or healthy members are declared dead. Settings that pass are judged on fresh seeds alone'
+
+const PROGRAMS: Readonly<Record<string, { readonly title: string; readonly note?: string }>> = {
+  memberlist: { title: 'Go' },
+  Consul: {
+    title: 'Consul',
+    note: "The same six settings, for every agent. Consul embeds its own memberlist version and adds Serf's traffic; neither was simulated.",
+  },
+  foca: { title: 'Rust' },
+  swimbench: { title: 'Try it on real processes' },
+}
+
+/** Below this, ordinary pauses of a runtime or a virtual machine come close to the timeout. */
+const SHORT_SUSPICION_S = 3
+const MORE_RUNS = 4
+
+export type AdviceReport = {
+  readonly verdict: Verdict
+  readonly blocks: readonly (Block | undefined)[]
+  readonly warnings: readonly Doubt[]
+}
+
+export function libraryAdviceReport(
+  advice: LibraryAdvice,
+  wish: Wish,
+  search: { readonly id: string; readonly isOver: boolean },
+): AdviceReport {
+  const { advised, defaults, tried } = advice
+  const resume = `swimbench simulate --resume ${search.id}`
+  return {
+    verdict: verdictOf(advice, wish, search.isOver),
+    blocks: [
+      advised && comparisonTable(advised, defaults, wish),
+      advised && textOf(aboutDefaults(advised, defaults, wish)),
+      ...Object.entries(advised?.inOtherWords ?? {}).map(([program, lines]) => {
+        const { title, note = '' } = PROGRAMS[program] ?? { title: program }
+        return part('answer', `for-${program}`, title, [{ kind: 'code', lines }, asideOf(note)])
+      }),
+      part('answer', 'tried', 'Settings tried', [
+        triedTable(advice, wish),
+        chartsOf(tradeOffCharts(advice, wish), []),
+      ]),
+      part('reference', 'method', 'Search method', [textOf(SEARCH_METHOD)]),
+    ],
+    warnings: presentOf(
+      advised
+        ? [unboundedRate(advised, wish, resume), shortSuspicion(advised)]
+        : [
+            search.isOver
+              ? nextStep(tried, wish, resume)
+              : { message: 'No settings are confirmed yet', advice: `To continue: ${resume}` },
+          ],
+    ),
+  }
+}
+
+function verdictOf({ advised, tried }: LibraryAdvice, wish: Wish, isOver: boolean): Verdict {
+  const inTime = `${100 * (1 - LATE_MAX)} % of crashes within ${formatDurationShort(wish.withinS)}`
+  const seldom = `fewer than ${plural(wish.deathsPerDay, 'false death')} per day`
+  if (advised === undefined) {
+    const count = plural(tried.length, 'configuration')
+    if (!isOver) return { tone: 'attention', text: `The search was interrupted after ${count}` }
+    const goal = `full detection of ${inTime}, with ${seldom}`
+    return tried.some((one) => isUndecided(one, wish))
+      ? { tone: 'attention', word: 'Inconclusive', text: `The runs are too few to confirm ${goal}` }
+      : { tone: 'bad', text: `No setting meets the goal (${count} tried): ${goal}` }
+  }
+  const { simulatedS, falseDeathsPerDayMax } = advised.metrics
+  const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`
+  if (advised.standing === 'good') return { tone: 'good', text: `${detects}, with ${seldom}` }
+  const unseen = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
+  return { tone: 'attention', text: `${detects}. There was ${unseen}` }
+}
+
+function comparisonTable(
+  advised: TriedSettings,
+  defaults: TriedSettings | undefined,
+  { withinS }: Wish,
+): Table | undefined {
+  const sides = advised.isDefault ? [advised] : presentOf([advised, defaults])
+  const row = (name: string, cell: (side: TriedSettings) => string): string[] => [
+    name,
+    ...sides.map(cell),
+  ]
+  const rows = [
+    row('full detection time, median', ({ metrics }) => detectionText(metrics.detectionMedianS)),
+    row('full detection time, p95', ({ metrics }) => detectionText(metrics.detectionP95S)),
+    row(`crashes later than ${formatDurationShort(withinS)}`, lateText),
+    row('late share, 95 % CI', ({ judged }) => rangeText(judged.late?.interval, formatPercent)),
+    row('false deaths', deathsText),
+    row('false deaths per day, 95 % CI', ({ judged }) => rangeText(judged.deaths?.interval)),
+    row('sent per member, no crashes', ({ metrics }) => rateText(metrics.idleBytesPerSecond)),
+    row('sent per member, with crashes', ({ metrics }) => rateText(metrics.bytesPerSecond)),
+  ]
+  const names = advised.isDefault ? ['defaults (recommended)'] : ['recommended', 'defaults']
+  const columns = ['', ...names.slice(0, sides.length)]
+  return tableOf('The recommended settings and the defaults', { columns, rows })
+}
+
+function aboutDefaults(
+  advised: TriedSettings,
+  defaults: TriedSettings | undefined,
+  wish: Wish,
+): string | undefined {
+  const confirmed = `Confirmed in ${plural(advised.records.length, 'run')} with fresh seeds`
+  if (advised.isDefault)
+    return `${confirmed}. Nothing needs to change: the lines below restate the defaults`
+  return defaults && faultOf(defaults.records, wish) === undefined
+    ? `${confirmed}. The defaults also passed ${plural(defaults.records.length, 'run')}, but were not confirmed`
+    : confirmed
+}
+
+function triedTable({ tried, advised }: LibraryAdvice, wish: Wish): Table | undefined {
+  const rows = tried.map((one): Cell[] => [
+    one.label,
+    one === advised ? { text: 'recommended', tone: 'good' } : resultCell(one, wish),
+    detectionText(one.metrics.detectionP95S),
+    lateText(one),
+    deathsText(one),
+    rateText(one.metrics.bytesPerSecond),
+  ])
+  const columns = ['settings', 'result', 'p95', 'late', 'false deaths', 'sent']
+  return tableOf('Settings tried', { columns, rows }, { texts: [0, 1], ranks: [0, 0, 0, 3, 1, 2] })
+}
+
+function resultCell({ records, stage }: TriedSettings, wish: Wish): Cell {
+  const fault = faultOf(records, wish)
+  if (fault) return { text: fault === 'slow' ? 'too slow' : 'false deaths', tone: 'bad' }
+  return stage === 'search' ? 'screened only' : { text: 'not confirmed', tone: 'attention' }
+}
+
+function isUndecided({ stage, judged }: TriedSettings, wish: Wish): boolean {
+  return stage === 'confirmation' && isLikely(judged, wish)
+}
+
+function unboundedRate(advised: TriedSettings, wish: Wish, resume: string): Doubt | undefined {
+  if (advised.standing !== 'unseen') return undefined
+  const hoursEach = advised.metrics.simulatedS / 3600 / advised.records.length
+  const runs = runsToTell(wish, hoursEach)
+  return {
+    message: `Showing fewer than ${plural(wish.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation`,
+    advice: `${resume} --runs ${runs}`,
+  }
+}
+
+function shortSuspicion({ suspicionS }: TriedSettings): Doubt | undefined {
+  if (suspicionS === null || suspicionS >= SHORT_SUSPICION_S) return undefined
+  return {
+    message: `A member that stalls for ${formatDurationShort(suspicionS)}, as in a garbage collection, can be declared dead. The simulated members never lack CPU`,
+    advice: 'Try the settings on your own machines, or allow more time.',
+  }
+}
+
+/** Names the nearest miss, so that the user knows which part of the goal to relax. */
+function nextStep(tried: readonly TriedSettings[], wish: Wish, resume: string): Doubt | undefined {
+  const undecided = tried.find((one) => isUndecided(one, wish))
+  if (undecided !== undefined) {
+    return {
+      message: `With ${undecided.label}, the goal was met on average over ${plural(undecided.records.length, 'run')}, but not significantly`,
+      advice: `Add runs: ${resume} --runs ${MORE_RUNS * undecided.records.length}`,
+    }
+  }
+  const [fastest] = tried
+    .filter(({ metrics }) => metrics.falseDeaths === 0 && metrics.detectionP95S !== null)
+    .toSorted((a, b) => Number(a.metrics.detectionP95S) - Number(b.metrics.detectionP95S))
+  return {
+    message: fastest
+      ? `The fastest settings without a false death were ${fastest.label}, with a p95 of ${formatDuration(fastest.metrics.detectionP95S)} in ${plural(fastest.records.length, 'run')}`
+      : 'All settings tried had false deaths or missed crashes',
+    advice: 'Allow more time with --advise, or more false deaths with --false-deaths.',
+  }
+}
+
+function detectionText(seconds: number | null): string {
+  return seconds === null ? 'missed' : formatDuration(seconds)
+}
+
+function lateText({ metrics: { lateCrashes, crashes } }: TriedSettings): string {
+  return `${formatCount(lateCrashes)} of ${formatCount(crashes)}`
+}
+
+function deathsText({ metrics: { falseDeaths, simulatedS } }: TriedSettings): string {
+  return `${formatCount(falseDeaths)} in ${formatDurationShort(simulatedS)}`
+}
+
+function rateText(bytes: number | null): string {
+  return bytes === null ? ABSENT : `${formatBytes(bytes)}/s`
+}
+
+export function rangeText(
+  range: readonly [number, number] | undefined,
+  write: (value: number) => string = formatNumber,
+): string {
+  if (range === undefined) return ABSENT
+  const [low, high] = range
+  return low === 0 ? `at most ${write(high)}` : `${write(low)} … ${write(high)}`
+}

@@ -1,0 +1,206 @@
+/** Performs the search of `simulate SUBJECT --advise` as a sweep that grows, so that it is stored and resumed as one. */
+import { DEFAULTS_LABEL } from '../../../analysis/figures/advising/library-advice.ts'
+import { type Batch, searchSettings } from '../../../analysis/figures/advising/library-search.ts'
+import {
+  type AdvisedLibrary,
+  type Candidate,
+  type ClusterShape,
+  isAdvisable,
+  runDurationMs,
+} from '../../../analysis/figures/advising/library-settings.ts'
+import type { Wish } from '../../../analysis/figures/advising/wish.ts'
+import { plural } from '../../../analysis/figures/format.ts'
+import { shellWord } from '../../../analysis/figures/shell-word.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { SEARCH_METHOD } from '../../../analysis/reports/advice-library.ts'
+import { pinnedSpec } from '../../cluster/implementations/pinned-spec.ts'
+import { simulationExecutor } from '../../experiment/executors.ts'
+import { refuse } from '../../machine/option.ts'
+import {
+  type SurveyPlan,
+  surveyedPoints,
+  writeSurveyPlan,
+} from '../../records/store/survey-store.ts'
+import type { RunOptions } from '../../run/run-options.ts'
+import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
+import { conditionsOf } from './simulate-sweep.ts'
+import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
+
+export type AdviceRequest = {
+  readonly wish: Wish
+  /** The subject, as typed. */
+  readonly spec: string
+  /** With the library's default settings. */
+  readonly options: RunOptions
+  /** Undefined unless the user gave it. */
+  readonly durationMs: number | undefined
+  /** The runs of a confirmation. Default: as before a resume, or as many as needed. */
+  readonly runs: number | undefined
+  /** `options` with settings by the library's own names. */
+  optionsFor(settings: Readonly<Record<string, string>>): Promise<RunOptions>
+}
+
+type Point = SurveyPlan['points'][number]
+type Search = AdviceRequest & { readonly library: AdvisedLibrary; readonly cluster: ClusterShape }
+
+/** The distance between the seeds of the search and of each confirmation. */
+const SEEDS_PER_STAGE = 1_000_000
+/** What one machine can run as processes. */
+const REAL_MEMBERS_MAX = 32
+/** These describe the cluster, and mean the same to `run`. */
+const WORKLOAD_FLAGS = /^--(?:loss|delay)$/
+
+/** Ends the search when its runs are interrupted or fail. */
+class Stopped extends Error {}
+
+export async function adviseSubject(
+  asked: AdviceRequest,
+  request: SweepRequest,
+): Promise<MeasuredSweep> {
+  const search = await searchOf(asked)
+  const { wish, options } = search
+  const pointOf = (batch: Batch): Point => plannedPoint(batch, search, request.args)
+  const first = pointOf({ candidate: undefined, stage: 'search', runs: 1 })
+  const own = {
+    command: 'simulate' as const,
+    wish,
+    points: request.resumed?.plan.points ?? [first],
+  }
+  const state = { isOver: false, runs: asked.runs ?? request.resumed?.plan.search?.runs }
+  const survey = await openSweep({ ...own, search: state }, request, await conditionsOf([options]))
+  request.observer.note(`${SEARCH_METHOD}.`)
+  await using executor = request.executor ?? (await simulationExecutor())
+  const { points } = survey.plan
+  let problems: readonly string[] = []
+
+  const measure = async (batches: readonly Batch[]): Promise<readonly RunRecord[]> => {
+    const indexes = batches.map((batch) => place(pointOf(batch), points))
+    await writeSurveyPlan(survey)
+    const runs: (RunOptions | undefined)[] = points.map(() => undefined)
+    for (const [at, batch] of batches.entries())
+      runs[indexes[at] ?? 0] ??= await runOf(batch, search)
+    const stored = async (): Promise<readonly RunRecord[][]> => {
+      const all = (await surveyedPoints(survey)).points
+      return indexes.map((index) => [...(all[index]?.records ?? [])])
+    }
+    const before = await stored()
+    if (batches.some((batch, at) => (before[at]?.length ?? 0) < batch.runs)) {
+      request.observer.note(progressText(batches, search))
+      problems = await runSweep(survey, runs, { ...request, executor }, ({ isStored }) =>
+        isStored ? undefined : {},
+      )
+    }
+    if (problems.length > 0 || request.signal.aborted) throw new Stopped()
+    return (await stored())[0]?.slice(0, batches[0]?.runs) ?? []
+  }
+
+  try {
+    const advised = await searchSettings({ ...search, runs: state.runs, measure })
+    survey.plan.search = { ...state, isOver: true, advised: advised && labelOf(advised, search) }
+    await writeSurveyPlan(survey)
+  } catch (error) {
+    if (!(error instanceof Stopped)) throw error
+  }
+  return { survey, problems }
+}
+
+async function searchOf(asked: AdviceRequest): Promise<Search> {
+  const { program, nodes, weather = {} } = asked.options
+  const library = program?.name ?? ''
+  if (!isAdvisable(library)) {
+    refuse(`--advise does not know the settings of ${library}`, 'Compare settings with --sweep.')
+  }
+  const { name, crashMs } = await plannedScenario(asked.options)
+  if (crashMs === undefined) {
+    refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')
+  }
+  const { loss = 0, delayMs = 0, jitterMs = 0 } = weather
+  if (loss === 1) refuse('no settings can work at --loss 100%', 'Lower --loss.')
+  return { ...asked, library, cluster: { members: nodes, loss, delayMs: delayMs + jitterMs } }
+}
+
+/** Adds the point to the plan, or gives the one that is there more runs. Returns its index. */
+function place(point: Point, points: Point[]): number {
+  const index = points.findIndex(
+    ({ role }) => role?.label === point.role?.label && role?.stage === point.role?.stage,
+  )
+  const known = points[index]
+  if (known === undefined) {
+    const seedOffset = point.role?.stage === 'confirmation' ? points.length * SEEDS_PER_STAGE : 0
+    return points.push({ ...point, seedOffset }) - 1
+  }
+  if (JSON.stringify(known.settings) !== JSON.stringify(point.settings)) {
+    refuse(
+      'this search was started by another version of swimbench, which tried different settings',
+      'Start again without --resume.',
+    )
+  }
+  known.rounds = Math.max(known.rounds ?? 0, point.rounds ?? 0)
+  return index
+}
+
+function plannedPoint(
+  { candidate, stage, runs }: Batch,
+  search: Search,
+  args: readonly string[],
+): Point {
+  const label = labelOf(candidate, search)
+  const suspicionS = candidate ? candidate.suspicionMs / 1000 : null
+  const settings = label === DEFAULTS_LABEL ? {} : (candidate?.settings ?? {})
+  const point = { side: search.library, settings, rounds: runs, role: { stage, label, suspicionS } }
+  if (candidate === undefined || stage !== 'confirmation') return point
+  const swimbench = [realCommand(settings, search, args)]
+  const lines = Object.entries({ ...candidate.configurations, swimbench })
+  return { ...point, inOtherWords: Object.fromEntries(lines.map(([key, own]) => [key, [...own]])) }
+}
+
+/** A checkout may have other defaults than the releases. */
+function labelOf(candidate: Candidate | undefined, { options }: Search): string {
+  const isRelease = options.program?.checkout === undefined
+  return candidate === undefined || (candidate.isDefault && isRelease)
+    ? DEFAULTS_LABEL
+    : candidate.label
+}
+
+async function runOf({ candidate, stage }: Batch, search: Search): Promise<RunOptions> {
+  const isDefault = labelOf(candidate, search) === DEFAULTS_LABEL
+  const options = isDefault ? search.options : await search.optionsFor(candidate?.settings ?? {})
+  return {
+    ...options,
+    durationMs: search.durationMs ?? runDurationMs(search.library, search.cluster, candidate),
+    ...(stage === 'idle' && { scenario: 'steady', scenarioOptions: {} }),
+  }
+}
+
+function realCommand(
+  settings: Point['settings'],
+  { spec, cluster, options }: Search,
+  args: readonly string[],
+): string {
+  const words = [
+    ...[
+      'swimbench',
+      'run',
+      pinnedSpec(spec, options.program),
+      '--scenario',
+      'crash',
+      '--crashes',
+      '10',
+    ],
+    ...['--nodes', String(Math.min(cluster.members, REAL_MEMBERS_MAX))],
+    ...args.filter(
+      (word, at) => WORKLOAD_FLAGS.test(word) || WORKLOAD_FLAGS.test(args[at - 1] ?? ''),
+    ),
+    ...Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]),
+  ]
+  return words.map(shellWord).join(' ')
+}
+
+function progressText(batches: readonly Batch[], search: Search): string {
+  const labels = [...new Set(batches.map(({ candidate }) => labelOf(candidate, search)))].join('; ')
+  const { stage, runs = 0 } = batches[0] ?? {}
+  if (stage === 'idle') return 'Measuring traffic without crashes'
+  return stage === 'search'
+    ? `Screening: ${labels}`
+    : `Confirming in ${plural(runs, 'run')} with fresh seeds: ${labels}`
+}
