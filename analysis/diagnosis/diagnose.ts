@@ -18,7 +18,7 @@ const SYNCS_MIN = 3
 
 /** A reason why the absence of findings does not prove health. */
 export type Gap =
-  | { readonly kind: 'no-gossip' | 'no-contact' | 'blind-spot' | 'unrecognized' }
+  | { readonly kind: 'no-gossip' | 'no-contact' | 'own-seed' | 'blind-spot' | 'unrecognized' }
   | { readonly kind: 'dropped'; readonly count: number }
   | { readonly kind: 'unexplained' | 'unclear-departures'; readonly events: readonly Event[] }
 
@@ -51,7 +51,10 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const incidents = incidentsOf(unordered, history)
   const findings = incidents.flatMap((incident) => incident.findings)
   const { allEpisodes: episodes, lifecycle } = investigation
-  const isSingle = findings.length === 0 && isQuietSingle(history)
+  const isQuiet = findings.length === 0 && isQuietSingle(history)
+  // A member with seeds was meant to have peers, unless it is the only replica of its chart.
+  const hasSeeds = [...history.members].some((one) => history.configuration.seedsOf(one).length > 0)
+  const isSingle = isQuiet && !(hasSeeds && history.products.has('alloy'))
   const candidates: readonly (Gap | false)[] = [
     coverage.some(({ warnings }) => warnings.some((one) => one.isBlindSpot)) && {
       kind: 'blind-spot',
@@ -60,8 +63,9 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     snapshot.dropped > 0 && { kind: 'dropped', count: snapshot.dropped },
     unexplained.length > 0 && { kind: 'unexplained', events: unexplained },
     lifecycle.unclear.length > 0 && { kind: 'unclear-departures', events: lifecycle.unclear },
+    isQuiet && !isSingle && { kind: 'own-seed' },
     findings.length === 0 &&
-      !isSingle &&
+      !isQuiet &&
       (history.isAlone || !(hasContact(history) || keepsSyncing(history))) && {
         kind: history.events.length === 0 ? 'no-gossip' : 'no-contact',
       },

@@ -72,7 +72,9 @@ export class History {
     this.original = original
     this.successWeight = successWeight
     this.products = new Set(sources.flatMap(({ products }) => products))
-    this.profile = profileOf(this.products, ownNames(events))
+    const profile = profileOf(this.products, ownNames(events))
+    const isTcpOnly = events.some(({ traits }) => traits.kind === 'self' && traits.isTcpOnly)
+    this.profile = isTcpOnly ? { ...profile, transport: 'tcp' } : profile
     const inferred = this.profile.transport === 'tcp' ? probedAddresses(events) : []
     const labelled = inferred.length === 0 ? events : [...events, ...inferred]
     this.identities = new Identities(labelled, this.profile.hasRandomSuffix)

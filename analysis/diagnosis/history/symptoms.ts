@@ -16,6 +16,7 @@ const NEUTRAL_KINDS = new Set([
   'advertises',
   'listed',
   'terminated',
+  'raft-peer',
 ])
 const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:alive']
 /** After a start, peers may still hold the previous process's state for this long. */
@@ -72,7 +73,7 @@ export function symptomsOf(
       const isMeantToJoin = traits.kind === 'bad-seed' || traits.isUnintended === true
       return isMeantToJoin && !contacts.isInClusterAfter(observer, atS + 1)
     }
-    if (traits.kind === 'ring' || signal === 'foreign-state:key') return !brief.has(event)
+    if (mayLagBehind(event)) return !brief.has(event)
     if (traits.kind === 'bind-failure') return true
     if (signal === 'name-conflict' || traits.kind === 'rejection') return true
     if (signal === 'suspicion' && !traits.isLogged) return false
@@ -102,18 +103,37 @@ function lastingPingsForOldName(history: History): Set<Event> {
 }
 
 /** The ring and the application's state lag behind during a start or a rollout, and then catch up. */
+function mayLagBehind({ signal, traits }: Event): boolean {
+  return traits.kind === 'ring' || ['foreign-state:key', 'foreign-state:format'].includes(signal)
+}
+
 function briefErrors({ events, span }: History): Set<Event> {
-  const errors = events.filter(
-    ({ signal, traits }) => traits.kind === 'ring' || signal === 'foreign-state:key',
-  )
+  const graceOf = ({ traits }: Event): number => (traits.kind === 'ring' && traits.graceS) || 0
+  const errors = events.filter(mayLagBehind)
   if (errors.length === 0) return new Set()
-  const changes = only(events, 'started', 'stopping')
-  const bursts = burstsOf(errors, 2 * CATCH_UP_S)
+  const changes = events.filter(
+    ({ traits }) =>
+      ['started', 'stopping'].includes(traits.kind) || (traits.kind === 'self' && traits.isReady),
+  )
+  const joins = events.filter((event) => event.signal === 'stream:ok' && hasPurpose(event, 'join'))
   const isBrief = (burst: readonly Event[]): boolean => {
     const { fromS, toS } = spanOf(burst)
+    const graceS = graceOf(burst[0] as Event)
+    if (graceS > 0) return toS - fromS < graceS
     const isDuringChange = during(changes, widened({ fromS, toS: fromS }, CATCH_UP_S)).length > 0
-    return isDuringChange && toS - fromS <= CATCH_UP_S && span.toS - toS >= 2 * CATCH_UP_S
+    if (!isDuringChange || toS - fromS > CATCH_UP_S) return false
+    if (span.toS - toS >= 2 * CATCH_UP_S) return true
+    // Every ring is empty until the join, and components that wait for it say so every few seconds.
+    return (
+      burst.every(({ signal }) => signal === 'ring:empty') &&
+      (span.toS - toS >= Math.max(STARTUP_S, 2 * (toS - fromS)) ||
+        during(joins, { fromS: toS, toS: span.toS }).length > 0)
+    )
   }
+  const groups = Map.groupBy(errors, (one) =>
+    graceOf(one) > 0 ? `${one.signal} ${one.subject}` : '',
+  )
+  const bursts = [...groups.values()].flatMap((own) => burstsOf(own, 2 * CATCH_UP_S))
   return new Set(bursts.filter(isBrief).flat())
 }
 

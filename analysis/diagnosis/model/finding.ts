@@ -69,6 +69,13 @@ export type Variant =
   | 'exited'
   /** `key-mismatch`. */
   | 'tls'
+  | 'invalid-key'
+  /** `name-conflict`: Consul's catalog holds the name for another node ID. */
+  | 'reserved'
+  /** `unreachable`: it is in the ring, and does not answer at the address that it has there. */
+  | 'ring-address'
+  /** `stale-member`: Raft still counts a server that gossip has lost. */
+  | 'raft'
   /** `unknown`: traffic on the gossip port is not gossip. */
   | 'garbage'
   /** `wrong-address`: members advertise addresses that exist only within each host. */
@@ -77,6 +84,8 @@ export type Variant =
   | 'no-advertise'
   /** `foreign-cluster`: members accept each other, and discard each other's state. */
   | 'state'
+  /** `foreign-cluster`: members accept each other, and cannot decode each other's state. */
+  | 'format'
   /** `bad-seed`, which is otherwise malformed. */
   | 'dns'
   | 'no-port'
@@ -94,6 +103,7 @@ export type Variant =
   /** `alone`, as the hash ring reports it. */
   | 'empty-ring'
   | 'few-replicas'
+  | 'ring-store'
 
 /** What a rule concludes. */
 export type Conclusion = {

@@ -15,6 +15,10 @@ export type LogObservation = ObservationBase &
         readonly wanPort?: string | undefined
         /** What it joins through: addresses or names, as configured. */
         readonly seeds?: readonly string[] | undefined
+        /** All its components have just started. */
+        readonly isReady?: boolean | undefined
+        /** It sends its probes over TLS connections instead of UDP. */
+        readonly isTcpOnly?: boolean | undefined
       }
     /** The observer's process started, or began to shut down. `mayContinue`: only a part of it is known to stop. */
     | { readonly kind: 'started' | 'stopping'; readonly mayContinue?: boolean }
@@ -43,10 +47,21 @@ export type LogObservation = ObservationBase &
       }
     /** Traffic to `subject` failed in Consul's mesh gateway, or in a sidecar or load balancer. */
     | { readonly kind: 'proxy'; readonly reason: 'gateway' | 'sidecar' }
-    /** A request failed in the hash ring. With `unhealthy`, `subject` is the instance's host, if the line has it. */
-    | { readonly kind: 'ring'; readonly reason: 'unhealthy' | 'empty' | 'few-replicas' }
-    /** Gossip worked, and carried what only another product or installation knows. */
-    | { readonly kind: 'foreign-state'; readonly reason: 'codec' | 'service' | 'instance' | 'key' }
+    /** A request failed in the hash ring. `subject` is the instance's host, if the line has it. */
+    | {
+        readonly kind: 'ring'
+        /** `unanswered`: the instance's gRPC port. `store`: the ring is kept in a Consul that does not answer. */
+        readonly reason: 'unhealthy' | 'empty' | 'few-replicas' | 'unanswered' | 'store'
+        /** Set if a start or rollout causes this too: for how long it is normal. */
+        readonly graceS?: number
+      }
+    /** Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server. */
+    | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean }
+    /** Gossip worked, and carried what only another product, installation or version (`format`) knows. */
+    | {
+        readonly kind: 'foreign-state'
+        readonly reason: 'codec' | 'service' | 'instance' | 'key' | 'format'
+      }
     /** How many members the observer lists, itself included. `isUnintended`: it was meant to join others. */
     | { readonly kind: 'cluster-size'; readonly size: number; readonly isUnintended?: boolean }
   )

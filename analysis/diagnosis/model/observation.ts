@@ -88,6 +88,8 @@ type Rejection = {
   readonly isOutbound?: boolean | undefined
   /** The observer requires encryption, and the sender used none. */
   readonly isPlaintext?: boolean | undefined
+  /** The observer cannot load its own key. */
+  readonly isInvalid?: boolean | undefined
   /** The observer was inferred: its peers counted this many rejections in all, without sender or time. */
   readonly total?: number | undefined
 }
@@ -98,10 +100,12 @@ type NameConflict = {
   readonly addresses: readonly string[]
   /** The observer suspects the established address, or holds it dead. */
   readonly isOldSilent?: boolean | undefined
+  /** Consul's catalog holds the name for another node ID. */
+  readonly isReserved?: boolean | undefined
 }
 
 /** The observer received a ping meant for the name `subject`. */
-type Misdirected = { readonly kind: 'misdirected' }
+type Misdirected = { readonly kind: 'misdirected'; readonly sender?: string | undefined }
 
 /** The observer has no address to advertise that its peers can use. */
 type Unroutable = {

@@ -9,6 +9,11 @@ export const alertmanager: Profile = profileLike(GENERIC, {
   port: '9094',
   otherPorts: ['9093'],
   hidesSuspicions: { name: 'Alertmanager', debugLevel: '--log.level=debug' },
+  joinRetriesS: [10, 15],
+  pitfalls: {
+    alone: 'Name each instance or a headless service there, not a load balancer',
+    'udp-blocked': 'A Kubernetes service or container must declare the port for both protocols',
+  },
   settings: {
     advertise: '--cluster.advertise-address',
     bind: '--cluster.listen-address',

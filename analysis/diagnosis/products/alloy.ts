@@ -9,6 +9,17 @@ export const alloy: Profile = profileLike(GENERIC, {
   traces: /\/api\/v1\/ckit\/|:12345\b/,
   transport: 'http2',
   port: '12345',
+  joinRetriesS: [60],
+  pitfalls: {
+    alone:
+      'If its joins end in EOF, its --cluster.name or --cluster.enable-tls differs from that of its peers',
+    'wrong-port': 'A seed that runs without --cluster.enabled answers 404',
+    resets: 'A peer with another --cluster.name or --cluster.enable-tls closes connections too',
+    unreachable:
+      'Its --server.http.listen-addr must accept peers; the default is a loopback address',
+    outbound:
+      'The --server.http.listen-addr of its peers must accept it; the default is a loopback address',
+  },
   settings: {
     advertise: '--cluster.advertise-address',
     bind: '--server.http.listen-addr',

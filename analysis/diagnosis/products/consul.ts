@@ -7,8 +7,14 @@ export const consul: Profile = profileLike(GENERIC, {
   product: 'consul',
   embeds: 'serf',
   traces: /:830[12]\b|conflicting node ID/,
+  hasTls: false,
   port: '8301',
   otherPorts: ['8300', '8400', '8500', '8501', '8502', '8600'],
+  pitfalls: {
+    alone: 'With cloud auto-join, check the tag and the right to list instances',
+    'udp-blocked':
+      'If it began when its container restarted, delete the stale UDP entries on the host (conntrack -D -p udp)',
+  },
   settings: {
     advertise: 'advertise_addr',
     bind: 'bind_addr and ports.serf_lan',
@@ -24,6 +30,7 @@ export const consul: Profile = profileLike(GENERIC, {
     separate: `correct retry_join, give each cluster its own gossip key (consul keyring -install, -use, -remove), then run consul force-leave -prune for the foreign agents. Check consul operator raft list-peers first: foreign servers may be voters, and removing them can lose the quorum`,
     forget:
       'run consul force-leave NODE. For a server, first check with consul operator raft list-peers that the others keep a quorum',
+    forgetPeer: 'run consul operator raft remove-peer -address=ADDRESS',
     move: 'run consul leave before its address changes, or set leave_on_terminate on clients',
   },
   wan: {

@@ -1,6 +1,11 @@
 /** Any product on Grafana's dskit. All have the same `memberlist:` block in YAML; only some have flags for it. */
 import { GENERIC, type Profile, profileLike } from './profile.ts'
 
+const SERVICE =
+  'In Kubernetes, the headless service of the seeds must select every component and have publishNotReadyAddresses: true, and with Istio appProtocol: tcp'
+const SIDECAR =
+  'With a service mesh, exclude the gossip port from the sidecar. On a slow network, raise memberlist.packet_dial_timeout'
+
 export const dskit: Profile = profileLike(GENERIC, {
   product: 'dskit',
   transport: 'tcp',
@@ -11,7 +16,22 @@ export const dskit: Profile = profileLike(GENERIC, {
   port: '7946',
   otherPorts: ['80', '3100', '3200', '8080', '9009', '9095'],
   probeIntervalS: 5,
+  // Its retries back off, and are not periodic.
+  joinRetriesS: [],
   hasRandomSuffix: true,
+  pitfalls: {
+    'empty-ring': SERVICE,
+    'few-replicas': SERVICE,
+    unreachable: SIDECAR,
+    outbound: SIDECAR,
+    dns: 'With memberlist.rejoin_interval, a member joins even if its seeds resolve only later',
+    'stale-member':
+      'To prevent it, give ingesters a termination grace period that lets them leave the ring',
+    reused:
+      'If the name belongs to another installation, the two can merge: give each its own memberlist.cluster_label, first with cluster_label_verification_disabled on all members, or the cluster splits',
+    running:
+      "If its ring address is a loopback address, set the ring's instance_addr to one that peers reach. Clocks that differ by over a minute look the same",
+  },
   settings: {
     advertise: 'memberlist.advertise_addr',
     bind: 'memberlist.bind_addr and memberlist.bind_port',
@@ -24,7 +44,7 @@ export const dskit: Profile = profileLike(GENERIC, {
     queue:
       'raise the limit that the message is about: memberlist.max_concurrent_writes (writer), received_messages_queue_size (handler queue) or processed_messages_queue_size (notify queue). Older versions lack these',
     chooseAddress:
-      "set memberlist.bind_addr, or else memberlist.advertise_addr, and each ring's instance_addr (address under ingester.lifecycler) to its IP address. In Kubernetes, take it from status.podIP through an environment variable, with -config.expand-env=true. For IPv6, also set instance_enable_ipv6: true (enable_inet6 under ingester.lifecycler)",
+      "set memberlist.bind_addr, or else memberlist.advertise_addr, and each ring's instance_addr (address under ingester.lifecycler) to its IP address, or name its interface in instance_interface_names. In Kubernetes, take it from status.podIP through an environment variable, with -config.expand-env=true. For IPv6, also set instance_enable_ipv6: true (enable_inet6 under ingester.lifecycler)",
     runAlone: 'set the ring store to inmemory',
     tolerance: undefined,
     separate:
@@ -34,6 +54,10 @@ export const dskit: Profile = profileLike(GENERIC, {
     replicas: "the ring's replication_factor",
   },
 })
+
+/** For the products that have this setting. */
+export const RING_READINESS =
+  'To prevent it, give ingesters a termination grace period that lets them leave the ring. With ingester.lifecycler.readiness_check_ring_health off, the others become ready regardless'
 
 /** `automatic`: how the product can do this by itself. */
 export function forgetOn(page: string, automatic?: string): string {

@@ -1,5 +1,5 @@
 /** Grafana Loki. */
-import { dskit, forgetOn } from './dskit.ts'
+import { dskit, forgetOn, RING_READINESS } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const loki: Profile = profileLike(dskit, {
@@ -7,6 +7,7 @@ export const loki: Profile = profileLike(dskit, {
   embeds: 'dskit',
   marks: /Starting Loki|Loki started|error running loki|\bloki\.go|\/loki\/api\//,
   names: /(?:^|[-_./])loki(?:$|[-_./\d])/,
+  pitfalls: { 'stale-member': RING_READINESS },
   settings: {
     seedExample: 'loki-memberlist:PORT',
     forget: forgetOn(

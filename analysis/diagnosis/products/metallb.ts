@@ -3,7 +3,14 @@ import { GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const metallb: Profile = profileLike(GENERIC, {
   product: 'metallb',
+  hasTls: false,
   port: '7946',
+  joinRetriesS: [],
+  pitfalls: {
+    alone: 'The speaker also needs the right to list pods',
+    'bind-failure':
+      'Speakers use the host network, where Docker Swarm or a second MetalLB takes the same default port',
+  },
   settings: {
     advertise: 'METALLB_ML_BIND_ADDR',
     bind: 'METALLB_ML_BIND_PORT (Helm: speaker.memberlist.mlBindPort)',

@@ -5,6 +5,7 @@ export const nomad: Profile = profileLike(GENERIC, {
   product: 'nomad',
   embeds: 'serf',
   traces: /:4648\b|\w\.global\b(?!\.)/,
+  hasTls: false,
   port: '4648',
   otherPorts: ['4646', '4647'],
   probeIntervalS: 5,
@@ -24,6 +25,7 @@ export const nomad: Profile = profileLike(GENERIC, {
     rotateKey: 'run nomad operator gossip keyring install, then use, then remove',
     separate:
       'correct server.server_join.retry_join, give each cluster its own gossip key, then run nomad server force-leave for the foreign servers. Check nomad operator raft list-peers first: removing voters can lose the quorum',
+    forgetPeer: 'run nomad operator raft remove-peer -peer-id=ID',
     forget:
       'run nomad server force-leave NAME.REGION. First check with nomad operator raft list-peers that the other servers keep a quorum',
   },

@@ -1,5 +1,6 @@
 /** What the rules and the advice need to know about a product. Each product states how it differs from `GENERIC`. */
 import type { Product } from '../model/coverage.ts'
+import type { Cause, Variant } from '../model/finding.ts'
 
 export type Profile = {
   readonly product: Product
@@ -13,16 +14,22 @@ export type Profile = {
   readonly traces?: RegExp | undefined
   /** `udp`: probes over UDP and state syncs over TCP. `udp-only`: no streams. Otherwise both share that protocol. */
   readonly transport: 'udp' | 'udp-only' | 'tcp' | 'http2'
+  /** Whether its gossip can use TLS. */
+  readonly hasTls: boolean
   /** The default gossip port. */
   readonly port: string | undefined
   /** Its other default ports, which get mistaken for the gossip port. */
   readonly otherPorts: readonly string[]
   readonly probeIntervalS: number
+  /** The default intervals at which a member without encryption retries its join. */
+  readonly joinRetriesS: readonly number[]
   /** Whether a member's name gets a new random suffix at each start. */
   readonly hasRandomSuffix: boolean
   /** Set if the default log level omits suspicions, so that a quiet log proves nothing. */
   readonly hidesSuspicions?: { readonly name: string; readonly debugLevel: string }
   readonly settings: Settings
+  /** A sentence that ends the fix: what often lies behind this variant, or else this cause, in this product. */
+  readonly pitfalls: Readonly<Partial<Record<Cause | Variant, string>>>
   /** What differs in a second gossip pool between datacenters. */
   readonly wan?: { readonly port: string; readonly settings: Partial<Settings> }
 }
@@ -59,6 +66,8 @@ export type Settings = {
   readonly separate: string
   /** How to remove a member that is gone for good. */
   readonly forget: string
+  /** How to remove a server from Raft's peers. */
+  readonly forgetPeer?: string
   /** How to let a member return at another address. */
   readonly move: string
   /** The number of copies that a hash ring keeps. */
@@ -68,10 +77,13 @@ export type Settings = {
 export const GENERIC: Profile = {
   product: 'memberlist',
   transport: 'udp',
+  hasTls: true,
   port: undefined,
   otherPorts: [],
   probeIntervalS: 1,
+  joinRetriesS: [30],
   hasRandomSuffix: false,
+  pitfalls: {},
   settings: {
     advertise: 'the advertise address',
     bind: 'the bind address and port',
@@ -108,7 +120,8 @@ export function profileLike(
     readonly settings?: Partial<Settings>
   },
 ): Profile {
-  return { ...base, ...fields, settings: { ...base.settings, ...settings } }
+  const pitfalls = { ...base.pitfalls, ...fields.pitfalls }
+  return { ...base, ...fields, pitfalls, settings: { ...base.settings, ...settings } }
 }
 
 export function usesUdp({ transport }: Profile): boolean {

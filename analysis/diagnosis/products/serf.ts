@@ -3,6 +3,7 @@ import { GENERIC, type Profile, profileLike } from './profile.ts'
 
 export const serf: Profile = profileLike(GENERIC, {
   product: 'serf',
+  hasTls: false,
   port: '7946',
   otherPorts: ['7373'],
   settings: {

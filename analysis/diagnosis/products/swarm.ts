@@ -6,7 +6,9 @@ const REJOIN =
 
 export const swarm: Profile = profileLike(GENERIC, {
   product: 'docker',
+  hasTls: false,
   port: '7946',
+  joinRetriesS: [],
   settings: {
     advertise: `--advertise-addr (${REJOIN})`,
     bind: '--listen-addr (the port is always 7946)',

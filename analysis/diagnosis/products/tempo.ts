@@ -1,5 +1,5 @@
 /** Grafana Tempo. */
-import { dskit, forgetOn } from './dskit.ts'
+import { dskit, forgetOn, RING_READINESS } from './dskit.ts'
 import { type Profile, profileLike } from './profile.ts'
 
 export const tempo: Profile = profileLike(dskit, {
@@ -7,6 +7,7 @@ export const tempo: Profile = profileLike(dskit, {
   embeds: 'dskit',
   marks: /Starting Tempo|Tempo started|error running Tempo/,
   names: /(?:^|[-_./])tempo(?:$|[-_./\d])/,
+  pitfalls: { 'stale-member': RING_READINESS },
   settings: {
     seedExample: 'dns+tempo-gossip-ring:PORT',
     forget: forgetOn("the ring's page, such as the distributor's /ingester/ring"),

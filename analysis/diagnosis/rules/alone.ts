@@ -1,6 +1,7 @@
 /** Clustering is on and a member has no peers, or too few for its ring. */
 import { byTime, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
+import { hostOf, parseAddress } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import type { Detection, Rule } from './rule.ts'
 
@@ -13,7 +14,7 @@ export const alone: Rule = {
   detect(investigation) {
     const { history } = investigation
     const byMember = Map.groupBy(investigation.open('overload'), ({ observer }) => observer)
-    return [...byMember].flatMap(([member, warnings]): Detection[] => {
+    const idle = [...byMember].flatMap(([member, warnings]): Detection[] => {
       const size = lastSize(member, history)
       if (hasPeers(member, history)) return []
       if (size !== undefined)
@@ -26,6 +27,15 @@ export const alone: Rule = {
       )
       return isIdle ? [{ member, evidence: warnings, isCertain: false }] : []
     })
+    const withoutStore = Map.groupBy(investigation.open('ring:store'), ({ observer }) => observer)
+    return idle.concat(
+      [...withoutStore].map(([member, evidence]) => ({
+        member,
+        evidence,
+        variant: 'ring-store',
+        isCertain: true,
+      })),
+    )
   },
   detectLast(investigation, drafts) {
     const { history } = investigation
@@ -33,7 +43,10 @@ export const alone: Rule = {
     investigation.explain(open)
     // A failed join, or a lost member, says why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
-    const byMember = Map.groupBy(open.concat(islands(history)), ({ observer }) => observer)
+    const byMember = Map.groupBy(
+      [...new Set(open.concat(islands(history), outsiders(history)))].sort(byTime),
+      ({ observer }) => observer,
+    )
     const lonely = [...byMember].flatMap(([member, evidence]): Detection[] => {
       const variant =
         only(evidence, 'ring:few-replicas').length > 0
@@ -83,6 +96,19 @@ function islands(history: History): Event[] {
   if ([...writers].some((member) => hasPeers(member, history))) return []
   const sizes = [...writers].flatMap((member) => lastSize(member, history) ?? [])
   return sizes.length === writers.size ? sizes : []
+}
+
+/** A member whose seeds name others still lists only itself, long after its start. */
+function outsiders(history: History): Event[] {
+  return [...history.writers].flatMap((member) => {
+    const last = lastSize(member, history)
+    if (last === undefined || !(history.span.toS - last.atS > JOINING_S)) return []
+    const own = [member, ...history.identities.aliasesOf(member)].filter(parseAddress)
+    const hasOtherSeeds = history.configuration
+      .seedsOf(member)
+      .some((seed) => parseAddress(seed) && !own.includes(seed) && !own.includes(hostOf(seed)))
+    return own.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
+  })
 }
 
 function hasPeers(member: string, history: History): boolean {

@@ -5,6 +5,7 @@ import { isLoopback, parseAddress } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import type { Variant } from '../model/finding.ts'
 import { isOtherDefaultPort } from '../products/registry.ts'
+import { isAnsweredByProxy } from './proxy.ts'
 import type { Detection, Rule } from './rule.ts'
 
 /** Alertmanager looks its seeds up every 15 s, and warns each time that it fails. */
@@ -17,7 +18,9 @@ export const badSeed: Rule = {
     const joins = investigation.open().filter((event) => hasPurpose(event, 'join'))
     investigation.explain(lookupsThatCeased(joins, history))
     const evidence = [
-      ...investigation.open('bad-seed:no-port', 'bad-seed:malformed', 'bad-seed:not-gossip'),
+      ...investigation
+        .open('bad-seed:no-port', 'bad-seed:malformed', 'bad-seed:not-gossip')
+        .filter((event) => !isAnsweredByProxy(event, history)),
       ...joins.filter(
         (event) =>
           investigation.isOpen(event) &&

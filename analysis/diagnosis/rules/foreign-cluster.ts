@@ -11,12 +11,12 @@ export const foreignCluster: Rule = {
       'rejection:version',
       'rejection:cidr',
     )
-    const evidence = investigation.open('foreign-state:key')
+    const evidence = investigation.open('foreign-state:key', 'foreign-state:format')
     const discarded = {
       member: undefined,
       evidence,
       symptoms: [],
-      variant: 'state',
+      variant: evidence.some(({ signal }) => signal === 'foreign-state:key') ? 'state' : 'format',
       isCertain: false,
     } as const
     return [

@@ -7,6 +7,8 @@ export const keyMismatch: Rule = {
   detect(investigation) {
     const rejections = investigation.open('rejection:key', 'rejection:tls')
     return rejectedMembers(rejections, investigation).map((rejected) => {
+      if (rejected.evidence.some(({ traits }) => traits.kind === 'rejection' && traits.isInvalid))
+        return { ...rejected, variant: 'invalid-key', isCertain: true }
       const isTls = rejected.evidence.every(({ signal }) => signal === 'rejection:tls')
       return { ...rejected, variant: isTls ? 'tls' : undefined }
     })

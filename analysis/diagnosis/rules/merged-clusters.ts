@@ -1,15 +1,19 @@
 /** Two clusters that should be separate gossip with each other. */
 import { byTime, during, hasPurpose, only, spanOf, widened } from '../history/events.ts'
 import { type History, PROBE_S_MAX } from '../history/history.ts'
-import { parseAddress } from '../history/labels.ts'
+import { hostOf, parseAddress } from '../history/labels.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import { AFTERMATH_S } from '../locate/locate.ts'
 import type { Product } from '../model/coverage.ts'
 import type { Event } from '../model/event.ts'
+import { areSeparateInstallations } from '../products/installations.ts'
 import { productNamedIn } from '../products/registry.ts'
 import type { Rule } from './rule.ts'
 
 const ON_DSKIT: readonly Product[] = ['loki', 'mimir', 'tempo', 'cortex']
+
+/** One state sync brings in all members of the other cluster, and each member starts one at least this often. */
+const [TOGETHER_S, SYNC_S] = [2, 90]
 
 export const mergedClusters: Rule = {
   cause: 'merged-clusters',
@@ -21,7 +25,11 @@ export const mergedClusters: Rule = {
       'foreign-state:instance',
     )
     const misdirected = investigation.open('misdirected')
-    const contacts = contactsBetweenClusters(history, misdirected.length > 0)
+    const contacts = [
+      ...contactsBetweenClusters(history, misdirected.length > 0),
+      ...mixedList(history),
+      ...joinsAfterStrangersPing(history, misdirected),
+    ]
     if (state.length === 0 && contacts.length === 0) return []
     // An unknown codec alone can also come from another version, or from a feature that is off in one component.
     const isCertain =
@@ -38,6 +46,44 @@ export const mergedClusters: Rule = {
   },
 }
 
+/** A pasted ring or member list of dskit has the pods of two installations. */
+function mixedList({ events, profile }: History): Event[] {
+  const rows = profile.transport === 'tcp' ? only(events, 'listed:alive', 'listed:suspect') : []
+  return areSeparateInstallations(rows.map(({ subject }) => subject)) ? rows : []
+}
+
+/**
+ * A member that has its peers already is pinged under an unknown name by an unknown member, which then joins together
+ * with others. In its own cluster, it would have listed the sender since its start.
+ */
+function joinsAfterStrangersPing(history: History, misdirected: readonly Event[]): Event[] {
+  return [...Map.groupBy(misdirected, ({ observer }) => observer)].flatMap(([member, pings]) => {
+    const changes = history
+      .of(member)
+      .filter(({ traits, subject }) => traits.kind === 'membership' && subject !== member)
+    const firstHeard = new Map(changes.toReversed().map((change) => [change.subject, change]))
+    const isNew = (change: Event): boolean =>
+      change.signal === 'membership:alive' && firstHeard.get(change.subject) === change
+    const byHost = new Map(
+      [...firstHeard.values()].map((one) => [
+        hostOf(('address' in one.traits && one.traits.address) || ''),
+        one,
+      ]),
+    )
+    for (const { traits, subject, atS } of pings) {
+      if (traits.kind !== 'misdirected' || traits.sender === undefined) continue
+      const join = byHost.get(traits.sender)
+      if (!join || !isNew(join) || join.atS < atS - TOGETHER_S || join.atS > atS + SYNC_S) continue
+      const wasKnown = (change: Event | undefined): boolean =>
+        change !== undefined && change.atS < join.atS - 2 * TOGETHER_S
+      if (!wasKnown(changes[0]) || wasKnown(firstHeard.get(subject))) continue
+      const newcomers = during(changes, widened(spanOf([join]), TOGETHER_S)).filter(isNew)
+      if (newcomers.length > 1) return [...pings, ...newcomers]
+    }
+    return []
+  })
+}
+
 /** Packets that failed before the address had its new owner. Logs do not say whose address it was. */
 function sentWhileVacant(investigation: Investigation, reusedAtS: number): Event[] {
   const span = { fromS: reusedAtS - AFTERMATH_S, toS: reusedAtS + PROBE_S_MAX }
@@ -47,7 +93,7 @@ function sentWhileVacant(investigation: Investigation, reusedAtS: number): Event
 }
 
 /**
- * A member lists, probes or syncs with one that is named after another product, or that has only other seeds. A ping
+ * A member lists, probes or syncs with one that is named after another product or installation, or that has only other seeds. A ping
  * for such a member counts too: it passed the label check, so the gossip that comes with it is accepted.
  */
 function contactsBetweenClusters(history: History, wasAddressReused: boolean): Event[] {
@@ -64,6 +110,8 @@ function contactsBetweenClusters(history: History, wasAddressReused: boolean): E
     const isForeign =
       verdicts.get(pair) ??
       (areOfDifferentProducts(observer, subject, history) ||
+        (history.namesakeFile(observer) === undefined &&
+          areSeparateInstallations([observer, subject])) ||
         (wasAddressReused && areDisjoint(seedsOf.get(observer), seedsOf.get(subject))))
     verdicts.set(pair, isForeign)
     return isForeign

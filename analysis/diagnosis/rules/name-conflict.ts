@@ -1,5 +1,5 @@
 /** One name at two addresses. */
-import type { Rule } from './rule.ts'
+import type { Detection, Rule } from './rule.ts'
 
 /** A restarted member refutes its previous life once in each of two pools. */
 const REFUTATIONS_MIN = 3
@@ -11,11 +11,10 @@ export const nameConflict: Rule = {
       investigation.open('name-conflict'),
       ({ observer, subject }) => subject || observer,
     )
-    const reported = [...byName].map(([member, evidence]) => ({
-      member,
-      evidence,
-      isCertain: true,
-    }))
+    const reported = [...byName].map(([member, evidence]): Detection => {
+      const isReserved = evidence.every(({ traits }) => 'isReserved' in traits && traits.isReserved)
+      return { member, evidence, variant: isReserved ? 'reserved' : undefined, isCertain: true }
+    })
     // A member that keeps refuting "alive" messages about itself is competing with a twin.
     const twins = [...Map.groupBy(investigation.open('refutation'), ({ observer }) => observer)]
       .filter(([, evidence]) => evidence.length >= REFUTATIONS_MIN)

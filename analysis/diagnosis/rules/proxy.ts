@@ -1,5 +1,6 @@
 /** A sidecar, mesh gateway or load balancer breaks gossip connections. */
 import { during, hasPurpose, only, spanOf, widened } from '../history/events.ts'
+import type { History } from '../history/history.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import { AFTERMATH_S } from '../locate/locate.ts'
 import type { Event } from '../model/event.ts'
@@ -13,7 +14,9 @@ const CLOSINGS_MIN = 3
 export const proxy: Rule = {
   cause: 'proxy',
   detect(investigation) {
-    const errors = investigation.open('proxy:gateway', 'proxy:sidecar')
+    const errors = investigation
+      .open('proxy:gateway', 'proxy:sidecar', 'bad-seed:not-gossip')
+      .filter((one) => one.traits.kind === 'proxy' || isAnsweredByProxy(one, investigation.history))
     if (errors.length === 0) return resets(investigation)
     const inWan = Map.groupBy(
       investigation.open().filter(({ traits }) => traits.isWan),
@@ -33,6 +36,14 @@ export const proxy: Rule = {
       }
     })
   },
+}
+
+/** The seed has the gossip port, and the answer was HTTP. Alloy's gossip port is an HTTP port. */
+export function isAnsweredByProxy({ signal, traits }: Event, history: History): boolean {
+  if (signal !== 'bad-seed:not-gossip' || traits.kind !== 'bad-seed') return false
+  const { profile, configuration } = history
+  const port = configuration.gossipPort(traits.isWan === true)
+  return profile.transport !== 'http2' && port !== undefined && traits.seed.endsWith(`:${port}`)
 }
 
 /** A proxy accepts every connection, and closes those that it cannot pass on. No line names it. */

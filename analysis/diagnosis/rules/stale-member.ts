@@ -1,14 +1,20 @@
-/** A departed member is still in the hash ring, where it fails requests or keeps others from becoming ready. */
-import { spanOf } from '../history/events.ts'
+/** A departed member is still in the hash ring or among Raft's peers, where it fails requests or blocks the others. */
+import { only, spanOf } from '../history/events.ts'
+import type { History } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard } from '../history/labels.ts'
+import type { Event } from '../model/event.ts'
 import type { Draft } from '../model/finding.ts'
 import type { Detection, Rule } from './rule.ts'
 
 /** With these causes the member may well be gone. Any other explains why its heartbeats do not arrive. */
 const GONE: readonly Draft['cause'][] = ['down', 'unreachable']
 
+/** The leader removes a server that left at once, and autopilot a failed one within seconds. */
+const REMOVAL_S = 30
+
 export const staleMember: Rule = {
   cause: 'stale-member',
+  detect: ({ history }) => staleRaftPeers(history),
   detectLast(investigation, drafts) {
     const { history } = investigation
     const errors = investigation.open('ring:unhealthy')
@@ -53,4 +59,29 @@ export const staleMember: Rule = {
           },
         ]
   },
+}
+
+/** Raft keeps dialling a server that has left, or that gossip does not know. A failed one has its own finding. */
+function staleRaftPeers(history: History): Detection[] {
+  // A log that opens with joins has those of all members.
+  const hasJoins = history.hasRoster || history.events[0]?.signal === 'membership:alive'
+  const byPeer = Map.groupBy(only(history.events, 'raft-peer'), ({ subject }) => subject)
+  return [...byPeer].flatMap(([member, errors]): Detection[] => {
+    const states = history
+      .of(member)
+      .filter(({ subject, traits }) => subject === member && 'state' in traits)
+    const last = states.at(-1)
+    const isUnlisted = ({ traits }: Event): boolean =>
+      traits.kind === 'raft-peer' && traits.isUnlisted === true
+    const { fromS, toS } = spanOf(errors)
+    const isStale =
+      last === undefined
+        ? toS - fromS > REMOVAL_S && (hasJoins || errors.some(isUnlisted))
+        : last.signal === 'listed:left' ||
+          (['membership:left', 'membership:reaped'].includes(last.signal) &&
+            toS - last.atS > REMOVAL_S)
+    return isStale
+      ? [{ member, evidence: errors, symptoms: [], variant: 'raft', isCertain: false }]
+      : []
+  })
 }

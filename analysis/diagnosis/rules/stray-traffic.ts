@@ -11,6 +11,9 @@ const UNEVENNESS_MAX = 1.25
 /** In probe intervals: a member with a wrong key is suspected well within this time. */
 const SUSPECTED_WITHIN = 30
 
+/** The usual intervals of scrapers and health checks, and how many connections it takes to rely on one. */
+const [CHECK_INTERVALS_S, CHECKS_MIN] = [[5, 10, 15, 30, 60], 8]
+
 export const strayTraffic: Rule = {
   cause: 'stray-traffic',
   detect(investigation) {
@@ -29,13 +32,18 @@ export const strayTraffic: Rule = {
         event.traits.kind === 'rejection' ? !event.traits.isOutbound : hasPurpose(event, 'inbound'),
       )
     return [...Map.groupBy(candidates, ({ subject }) => subject)].flatMap(([source, own]) => {
-      const http = only(own, 'rejection:http')
-      const others = own.filter((event) => event.signal !== 'rejection:http')
-      const evidence = [...http, ...(isStray(source, others, history) ? others : [])].sort(byTime)
+      // No member speaks these protocols.
+      const isForeign = ({ signal }: Event): boolean =>
+        signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
+      const foreign = own.filter(isForeign)
+      const others = own.filter((event) => !isForeign(event))
+      const evidence = [...foreign, ...(isStray(source, others, history) ? others : [])].sort(
+        byTime,
+      )
       if (evidence.length === 0) return []
       // Older versions do not log the client, and the member that logs this is not at fault.
       const who = source === '' ? { member: undefined, isUnattributed: true } : { member: source }
-      return [{ ...who, evidence, symptoms: [], isCertain: http.length > 0 }]
+      return [{ ...who, evidence, symptoms: [], isCertain: foreign.length > 0 }]
     })
   },
 }
@@ -44,17 +52,15 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   if (events.length < SILENT_CONNECTIONS_MIN) return false
   const isSilent = ({ traits }: Event): boolean => traits.kind === 'stream'
   const isPlaintext = ({ traits }: Event): boolean =>
-    traits.kind === 'rejection' && traits.isPlaintext === true
-  // These give all their members a key, so that none of them sends plain text.
-  const isKeyed = ['docker', 'metallb'].includes(history.profile.product)
-  if (isKeyed && !history.members.has(source) && events.every(isPlaintext) && isPeriodic(events))
-    return true
+    traits.kind === 'rejection' && (traits.isPlaintext === true || traits.reason === 'garbage')
+  const isOutsider = source !== '' && !history.members.has(source)
+  if (isOutsider && events.every(isPlaintext) && isScheduled(events, history)) return true
   // A host that no member list has may be a member with another key, unless it never says anything.
   if (!history.members.has(source))
     return (
       events.every(isSilent) &&
       ((source !== '' && history.hasRoster) ||
-        (only(events, 'stream:stalled').length === 0 && isPeriodic(events)))
+        (only(events, 'stream:stalled').length === 0 && periodOf(events) !== undefined))
     )
   // A member's datagrams would be rejected too.
   const isStream = ({ traits }: Event): boolean =>
@@ -62,13 +68,26 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   return events.every(isStream) && isInGoodStanding(source, events, history)
 }
 
+/** A member without encryption connects at even intervals too, when it retries its join. */
+function isScheduled(events: readonly Event[], { profile: { joinRetriesS } }: History): boolean {
+  const periodS = periodOf(events)
+  if (periodS === undefined) return false
+  if (joinRetriesS.length === 0) return true
+  const isPeriod = (intervalS: number): boolean => Math.abs(intervalS - periodS) < 0.05 * intervalS
+  return (
+    events.length >= CHECKS_MIN && CHECK_INTERVALS_S.some(isPeriod) && !joinRetriesS.some(isPeriod)
+  )
+}
+
 /** Members pick their peers at random, so only a health check connects at even intervals. */
-function isPeriodic(events: readonly Event[]): boolean {
-  return [...Map.groupBy(events, ({ observer }) => observer).values()].some((own) => {
+function periodOf(events: readonly Event[]): number | undefined {
+  for (const own of Map.groupBy(events, ({ observer }) => observer).values()) {
     const gaps = gapsOf(own).sort((one, other) => one - other)
     const [shortS = 0, longS = 0] = [0.2, 0.8].map((share) => gaps[Math.floor(share * gaps.length)])
-    return own.length >= SILENT_CONNECTIONS_MIN && shortS >= 0.5 && longS <= UNEVENNESS_MAX * shortS
-  })
+    if (own.length >= SILENT_CONNECTIONS_MIN && shortS >= 0.5 && longS <= UNEVENNESS_MAX * shortS)
+      return (shortS + longS) / 2
+  }
+  return undefined
 }
 
 /** A peer listed the member before, and its peers went on syncing with it without suspecting it. */

@@ -16,6 +16,17 @@ const PASTE_S = 10
 
 export const unreachable: Rule = {
   cause: 'unreachable',
+  detectLast(investigation, drafts) {
+    const checks = investigation.open('ring:unanswered')
+    investigation.explain(checks)
+    if (drafts.length > 0) return []
+    return [...Map.groupBy(checks, ({ subject }) => subject)].map(([member, evidence]) => ({
+      member,
+      evidence,
+      variant: 'ring-address',
+      isCertain: false,
+    }))
+  },
   classify(trouble) {
     const { member, history, symptoms: evidence, inbound, outbound, outages } = trouble
     if (outages.length > 0) {

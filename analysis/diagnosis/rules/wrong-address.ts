@@ -145,13 +145,20 @@ function reused(investigation: Investigation): Detection[] {
 /** Docker's and Nomad's default bridges and VirtualBox's NAT: every host has its own copy of these networks. */
 const HOST_LOCAL = /^(?:172\.17\.|172\.26\.6[4-7]\.|10\.0\.2\.15$)/
 
+/** The first addresses of Compose's and Podman's bridges, and the ranges that those come from. Real networks use them too. */
+const [BRIDGE, BRIDGE_RANGE] = [
+  /^(?:172\.(?:1[89]|2\d|3[01])|10\.8[89])\.0\./,
+  /^(?:172\.(?:1[6-9]|2\d|3[01])|10\.8[89])\./,
+]
+
 /** It keeps rejoining, so it runs, and it alone has an address of a host-local network. */
 function isOnlyOneOnBridge({ member, history }: Trouble): boolean {
   const hosts = hostsOf(member, history)
   if (hosts.length === 0 || !hosts.every((host) => HOST_LOCAL.test(host))) return false
-  const others = [...history.members].flatMap((one) =>
-    one === member ? [] : hostsOf(one, history),
-  )
+  const others = [...history.members]
+    .filter((one) => one !== member)
+    .flatMap((one) => [one, ...history.configuration.seedsOf(one)])
+    .flatMap((one) => hostsOf(one, history))
   return (
     others.length > 0 &&
     !others.some((host) => HOST_LOCAL.test(host) || host.startsWith('172.')) &&
@@ -208,11 +215,17 @@ function hostLocal(investigation: Investigation): Detection[] {
     if (!returned.has(subject)) returned.set(subject, hasRejoined(subject, history))
     return returned.get(subject) === true
   }
+  const farFromBridges = new Set(
+    [...joinedFromOutside].filter(
+      (member) => !history.configuration.seedsOf(member).some((seed) => BRIDGE_RANGE.test(seed)),
+    ),
+  )
+  const isOnOtherBridge = ({ observer, subject }: Event): boolean =>
+    farFromBridges.has(observer) && hostsOf(subject, history).some((host) => BRIDGE.test(host))
   const evidence = investigation
     .open('stream:no-route', 'stream:connect-timeout', 'stream:refused')
-    .filter(
-      (event) => !hasPurpose(event, 'join') && hasLocal(event.subject) && isFromOutside(event),
-    )
+    .filter((event) => !hasPurpose(event, 'join'))
+    .filter((event) => (hasLocal(event.subject) && isFromOutside(event)) || isOnOtherBridge(event))
   const targets = new Set(evidence.map(({ subject }) => subject))
   if (targets.size === 0) return []
   const symptoms = investigation.open().filter(({ subject }) => targets.has(subject))

@@ -62,6 +62,11 @@ const SHAPES: readonly RegExp[] = [
   /(?<![\w.:/-])pass(?:word|wd|phrase) (?!(?:[a-z]+(?:ed|ing|ion)|is|was|not|file|policy|reset|change|mismatch|incorrect|invalid|wrong|empty|error|failure|prompt|hash|check|auth|set|found|only|again|expiry|expires|length|field|from|for|and|or)\b|[\d.]{7}|\S*[=:])([^\s"'[(][^\s"']{2,})(?=$|["'\n]| [\w.-]+=)/gi,
   // A passphrase has several words. It ends at the next field or punctuation.
   /pass_?phrase(?:=|: )(?![\s"'\\[]|(?:no|not|failed|invalid|cannot|error|lookup|dial|read) )((?:[^\s"'=:,;]+ ){1,23}[^\s"'=:,;]+)(?![^\s"':,;])/gi,
+  // So can a password, up to a word with which an error goes on.
+  /pass(?:word|wd)=(?![\s"'\\[])([^\s"'=:,;]+(?: (?!(?:failed|error|invalid|cannot|lookup|dial|read|from|for|on|in|at|is|was|not|no)\b|[-\d[(])[^\s"'=:,;]+){1,11})(?![^\s"':,;])/gi,
+  // An SNMP community but not a BGP one, and a refresh token but not an interval.
+  /(?<![\w.-])community=(?!\\*["']?\d+:\d)\\*["']?([^\s"'\\&,;]+)/gi,
+  /(?<![\w.-])refresh=\\*["']?([\w+/.=~-]{16,})/gi,
   /:\/\/([\w.-]{1,64}:(?!\d{1,5}\b)[^\s/@]{1,64}(?: [^\s/@:=]{1,64}){1,3})@\w/g,
   /[?&]code=([^\s&"']{8,})/g,
   /(?:hooks\.slack\.com\/\w+|\/api\/webhooks|\/webhookb2|api\.telegram\.org)\/([^\s"']+)/g,

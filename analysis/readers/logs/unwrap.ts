@@ -15,6 +15,8 @@ const INVISIBLE = /(?:\x1b|#033)\[[\d;]{0,20}m|[\ufeff\0]/g
 
 export function unwrap(entry: string, section: Section = {}): LogRecord {
   let message = entry.replace(INVISIBLE, '').replaceAll('\u00a0', ' ').trim()
+  // Forums and chat programs replace the quotes of pasted fields.
+  if (message.includes('=“')) message = message.replace(/[“”]/g, '"')
   let logger = ''
   const marks: Fields[] = section.marks ? [section.marks] : []
   let isInProgram = false

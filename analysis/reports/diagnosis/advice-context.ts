@@ -38,6 +38,8 @@ export type AdviceContext = Settings &
     readonly isOver: boolean
     /** The member's own log is in the input. */
     readonly hasOwnLog: boolean
+    /** The sender used no encryption at all. */
+    readonly isPlaintext: boolean
     /** Some TCP connections got no answer. */
     readonly hasTimeouts: boolean
   }
@@ -110,6 +112,7 @@ export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceCon
     isGroup: group.length > 0,
     isOver: finding.endedAtS !== undefined,
     hasOwnLog: history.writers.has(example),
+    isPlaintext: evidence.every(({ traits }) => traits.kind === 'rejection' && traits.isPlaintext),
     hasTimeouts: only(finding.symptoms, 'stream:connect-timeout').length > 0,
   }
 }

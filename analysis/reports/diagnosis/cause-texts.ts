@@ -33,10 +33,10 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     ),
     fix: `restart it if it is down; otherwise ${context.allow()} in both directions, and ${addressCheck(context)}${context.transport === 'udp' ? `. If it is gone for good, ${context.forget}` : ''}${context.isJoinOnly ? `. Also ${seedCheck(context)}` : ''}`,
   }),
-  flapping: ({ count, exitCheck, loadCheck }) => ({
-    summary: `flapping; declared dead ${count} times, and back in between`,
-    confirm: steps(exitCheck, loadCheck),
-    fix: 'stop the crash loop or the overload; a longer suspicion timeout only hides it',
+  flapping: (context) => ({
+    summary: `flapping; declared dead ${context.count} times, and back in between`,
+    confirm: steps(context.exitCheck, context.loadCheck),
+    fix: `stop the crash loop or the overload. If it has neither, ${context.allow()} between it and every other member, and ${addressCheck(context)}. A longer suspicion timeout only hides it`,
   }),
   'packet-loss': ({ host, here, fromPeer }) => ({
     summary: 'packet loss; some probes fail and others succeed',
@@ -61,7 +61,7 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   mtu: ({ host, isIpv6, transport, fromPeer }) => ({
     summary: 'large packets are dropped (MTU); connections open, but state syncs stall',
     confirm: `${fromPeer(`ping -M do -s ${isIpv6 ? PING_BYTES.ipv6 : PING_BYTES.ipv4} ${host}`)}, then smaller sizes`,
-    fix: `lower the interface MTU to the path MTU, and let ${isIpv6 ? 'ICMPv6 "packet too big"' : 'ICMP "fragmentation needed"'} through${transport === 'tcp' ? '. Members can log reset connections for two more minutes' : ''}`,
+    fix: `lower the interface MTU to the path MTU, and let ${isIpv6 ? 'ICMPv6 "packet too big"' : 'ICMP "fragmentation needed"'} through${transport === 'tcp' ? '. Then restart it: connections that are stuck on a large packet otherwise last two more minutes' : ''}`,
   }),
   'send-failure': ({ here, isIpv6 }) => ({
     summary: 'its own host refuses to send its packets',
@@ -73,7 +73,7 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     confirm: comparison(context.key, context),
     fix:
       context.matchKey ??
-      `give it the same value as its peers in ${context.key}, and restart it. Changing the key of running members one by one splits the cluster; to rotate it, ${context.rotateKey}`,
+      `give it the same value as its peers in ${context.key}, and restart it. Changing the key of running members one by one splits the cluster; to rotate it, ${context.rotateKey}${context.isPlaintext ? `. If it is not a member, it is a scraper or health check: point it away from ${context.portName}` : ''}`,
   }),
   'name-conflict': ({ hosts, name, configCheck }) => ({
     summary: `name conflict; more than one address claims this name${hosts && ` (${hosts})`}`,
@@ -115,10 +115,10 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     confirm: `${here(`tcpdump -Xni any tcp port ${port}`)}, and look for HTTP answers or resets`,
     fix: `have members connect directly on ${portName}${isKubernetes ? ', through a headless service' : ''}. With Istio, set appProtocol: tcp on that service port, or list ${port} in the annotations traffic.sidecar.istio.io/excludeInboundPorts and excludeOutboundPorts`,
   }),
-  'stray-traffic': ({ port, portName, isKubernetes, fromPeer }) => ({
+  'stray-traffic': ({ port, portName, isKubernetes, isPlaintext, fromPeer }) => ({
     summary: `a scraper, health check or scanner connects to ${portName}; this does no harm to membership`,
     confirm: `${fromPeer(`tcpdump -Xni any tcp dst port ${port}`).replace('from a peer', 'on a member that logged it')}, to identify the client`,
-    fix: `point it at the HTTP port instead of ${portName}${isKubernetes ? ': select that port by name in the probe, PodMonitor or scrape configuration' : ''}`,
+    fix: `point it at the HTTP port instead of ${portName}${isKubernetes ? ': select that port by name in the probe, PodMonitor or scrape configuration' : ''}${isPlaintext ? '. If it is a member after all, it lacks the encryption of its peers' : ''}`,
   }),
   alone: ({ seeds, seedExample, runAlone, configCheck }) => ({
     summary: 'clustering is on, but it has no peers',
@@ -142,10 +142,10 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     confirm: steps(loadCheck, 'check the rate of joins, leaves and events'),
     fix: `give it more CPU, and ${queue}`,
   }),
-  unknown: ({ port, here }) => ({
+  unknown: ({ port, portName, cluster, here }) => ({
     summary: 'repeated failures, and the input does not show their cause',
     confirm: `collect debug logs from several members, or capture packets (${here(`tcpdump -i any -w gossip.pcap port ${port}`)})`,
-    fix: 'rule out packet loss and CPU starvation first',
+    fix: `rule out packet loss, CPU starvation, a proxy in front of ${portName}, and a difference in ${cluster} or encryption`,
   }),
 }
 

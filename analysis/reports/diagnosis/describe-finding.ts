@@ -34,12 +34,13 @@ export function describeFinding(finding: Finding, diagnosis: Diagnosis): Finding
   const parts = [evidenceSummary(finding, diagnosis), spanText(fromS, toS, diagnosis)]
   const title = titleOf(finding, diagnosis)
   const isLink = isAboutLink(finding)
+  const pitfall = diagnosis.history.profile.pitfalls[variant ?? cause]
   return {
     text: `${title}${isLink ? ` or ${finding.otherEnd}` : ''}: ${summary}${isCertain ? '' : ` (${caveatOf(finding, diagnosis)})`}`,
     summary,
     evidence: parts.filter((part) => part !== '').join(', '),
     confirm: isLink ? `${confirm}; test both ends from a third member` : confirm,
-    fix,
+    fix: pitfall === undefined ? fix : `${fix}. ${pitfall}`,
   }
 }
 

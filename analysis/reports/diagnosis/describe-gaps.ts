@@ -99,6 +99,11 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): Doubt | Doubt[] {
       }
     case 'no-gossip':
       return { message: 'no gossip or membership events were found', advice: COLLECT }
+    case 'own-seed':
+      return {
+        message: 'clustering is on, and the only member found nobody but itself through its seeds',
+        advice: `That is normal for a single replica. If there are more, ${diagnosis.history.profile.settings.seeds} must name a headless service that selects them all; pass their logs together.`,
+      }
     case 'no-contact':
       return { message: 'nothing shows that two members reached each other', advice: COLLECT }
   }

@@ -13,10 +13,10 @@ import {
 } from './cause-texts.ts'
 
 export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
-  intermittent: ({ host, loadCheck, fromPeer }) => ({
+  intermittent: ({ host, allow, loadCheck, fromPeer }) => ({
     summary: 'intermittently unreachable; it is running, but slow or losing packets',
     confirm: steps(loadCheck, fromPeer(`ping -c 100 ${host}`)),
-    fix: 'give it more CPU, or repair its network link',
+    fix: `give it more CPU, or repair its network link. If only some peers miss it, ${allow()} between it and every other member`,
   }),
   outbound: (context) =>
     context.isJoinOnly
@@ -31,7 +31,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
             context.loadCheck,
             'check its firewall, and whether its peers reach each other',
           ),
-          fix: `give it more CPU, or ${context.allow()} in both directions`,
+          fix: `give it more CPU, or ${context.allow()} in both directions, and check that peers can reach its ${context.advertise.replace(/^the /, '')}`,
         },
   silent: ({ exitCheck }) => ({
     summary: 'unreachable, and its own log ends there; the process or its host is down or frozen',
@@ -112,6 +112,44 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
     confirm: comparison(context.tls, context),
     fix: `give all members the same certificate authority in ${context.tls}. Members with and without TLS reject each other, so the cluster is split until all have restarted`,
   }),
+  'invalid-key': ({ key, configCheck }) => ({
+    summary: 'gossip did not start, because its key is not valid',
+    confirm: steps(`check the length of ${key}`, configCheck),
+    fix: `correct ${key}: a key has 16, 24 or 32 bytes, usually written in base64 without quotes or a line break. A new key would cut it off from its peers, so copy theirs`,
+  }),
+  reserved: ({ member }) => ({
+    summary:
+      'name conflict; the catalog holds this name for another node ID, as after a rebuild with an empty data directory',
+    confirm:
+      'compare the ID in consul catalog nodes -detailed with the file node-id in its data directory',
+    fix: `if the old node is gone, run consul force-leave -prune ${shellWord(member)}, and from then on keep the data directory or set node_id. If both run, give each its own node_name`,
+  }),
+  'ring-address': ({ host, fromPeer, exitCheck }) => ({
+    summary: 'it stays in the ring, and peers get no answer at the gRPC address that it has there',
+    confirm: steps(`${fromPeer(`nc -vz ${host} 9095`)}, or the port on the ring page`, exitCheck),
+    fix: "set the ring's instance_addr (address under ingester.lifecycler) to an address that peers reach, and allow TCP to its gRPC port, also through a service mesh. If it is overloaded, give it more CPU",
+  }),
+  raft: ({ forgetPeer = "remove it from Raft's peers" }) => ({
+    summary:
+      'it is no longer a gossip member but still a Raft peer, where it counts against the quorum',
+    confirm: 'compare operator raft list-peers with the member list',
+    fix: `start it again, or if it is gone for good, ${forgetPeer}. That needs a leader. Without one, stop all servers and recover with raft/peers.json, which can lose the latest writes: back up the data directories first`,
+  }),
+  'ring-store': ({ seeds, seedExample, runAlone, configCheck }) => ({
+    summary:
+      'its ring is not kept in gossip but in a Consul on localhost, the default, which does not answer',
+    confirm: steps('look for a ring without kvstore.store', configCheck),
+    fix: `set kvstore.store to memberlist in every ring, and ${seeds} to its peers (${seedExample}); if it is meant to run alone, ${runAlone}. If Consul is meant, start it or correct kvstore.consul.host`,
+  }),
+  format: (context) => ({
+    summary:
+      "members gossip, but cannot decode each other's state; another version or another program has joined",
+    confirm: steps(
+      'look for foreign members in the member list, and compare the versions',
+      context.configCheck,
+    ),
+    fix: `run the same version on all members. If another program has joined, ${context.separate}`,
+  }),
   state: (context) => ({
     summary:
       "members gossip, but discard each other's state, which is for organizations or tenants that they do not have",
@@ -128,7 +166,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
     confirm: here(`nslookup ${shellWord(seed?.replace(/^\w+\+|:\d+$/g, '') ?? 'SEED')}`),
     fix:
       resolve ??
-      `correct the name in ${seeds}, fully qualified and with ${portName}. ${isKubernetes ? 'It' : 'In Kubernetes it'} must be a headless service that selects these pods, with publishNotReadyAddresses: true. If lookups time out or fail for every name, repair DNS and allow port 53`,
+      `correct the name in ${seeds}, fully qualified and with ${portName}. ${isKubernetes ? 'It' : 'In Kubernetes it'} must be a headless service that selects these pods, with publishNotReadyAddresses: true; check its namespace and the cluster domain too. If lookups time out or fail for every name, repair DNS and allow port 53`,
   }),
   'no-port': ({ seed, seeds, port, seedExample }) => ({
     summary: `it cannot join, because ${seedText(seed)} has no port`,

@@ -96,6 +96,8 @@ async function applyTo(
       await member.host.stop(Number(pid))
       return {}
     }
+    case 'restart':
+      return {}
     case 'forget':
       await forget(peer, name)
       return undefined

@@ -17,7 +17,7 @@ export type Action =
   /** `new`: the file is deleted, so that the program generates another. */
   | { readonly kind: 'replace-file'; readonly path: string; readonly with: 'peer' | 'new' }
   | { readonly kind: 'seed-port'; readonly flag: string; readonly port: string }
-  | { readonly kind: 'free-port' }
+  | { readonly kind: 'free-port' | 'restart' }
   /** A rolling restart of all members. Without a value, each cluster gets its own. */
   | { readonly kind: 'roll-out'; readonly flag: string; readonly value?: string }
   | { readonly kind: 'forget'; readonly whom: 'member' | 'foreign' }
@@ -75,6 +75,7 @@ export function readFix(fix: string, product: ProductName): Action[] {
       String.raw`use port (\d+) in ${SETTING}`,
       (port = '', setting) => ({ kind: 'seed-port', flag: flagOf(setting), port }),
     ],
+    ['Then restart it', () => ({ kind: 'restart' })],
     ['stop that process', () => ({ kind: 'free-port' })],
     [
       `set ${SETTING}: (true|false)`,

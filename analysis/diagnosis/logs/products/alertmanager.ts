@@ -14,6 +14,8 @@ import {
   membership,
   noAdvertiseAddress,
   own,
+  seedsIn,
+  undecodableState,
 } from './message-table.ts'
 
 /** The queue is pruned every 15 minutes. A peer takes this many messages in seconds. */
@@ -21,7 +23,7 @@ const IDLE_EXCESS_MAX = 500
 
 export const alertmanager: MessageTable = {
   product: 'alertmanager',
-  hint: /Starting Alertmanager|component\W{1,9}cluster|Notify[JL]|gossip|SIGTERM|unknown state key|too many are queued|resolve peers/,
+  hint: /Starting Alertmanager|component\W{1,9}cluster|Notify[JL]|gossip|SIGTERM|unknown state key|too many are queued|resolve peers|(?:decode|merge) broadcast|merge remote state/,
   logger: / cluster (?:cluster|delegate)\.go/,
   gossipLogger: / cluster (?:cluster|delegate|channel|tls_\w+)\.go| cluster$/,
   rows: [
@@ -34,6 +36,11 @@ export const alertmanager: MessageTable = {
     [
       /^setting advertise address explicitly/,
       (_, { field }) => ({ kind: 'self', subject: '', address: field('addr') || undefined }),
+    ],
+    [/^using TLS for gossip/, () => ({ kind: 'self', subject: '', isTcpOnly: true })],
+    [
+      /^resolved peers to following addresses/,
+      (_, { field }) => ({ kind: 'self', subject: '', seeds: seedsIn(field('peers')) }),
     ],
     [/initialize gossip mesh.{0,80}(?:final|invalid) advertise address/, noAdvertiseAddress],
     [/initialize gossip mesh.{0,80}listen address/, bindFailure],
@@ -74,7 +81,7 @@ export const alertmanager: MessageTable = {
       /^error reading from connection/,
       (_, { text }) =>
         rejectionReason(text) === 'tls'
-          ? { kind: 'rejection', reason: 'tls', subject: hostOf(remoteOf(text)) }
+          ? streamFailure('inbound', hostOf(remoteOf(text)), text)
           : undefined,
     ],
     [
@@ -85,9 +92,11 @@ export const alertmanager: MessageTable = {
           : { kind: 'cluster-size', size: Number(field('now')), subject: '' },
     ],
     [/gossip to settle|^gossip (?:looks )?settled/, harmless],
+    [/^(?:decode|merge) broadcast|^merge remote state/, undecodableState],
     [/unknown state key/, () => ({ kind: 'foreign-state', reason: 'key', subject: '' })],
   ],
   sharedRows: [
+    [/^failed to send reliable: /, (_, { text }) => streamFailure('sync', remoteOf(text), text)],
     [/^failed to join cluster/, joinFailures],
     [/^joined cluster$/, joined],
     [/^leaving cluster$|^Received SIGTERM, exiting gracefully/, own('stopping')],

@@ -1,14 +1,25 @@
 /** Messages of the cluster service in Grafana Alloy and Grafana Agent, and of ckit, its gossip library. */
+import { areSeparateInstallations } from '../../products/installations.ts'
 import { bindFailure, joinFailures } from './go-errors.ts'
-import { harmless, type MessageTable, own, type Reading, seedsIn } from './message-table.ts'
-
-const startsAlone = { kind: 'cluster-size', size: 1, isUnintended: true, subject: '' } as const
+import {
+  FOUND_NO_PEERS,
+  harmless,
+  type MessageTable,
+  noAdvertiseAddress,
+  own,
+  type Reading,
+  seedsIn,
+  undecodableState,
+} from './message-table.ts'
 
 /** A long list is cut short, with an ellipsis. */
 const peersChanged: Reading = (_, { field }) => {
   const names = (field('peers') || field('new_peers')).split(',').filter((name) => name !== '')
   const size = Number(field('peers_count')) || names.length
-  return { kind: 'cluster-size', size, subject: '' }
+  const listed = { kind: 'cluster-size', size, subject: '' } as const
+  return areSeparateInstallations(names)
+    ? [listed, { kind: 'foreign-state', reason: 'instance', subject: '' }]
+    : listed
 }
 
 export const alloy: MessageTable = {
@@ -35,8 +46,8 @@ export const alloy: MessageTable = {
     ],
     [/^peers changed|^minimum cluster size reached/, peersChanged],
     [
-      /^minimum cluster size requirements are not met/,
-      (_, { field }) => ({ ...startsAlone, size: Number(field('peers_count')) || 1 }),
+      /^minimum cluster size requirements are not met|^deadline passed, marking cluster as ready/,
+      (_, { field }) => ({ ...FOUND_NO_PEERS, size: Number(field('peers_count')) || 1 }),
     ],
     // Its HTTP server carries the gossip.
     [
@@ -48,7 +59,7 @@ export const alloy: MessageTable = {
     ],
     [
       /^failed to (?:get peers to join at startup|connect to peers; bootstrapping)/,
-      (groups, message) => [startsAlone, ...joinFailures(groups, message)],
+      (groups, message) => [FOUND_NO_PEERS, ...joinFailures(groups, message)],
     ],
     [/^failed to (?:refresh|rejoin) list of peers|^failed to get peers to join/, joinFailures],
     [
@@ -61,6 +72,19 @@ export const alloy: MessageTable = {
       }),
     ],
     [/failed to find any valid join addresses|^failed to resolve SRV records: /, joinFailures],
-    [/^(?:rejoining|discovered) peers/, harmless],
+    [/^found no peers to join|^failed to bootstrap a fresh cluster/, () => FOUND_NO_PEERS],
+    [/failed to (?:read|lookup|parse) advertise (?:address|port|ip\b)/, noAdvertiseAddress],
+    [
+      /^failed to (?:parse gossip message|decode state message)|^unexpected gossip message/,
+      undecodableState,
+    ],
+    [
+      /^failed to (?:change state to Terminating|gracefully stop node|broadcast leave message)/,
+      own('stopping'),
+    ],
+    [
+      /^(?:rejoining|discovered) peers|^failed to wait for rate limiter on peers update|^failed to register (?:minimum )?cluster/,
+      harmless,
+    ],
   ],
 }

@@ -1,20 +1,30 @@
 /** Consul's banner, joins and the leader's view of members, in the formats before and after 1.7. */
-import { joinFailures } from './go-errors.ts'
+import { hostOf, joinFailures } from './go-errors.ts'
 import {
-  type Fact,
+  FOUND_NO_PEERS,
+  invalidKey,
   joined,
   type MessageTable,
   membership,
   noAdvertiseAddress,
   own,
+  type Reading,
 } from './message-table.ts'
 
-/** Older versions print `bootstrap_expect` before their banner and without a time. The hint leaves that out. */
-const expectsPeers: Fact = { kind: 'cluster-size', size: 1, isUnintended: true, subject: '' }
+/** The RPC ports of Consul and Nomad. Other programs use the same Raft library without gossip. */
+const RAFT_ADDRESS = /(?:[\d.]{7,15}|\[[\da-f:]{2,45}\]):(?:8300|4647)\b/
+
+const raftPeer: Reading = (_, { text, field }) => {
+  const [address] = RAFT_ADDRESS.exec(`${field('peer')} ${field('fallback')} ${text}`) ?? []
+  if (address === undefined) return undefined
+  const peer = { kind: 'raft-peer', subject: hostOf(address) } as const
+  return /not find address for server/i.test(text) ? { ...peer, isUnlisted: true } : peer
+}
 
 export const consul: MessageTable = {
   product: 'consul',
-  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|(?:: |")bootstrap_expect|No servers to join|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers/,
+  // Older versions print `bootstrap_expect` before their banner and without a time. The hint leaves that out.
+  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|make [rR]equestVote)|address for server|has invalid key|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
     [/Starting Consul agent(?! RPC)/, own('started')],
@@ -44,21 +54,26 @@ export const consul: MessageTable = {
     [/\([LW]AN\) (?:couldn't join|joined: 0)/, joinFailures],
     [/\([LW]AN\) joined/, joined],
     [
-      /(?:Multiple|No) (?:private IPv4|public IPv6) address(?:es)? found|Multiple private IPs found/,
+      /(?:Multiple|No) (?:private IPv4|public IPv6) address(?:es)? found|Multiple private IPs found|Advertise (?:WAN )?address cannot be/,
       noAdvertiseAddress,
     ],
     [
-      /No known Consul servers|No servers to join|^bootstrap_expect > 0: expecting (?:[2-9]|\d\d+) servers/,
-      () => expectsPeers,
+      /No known Consul servers|No servers to join|^No servers available$|^bootstrap_expect > 0: expecting (?:[2-9]|\d\d+) servers/,
+      () => FOUND_NO_PEERS,
     ],
     [
       /Node name (\S+) is reserved by node/,
-      ([subject]) => ({ kind: 'name-conflict', subject, addresses: [] }),
+      ([subject]) => ({ kind: 'name-conflict', subject, addresses: [], isReserved: true }),
     ],
+    [/encrypt has invalid key/, invalidKey],
   ],
   sharedRows: [
+    [
+      /[Ff]ailed to (?:heartbeat to|make [rR]equestVote)|[Uu]nable to get address for server/,
+      raftPeer,
+    ],
     // The hint admits this from Consul and Nomad only: other programs use the same Raft library without gossip.
-    [/no known peers, aborting election/, () => expectsPeers],
+    [/no known peers, aborting election/, () => FOUND_NO_PEERS],
     [/^(?:server|client) starting leave/, own('stopping')],
     // memberlist's types of a compressed, an encrypted and a labelled stream. Nomad logs this too.
     [

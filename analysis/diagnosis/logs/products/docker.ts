@@ -1,10 +1,16 @@
 /** Messages of dockerd's NetworkDB. A member gets a new id with every start. */
 import { joinFailures, streamFailure } from './go-errors.ts'
-import { type MessageTable, membership, noAdvertiseAddress } from './message-table.ts'
+import {
+  harmless,
+  type MessageTable,
+  membership,
+  noAdvertiseAddress,
+  undecodableState,
+} from './message-table.ts'
 
 export const docker: MessageTable = {
   product: 'docker',
-  hint: /NetworkDB|gossip|nodes list|change state|: Node |ulk sync|new incarnation|address to advertise|Manager shut down|Processing signal/,
+  hint: /NetworkDB|gossip|nodes list|change state|: Node |ulk sync|new incarnation|address to advertise|Manager shut down|Processing signal|remote network state|push pull message|event message/,
   logger: /\bdockerd\b/,
   rows: [
     [
@@ -61,6 +67,15 @@ export const docker: MessageTable = {
     ],
     [/could not choose an IP address to advertise/, noAdvertiseAddress],
     [/Failed to join memberlist \[|Error in joining gossip cluster/, joinFailures],
+    [
+      /Error (?:decoding (?:gossip|bulk sync|\w+ event)|unmarshalling push pull) message|(?:decode|zero byte) remote network state/,
+      undecodableState,
+    ],
+    // The last two: a message of a member arrived before its join or after its leave.
+    [
+      /rejoinClusterBootstrap unable to find|is unknown to memberlist|not found in the node lists/,
+      harmless,
+    ],
   ],
   sharedRows: [
     // A manager that is demoted logs the first one too.

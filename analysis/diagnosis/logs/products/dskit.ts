@@ -15,6 +15,7 @@ import {
   own,
   type Reading,
   seedsIn,
+  undecodableState,
 } from './message-table.ts'
 
 const LOGGER = /memberlist_(?:logger|client)\.go|tcp_transport\.go|TCPTransport/
@@ -41,7 +42,7 @@ const unknownType: Reading = (_, { field, text }) => {
 
 export const dskit: MessageTable = {
   product: 'dskit',
-  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)/,
+  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started/,
   logger: LOGGER,
   gossipLogger: LOGGER,
   rows: [
@@ -53,7 +54,7 @@ export const dskit: MessageTable = {
       ],
     ],
     [
-      /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher/,
+      /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher|high latency beacon/,
       own('overload'),
     ],
     [
@@ -91,12 +92,18 @@ export const dskit: MessageTable = {
       () => ({ kind: 'foreign-state', reason: 'codec', subject: '' }),
     ],
     [
-      /broadcast messages left (?:in|the) queue|skipped broadcasting|error when (?:leaving|shutting down) memberlist/,
+      /(?:unmarshal received|received an invalid|failed to parse) KV Pair|enough data left for \w+ KV Pair/,
+      undecodableState,
+    ],
+    [
+      /broadcast messages left (?:in|the) queue|skipped broadcasting|error when (?:leaving|shutting down) memberlist|stopping propagation delay tracker|waiting for watch goroutine/,
       harmless,
     ],
   ],
   sharedRows: [
     [/^leaving memberlist cluster/, own('stopping')],
+    [/^(?:Loki|Tempo|Cortex) started$/, () => ({ kind: 'self', subject: '', isReady: true })],
+    [/^using link-local address/, own('unroutable')],
     // Alloy quotes this error, and starts anyway.
     [
       /^(?!could not find advertise).*[Nn]o (?:useable )?address found for (?:interfaces )?\[/,

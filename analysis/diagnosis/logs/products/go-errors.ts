@@ -31,6 +31,9 @@ const REJECTIONS: readonly (readonly [RegExp, Reason])[] = [
   ],
 ]
 
+/** The sender used no encryption at all. */
+const PLAINTEXT = /remote state is not encrypted|does not look like a TLS handshake/
+
 const OUTCOMES: readonly (readonly [RegExp, Stream['outcome']])[] = [
   [/no such host|\blookup |failed to resolve|found no nodes to join/i, 'unresolved'],
   [/connection refused|actively refused/, 'refused'],
@@ -81,8 +84,8 @@ export function streamFailure(
   const outdated = reason === 'version' && /Node '([^']+)'/.exec(error)?.[1]
   if (outdated)
     return { kind: 'rejection', reason: 'version', subject: outdated, isOutbound: false }
-  if (purpose === 'inbound' && error.includes('remote state is not encrypted'))
-    return { kind: 'rejection', reason: 'key', subject, isOutbound: false, isPlaintext: true }
+  if (reason && purpose === 'inbound' && PLAINTEXT.test(error))
+    return { kind: 'rejection', reason, subject, isOutbound: false, isPlaintext: true }
   if (reason) return { kind: 'rejection', reason, subject, isOutbound: purpose !== 'inbound' }
   const twin = /Member '([^']+)' has conflicting node ID/.exec(error)?.[1]
   if (twin) return { kind: 'name-conflict', subject: twin, addresses: [] }

@@ -13,6 +13,7 @@ import {
 import {
   type Fact,
   harmless,
+  invalidKey,
   type MessageTable,
   noAdvertiseAddress,
   own,
@@ -55,11 +56,11 @@ function identity(subject: string, address: string): Fact[] {
 
 export const memberlist: MessageTable = {
   product: 'memberlist',
-  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|unacceptable|Decrypt|msgType|(?:TCP|UDP) listener|network transport|tream connection|private IP|advertise address|remote state failed/,
+  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|unacceptable|Decrypt|msgType|(?:TCP|UDP) listener|network transport|tream connection|private IP|advertise address|remote state failed|TLS listener|key size must/,
   gossipLogger: /[mM]ember[lL]ist/,
   rows: [
     [
-      /[Ff]ailed to start (?:TCP|UDP) listener(?: on|\. )|Could not set up network transport/,
+      /[Ff]ailed to start (?:TCP|UDP|TLS) listener(?: on|\. )|[Cc]ould not set up network transport/,
       bindFailure,
     ],
     [
@@ -128,7 +129,15 @@ export const memberlist: MessageTable = {
         hasMoved: true,
       }),
     ],
-    [/ping for unexpected node '?([^'\s]+)/, ([subject]) => ({ kind: 'misdirected', subject })],
+    [
+      /ping for unexpected node '?([^'\s]+)/,
+      ([subject], { text }) => ({
+        kind: 'misdirected',
+        subject,
+        sender: hostOf(senderOf(text)) || undefined,
+      }),
+    ],
+    [/ must be 16, 24 or 32 bytes/, invalidKey],
     [
       /Conflicting address for (\S+)\. Mine: (\[[\d ]+\]:\d+|\S+) Theirs: (\[[\d ]+\]:\d+|\S+)/,
       ([subject, ...addresses], { text }) => ({
@@ -207,7 +216,7 @@ export const memberlist: MessageTable = {
     ],
     [/(?:Error accepting TCP|Error reading UDP).{0,200}too many open files/, own('overload')],
     [
-      /(?:Error accepting TCP|Error reading UDP).{0,200}use of closed|(?:Stream|TCP) connection from|public address without encryption|not in the node map|Failed to shutdown transport/,
+      /(?:Error accepting TCP|Error reading UDP).{0,200}use of closed|(?:Stream|TCP) connection from|public address without encryption|not in the node map|Failed to shutdown transport|[Ff]ailed to resize UDP buffer/,
       harmless,
     ],
   ],

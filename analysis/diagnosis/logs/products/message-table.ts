@@ -65,6 +65,28 @@ export const noAdvertiseAddress: Reading = () => ({
   subject: '',
 })
 
+export const invalidKey: Reading = () => ({
+  kind: 'rejection',
+  reason: 'key',
+  isInvalid: true,
+  subject: '',
+})
+
+/** Clustering is on, and the observer has found no peers. */
+export const FOUND_NO_PEERS = {
+  kind: 'cluster-size',
+  size: 1,
+  isUnintended: true,
+  subject: '',
+} as const
+
+/** memberlist accepted a message, and the program cannot decode its content. */
+export const undecodableState: Reading = () => ({
+  kind: 'foreign-state',
+  reason: 'format',
+  subject: '',
+})
+
 export function membership(
   state: Extract<Fact, { kind: 'membership' }>['state'],
   subject: string,

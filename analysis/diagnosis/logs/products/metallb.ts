@@ -1,6 +1,13 @@
 /** Messages of MetalLB's speaker. */
 import { joinFailures } from './go-errors.ts'
-import { harmless, joined, type MessageTable, membership, own } from './message-table.ts'
+import {
+  FOUND_NO_PEERS,
+  harmless,
+  joined,
+  type MessageTable,
+  membership,
+  own,
+} from './message-table.ts'
 
 export const metallb: MessageTable = {
   product: 'metallb',
@@ -20,6 +27,11 @@ export const metallb: MessageTable = {
           field('node addr'),
         )
       },
+    ],
+    [/^failed to get pod IPs/, () => FOUND_NO_PEERS],
+    [
+      /unable to parse ml-bindport/,
+      () => ({ kind: 'bind-failure', reason: 'other', port: undefined, subject: '' }),
     ],
     [/^partial join/, joinFailures],
     [/memberlist join succes/, joined],

@@ -5,6 +5,11 @@ import { type Fact, harmless, type MessageTable, type Reading } from './message-
 
 const INSTANCES_MAX = 20
 
+/** An ingester replays its write-ahead log before it becomes active. */
+const STARTING_S = 600
+/** Twice the default heartbeat timeout, after which no request goes to an instance that has stopped. */
+const STOPPING_S = 120
+
 const unhealthy = (address: string): Fact => ({
   kind: 'ring',
   reason: 'unhealthy',
@@ -22,22 +27,43 @@ const tooFew: Reading = (_, { text }) => {
 
 export const ring: MessageTable = {
   product: 'dskit',
-  hint: /unhealthy instances|in the ring|empty ring|replicas? required|heartbeat timeout|from the ring|unknown service|the ring's|failed ingesters|InstancesCount/,
+  hint: /unhealthy instances|in the ring|empty ring|replicas? required|heartbeat timeout|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
   rows: [
     [/instance (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
     [
       /problem in the ring.{0,300}instance (\S+) in state (?:LEAVING|LEFT)/,
       ([address]) => unhealthy(address),
     ],
-    // A peer that is still starting.
-    [/problem in the ring.{0,300} in state (?:JOINING|PENDING)/, harmless],
+    [
+      /problem in the ring.{0,300}instance (\S+) in state (?:JOINING|PENDING)/,
+      ([address]) => ({
+        kind: 'ring',
+        reason: 'unhealthy',
+        subject: hostOf(address),
+        graceS: STARTING_S,
+      }),
+    ],
+    [
+      /^removing (?:ingester|store-gateway|metrics-generator) failing healthcheck/,
+      (_, { field }) => ({
+        kind: 'ring',
+        reason: 'unanswered',
+        subject: hostOf(field('addr')),
+        graceS: STOPPING_S,
+      }),
+    ],
+    // A ring without a configured store is kept in a Consul on localhost.
+    [
+      /(?:localhost|127\.0\.0\.1):8500\/v1\/kv\/(?:collectors|rulers|alertmanagers|\w{0,20}ring)\b.{0,300}(?:refused|cannot assign)/,
+      () => ({ kind: 'ring', reason: 'store', subject: '' }),
+    ],
     [/(?:live|healthy) replicas? required/, tooFew],
     [
       /too many (?:unhealthy instances in the ring|failed ingesters)|instance\(s\) with a problem in the ring/,
       () => unhealthy(''),
     ],
     [
-      /(?<!found |in an |from )\bempty ring\b|InstancesCount ?<= ?0/,
+      /(?<!found |in an |from )\bempty ring\b|InstancesCount ?<= ?0|no active partition found/,
       () => ({ kind: 'ring', reason: 'empty', subject: '' }),
     ],
     // An instance of another product is in the ring, and gets this product's requests.

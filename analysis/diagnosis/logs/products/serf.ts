@@ -7,6 +7,7 @@ import {
   membership,
   own,
   type Reading,
+  undecodableState,
 } from './message-table.ts'
 
 const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } as const
@@ -20,7 +21,7 @@ const memberEvent: Reading = ([event, name, address], { text }) => {
 
 export const serf: MessageTable = {
   product: 'serf',
-  hint: /[sS]erf|EventMember|Node name|(?:Bind|Advertise) addr|[jJ]oin|racefully shut/,
+  hint: /[sS]erf|EventMember|Node name|(?:Bind|Advertise) addr|[jJ]oin|racefully shut|node removal/,
   gossipLogger: /[ .]serf(?:$| |\.[lw]an)/,
   rows: [
     // A name can contain spaces, so the address marks its end.
@@ -39,7 +40,7 @@ export const serf: MessageTable = {
     ],
     [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
     [
-      /(?:Intent|Event|Query) queue depth/,
+      /(?:Intent|Event|Query) queue depth|timed out broadcasting node removal/,
       () => ({ kind: 'overload', isBacklog: true, subject: '' }),
     ],
     // Serf reconnects only to members that it holds failed.
@@ -52,6 +53,10 @@ export const serf: MessageTable = {
         address,
         isRestated: true,
       }),
+    ],
+    [
+      /(?:^|serf: )(?:Error decoding \w|Received message of unknown type|Remote state (?:is zero|has bad)|Failed to decode (?:remote state|tags|coordinate)|Unsupported ping version)/,
+      (groups, message) => (message.isGossipLogger ? undecodableState(groups, message) : undefined),
     ],
     [/Re-joined to previously known node/, joined],
     [/Starting Serf agent\.|Serf agent starting/, own('started')],
@@ -66,7 +71,7 @@ export const serf: MessageTable = {
     [/^Advertise addr: ['"]?([^'"\s]+)/, ([address]) => ({ kind: 'self', subject: '', address })],
     // The first is also logged by a new member, whose snapshot is empty.
     [
-      /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates/,
+      /re-join any previously known|waiting for (?:graceful leave|leave broadcast)|reply for non-running query|Ignoring snapshot coordinates|query reply ID mismatch|deliver query response|received old (?:event|query)|Rejected coordinate from/,
       harmless,
     ],
   ],

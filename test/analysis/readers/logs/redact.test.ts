@@ -105,6 +105,10 @@ test('a short password is masked, and the fields after a passphrase are kept', (
   for (const [text, masked] of [
     ['login bob password hunter', 'login bob password [redacted]'],
     ['hook: password hunter2 host=a', 'hook: password [redacted] host=a'],
+    ['password=correct horse battery addr=a:1', 'password=[redacted] addr=a:1'],
+    ['password=hunter failed to join a:1', 'password=[redacted] failed to join a:1'],
+    ['community=hunter community=65535:1', 'community=[redacted] community=65535:1'],
+    ['refresh=1//0gAbCdEf0123456789 refresh=30s', 'refresh=[redacted] refresh=30s'],
     ['requirepass hunter', 'requirepass [redacted]'],
     ['passphrase=correct horse battery addr=a:1', 'passphrase=[redacted] addr=a:1'],
   ] as const)
