@@ -72,7 +72,7 @@ function enough(samples: number, plan: RunPlan): string {
 }
 
 /** How many probes have to be answered before the metric has a value. */
-function samplesFor(metric: string): number {
+export function samplesFor(metric: string): number {
   if (metric === 'probes.lost') return 1
   const [, name] = /^(?:rtt|lag)\.(.+)$/.exec(metric) ?? []
   if (name === undefined) return 0

@@ -263,6 +263,8 @@ const runRecord = z.object({
     /** Whether the protocol threads had real-time priority. */
     realtime: z.boolean(),
     tool: z.enum(['none', 'strace', 'perf', 'bpftrace', '0x', 'clinic']),
+    /** Set if the other side of a comparison ran at the same time. */
+    duet: z.literal(true).exactOptional(),
     /** Revision of the harness's measurement methods; absent means 2. See measurement-methods.ts. */
     methodVersion: count.optional(),
     /** How members time a round trip, if they report it. */

@@ -5,6 +5,7 @@ import type { MemberProgram } from './implementations/implementation.ts'
 import type { LaunchOptions } from './launched-process.ts'
 import type { LiveObserver } from './packets/live-observer.ts'
 import type { Place } from './place.ts'
+import { type PhasePosition, withOwnInterval } from './probe-phases.ts'
 
 export type ClusterOptions = {
   /** Agents only understand members of a cluster with the same name. */
@@ -25,6 +26,8 @@ export type ClusterOptions = {
   readonly realtime?: boolean
   /** How often our own agents report probe cycles; their default when left out. */
   readonly reportMs?: number
+  /** Keeps the members from probing in step. */
+  readonly phasePosition?: PhasePosition
   /** Added to the agents' environment. */
   readonly environment: Readonly<Record<string, string>>
   readonly signal: AbortSignal
@@ -34,16 +37,26 @@ export type ClusterOptions = {
   readonly packetObserver?: LiveObserver | undefined
 }
 
+export function takesProbeInterval({ program }: ClusterOptions): boolean {
+  if (program === undefined || program.isOurs) return true
+  return program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
+}
+
 export function launchOptions(
-  { name = 'swimbench', seed, reportMs, program, ...shared }: ClusterOptions,
+  options: ClusterOptions,
   own: Pick<
     LaunchOptions,
     'number' | 'name' | 'directory' | 'addresses' | 'join' | 'peers' | 'run' | 'overrides'
   >,
 ): LaunchOptions {
+  const { name = 'swimbench', seed, reportMs, program, phasePosition, ...shared } = options
   return {
     ...shared,
     ...own,
+    ...(phasePosition !== undefined &&
+      takesProbeInterval(options) && {
+        protocol: withOwnInterval(shared.protocol, own.number, shared.nodes, phasePosition),
+      }),
     clusterName: name,
     // Spread out, so that runs with neighbouring seeds share no process's seed.
     seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,

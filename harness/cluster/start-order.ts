@@ -1,22 +1,32 @@
 /** The order in which a cluster's first processes start. */
-import type { ClusterOptions } from './cluster-options.ts'
+import { waitFor } from '../machine/wait.ts'
+import { type ClusterOptions, takesProbeInterval } from './cluster-options.ts'
 import { inParallel } from './in-parallel.ts'
 import type { Place } from './place.ts'
+import { StartSlots } from './probe-phases.ts'
 
 const START_TOGETHER_MAX = 4
 
 /** Calls `startProcess` with the addresses of each process. The first address is the seed. */
 export async function startInOrder(
   addresses: readonly string[],
-  { agentsPerProcess: size, program }: ClusterOptions,
+  options: ClusterOptions,
   place: Place,
   startProcess: (addresses: readonly string[], seeds: readonly string[]) => Promise<void>,
 ): Promise<void> {
+  const { agentsPerProcess: size, program, phasePosition, signal } = options
   const groups: string[][] = []
   for (let first = 0; first < addresses.length; first += size) {
     groups.push(addresses.slice(first, first + size))
   }
-  const start = (group: readonly string[]) => startProcess(group, addresses.slice(0, 1))
+  const slots =
+    phasePosition === undefined || takesProbeInterval(options)
+      ? undefined
+      : new StartSlots(groups.length, phasePosition)
+  const start = async (group: readonly string[]) => {
+    if (slots !== undefined) await waitFor(slots.take(performance.now()), signal)
+    await startProcess(group, addresses.slice(0, 1))
+  }
   // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
   if (program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
     await inParallel(groups, START_TOGETHER_MAX, start)

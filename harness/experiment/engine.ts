@@ -5,6 +5,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { inParallel } from '../cluster/in-parallel.ts'
 import { UserError } from '../machine/errors.ts'
 import { freeName } from '../records/store/run-id.ts'
+import { type Partner, rendezvous } from '../run/rendezvous.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import { type ExperimentObserver, type Position, roughly, type StepView } from './progress.ts'
@@ -21,6 +22,8 @@ export type Context = {
 export type Plan<T extends Trial> = {
   /** The trials of a group, such as a block, run back to back or side by side, and are reported together. */
   readonly groups: readonly (readonly T[])[]
+  /** The trials of a group measure at the same time. If one is unusable, all of them are repeated. */
+  readonly isTogether?: boolean | undefined
   /** The folders that hold a folder for each attempt. */
   readonly resultsDir: string
   readonly tracesDir: string
@@ -120,48 +123,77 @@ class Scheduler<T extends Trial> {
   }
 
   async #finishGroup(group: readonly TrialResult<T>[]): Promise<void> {
-    const results: (TrialResult<T> | undefined)[] = [...group]
-    await inParallel([...group.entries()], this.#executor.width, async ([index, before]) => {
-      if (!before.isStored) results[index] = await this.#measure(before)
+    const missing = group.filter(({ isStored }) => !isStored)
+    const units = this.#plan.isTogether ? [group] : missing.map((one) => [one])
+    const measured = new Map<T, TrialResult<T>>()
+    await inParallel(units, this.#executor.width, async (unit) => {
+      for (const result of await this.#measure(unit)) measured.set(result.trial, result)
     })
-    if (!results.every((result) => result !== undefined)) return
+    if (!missing.every(({ trial }) => measured.has(trial))) return
     this.#measured++
-    await this.#report(results)
+    await this.#report(group.map((before) => measured.get(before.trial) ?? before))
   }
 
-  /** Undefined if it was interrupted. */
-  async #measure(before: TrialResult<T>): Promise<TrialResult<T> | undefined> {
-    const { trial } = before
-    const lost = (): readonly RunProblem[] => this.#lostInARow.get(trial.arm) ?? []
-    const problems: RunProblem[] = []
-    for (let attempt: Attempt = {}; !this.#signal.aborted; ) {
-      const cause = lost()[LOST_IN_A_ROW_MAX - 1]
-      if (cause !== undefined && problems.length === 0) {
-        const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
-        return { ...before, problem, isGivenUp: true }
-      }
-      attempt = await this.#attempt(trial, attempt.record)
-      if (this.#signal.aborted && attempt.record?.outcome !== 'complete') break
-      const problem = this.#problemOf(attempt, trial)
-      if (problem !== undefined) problems.push(problem)
-      const failures = problems.filter(({ kind }) => kind === 'failed').length
-      if (problem && problems.length < INVALID_ATTEMPTS_MAX && failures < FAILED_ATTEMPTS_MAX) {
-        this.#observer.note(`Repeating ${trial.label}: ${problem.message}`)
-        continue
-      }
-      if (trial.arm !== undefined)
-        this.#lostInARow.set(trial.arm, problem ? [...lost(), problem] : [])
-      const rejected = [...before.rejected, ...problems]
-      const isGivenUp = lost().length >= LOST_IN_A_ROW_MAX
-      return { ...before, ...attempt, problem, rejected, isGivenUp }
+  /** Attempts these trials at the same time, until all are usable or out of attempts. Empty if it was interrupted. */
+  async #measure(unit: readonly TrialResult<T>[]): Promise<TrialResult<T>[]> {
+    const cause = unit.flatMap(({ trial }) => this.#lost(trial)[LOST_IN_A_ROW_MAX - 1] ?? [])[0]
+    if (cause !== undefined && !this.#signal.aborted) {
+      const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
+      return unit.map((before) => ({ ...before, problem, isGivenUp: true }))
     }
-    return undefined
+    const problems: RunProblem[] = []
+    for (let results = unit; !this.#signal.aborted; ) {
+      results = await this.#attemptAll(results)
+      if (results.length === 0) break
+      const unusable = results.find(({ problem }) => problem !== undefined)
+      if (unusable?.problem !== undefined) {
+        problems.push(unusable.problem)
+        const failures = problems.filter(({ kind }) => kind === 'failed').length
+        if (problems.length < INVALID_ATTEMPTS_MAX && failures < FAILED_ATTEMPTS_MAX) {
+          this.#observer.note(`Repeating ${unusable.trial.label}: ${unusable.problem.message}`)
+          continue
+        }
+      }
+      return results.map((result) => {
+        const { trial, problem } = result
+        if (trial.arm !== undefined)
+          this.#lostInARow.set(trial.arm, problem ? [...this.#lost(trial), problem] : [])
+        return { ...result, isGivenUp: this.#lost(trial).length >= LOST_IN_A_ROW_MAX }
+      })
+    }
+    return []
   }
 
-  async #attempt(trial: T, rejected: RunRecord | undefined): Promise<Attempt> {
+  #lost({ arm }: T): readonly RunProblem[] {
+    return this.#lostInARow.get(arm) ?? []
+  }
+
+  /** Empty if it was interrupted. */
+  async #attemptAll(unit: readonly TrialResult<T>[]): Promise<TrialResult<T>[]> {
+    const partners = unit.length > 1 ? rendezvous(unit.length) : []
+    const attempts: Attempt[] = []
+    await inParallel([...unit.entries()], unit.length, async ([index, { trial, record }]) => {
+      using partner = partners[index]
+      attempts[index] = await this.#attempt(trial, record, partner)
+    })
+    const isCutShort = attempts.some(({ record }) => record?.outcome !== 'complete')
+    if (this.#signal.aborted && isCutShort) return []
+    return unit.map(({ trial, rejected }, index) => {
+      const attempt = attempts[index] ?? {}
+      const problem = this.#problemOf(attempt, trial)
+      const all = problem === undefined ? rejected : [...rejected, problem]
+      return { trial, record: undefined, ...attempt, problem, rejected: all, isStored: false }
+    })
+  }
+
+  async #attempt(
+    trial: T,
+    rejected: RunRecord | undefined,
+    partner: Partner | undefined,
+  ): Promise<Attempt> {
     const { resultsDir, tracesDir } = this.#plan
     const name = freeName(trial.name, [resultsDir, tracesDir])
-    const own = { name, resultsDir, tracesDir, signal: this.#signal }
+    const own = { name, resultsDir, tracesDir, signal: this.#signal, ...(partner && { partner }) }
     // A report of each run would block the others. `swimbench report` can write it later.
     const options = { report: false, ...trial.options, ...own }
     try {
@@ -177,7 +209,8 @@ class Scheduler<T extends Trial> {
   /** Shows the phases of a single run of known length, and otherwise which trials are running. */
   #runObserver(trial: T): RunObserver {
     const observer = this.#observer
-    const showsPhases = this.#executor.width === 1 && trial.options.durationMs > SCRIPTED.durationMs
+    const isAlone = this.#executor.width === 1 && !this.#plan.isTogether
+    const showsPhases = isAlone && trial.options.durationMs > SCRIPTED.durationMs
     return {
       spectator: observer.spectator,
       // Its crashes and deaths are in its record, and would bury the results.

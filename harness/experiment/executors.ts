@@ -54,9 +54,9 @@ export async function simulationExecutor(): Promise<Executor> {
   const idle: Simulator[] = []
   return {
     width: availableParallelism(),
-    async run(options) {
+    async run(options, observer) {
       const thread = idle.pop() ?? threads.use(new Simulator(surroundings))
-      const record = await thread.run(options)
+      const record = await thread.run(options, options.simulator && observer)
       idle.push(thread)
       return record
     },

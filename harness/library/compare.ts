@@ -10,6 +10,7 @@ import { storedRequest } from '../experiment/storage.ts'
 import { UserError } from '../machine/errors.ts'
 import {
   choice,
+  duration,
   type Given,
   type Input,
   integer,
@@ -23,7 +24,12 @@ import {
 import { foldersOf } from '../records/store/out-folders.ts'
 import { BLOCKS_FILE } from '../records/store/recorded-folders.ts'
 import type { StoredSurvey } from '../records/store/survey-store.ts'
-import { interleavedOptions, interleavedRuns, methodOptions } from './options/interleaved.ts'
+import {
+  interleavedOptions,
+  interleavedRuns,
+  methodOptions,
+  sizingFrom,
+} from './options/interleaved.ts'
 import { flagWords, resumedOptions, setIn } from './options/recorded-command.ts'
 import { withScenario } from './options/scenario.ts'
 import { sweep, variationsOf } from './options/sweep.ts'
@@ -41,9 +47,15 @@ export const compareOptions = {
     'Measure BASE against itself (A/A test) and save the result as this machine’s noise floor.',
   ),
   blocks: integer('Number of blocks. A block is one run of BASE and one of CANDIDATE.', {
+    description:
+      'Without this flag, two sides in the steady scenario are measured until there is a verdict or --budget is spent.',
     default: 10,
     min: 1,
     max: 1000,
+  }),
+  budget: duration('Stop at the first verdict, or after this much measuring.', {
+    description:
+      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds, the warm-up and the explanation are not counted.',
   }),
   primary: text(
     'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99, or detection times if members crash).',
@@ -80,7 +92,7 @@ export async function performCompare(
   const given = readOptions(table, input)
   if (stored !== undefined || sides.length > 2 || given.sweep !== undefined) {
     const conflict =
-      ['aa', 'primary', 'normalize', 'csv'].find((name) => name in given) ?? needsVerdict
+      ['aa', 'budget', 'primary', 'normalize', 'csv'].find((name) => name in given) ?? needsVerdict
     if (conflict !== undefined) refuse(`--${conflict} requires exactly two sides and no --sweep`)
     if (given.measure === false)
       refuse('--no-measure cannot be used with --sweep or more than two sides')
@@ -95,15 +107,23 @@ export async function performCompare(
   const { margin, seed, html, markdown, csv, normalize: normalizeBy } = given
   const values = valuesFor(given)
   const method = Object.entries(input).filter(([name]) => name in given && isMethod(name))
+  const conflict = given.blocks !== undefined ? 'blocks' : isParallel(values) ? 'jobs' : undefined
+  if (given.budget !== undefined && conflict !== undefined)
+    refuse(`--budget cannot be used with --${conflict}`, 'Remove one of the two flags.')
+  const primary = given.primary?.split(',').map((id) => currentName(id.trim()))
+  const runs = await interleavedRuns(values, given)
+  const baseline =
+    normalizeBy !== undefined || primary?.some((id) => id.startsWith('bareRtt.')) === true
   const request = {
     ...questionFrom(sides, given),
-    ...(await interleavedRuns(values, given)),
+    ...runs,
+    sizing: sizingFrom(runs.runOptions, given, { baseline, page: session.isLive }),
+    budget: given.blocks === undefined ? { ms: given.budget } : undefined,
     ...{ blocks: values.blocks, seed, resumeFrom: resume },
     isParticular: method.length > 0,
     method: Object.fromEntries(method),
     ...(await session.experimentContext()),
   }
-  const primary = given.primary?.split(',').map((id) => currentName(id.trim()))
   const { compare } = await import('../compare/comparison/compare.ts')
   const report = await compare(request, { margin, primary, normalizeBy }, { html, markdown, csv })
   return { ...report, result: report.findings.comparison }
@@ -115,7 +135,11 @@ function valuesFor(given: Asked): Values<typeof compareOptions> {
 
 /** Includes the options of a user's scenario. */
 function isMethod(name: string): boolean {
-  return name === 'blocks' || name in methodOptions || !(name in compareOptions)
+  return (
+    ['blocks', 'budget', 'serial'].includes(name) ||
+    name in methodOptions ||
+    !(name in compareOptions)
+  )
 }
 
 /** Earlier releases stored no options as given, and those with credentials must be repeated. */

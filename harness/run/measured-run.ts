@@ -169,6 +169,7 @@ export class MeasuredRun {
       this.warnings.push(...(await unreachedMembers({ pids, addresses: cluster.addresses })))
     }
     await this.#setWeather(cluster, options)
+    await options.partner?.meet('formed')
     phases.enter('warming-up', options.warmupMs)
     if (!this.monitor?.isParallel) collectGarbage()
     await cluster.wait(options.warmupMs, stop)
@@ -302,6 +303,7 @@ export class MeasuredRun {
     this.monitor?.finish(this.#networkUsage)
     this.#cpuWaits.stop()
     if (hasProcesses) await sampler.stop()
+    await options.partner?.meet('measured')
     if (hosts !== undefined) {
       this.warnings.push(...recordHostGaps(hosts, cluster.addresses, this.#faults))
     }

@@ -6,11 +6,13 @@ import type { Threshold } from '../../analysis/figures/thresholds.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { MemberProgram } from '../cluster/implementations/implementation.ts'
+import type { PhasePosition } from '../cluster/probe-phases.ts'
 import type { SimulatorLaunch } from '../cluster/simulator/simulated-subject.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Spectator } from './live/spectator.ts'
+import type { Partner } from './rendezvous.ts'
 
 /** A program other than this build's agent, and its commit. */
 export type MeasuredProgram = MemberProgram & { readonly commit: RunRecord['commit'] }
@@ -113,6 +115,10 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly spansOfPackets?: boolean
   /** Traces the members while measuring, except those that start during that time. */
   readonly tool?: ToolName
+  /** Keeps the members from probing in step. */
+  readonly phasePosition?: PhasePosition
+  /** Set if the other side of a comparison runs at the same time. */
+  readonly partner?: Partner | undefined
   /** Default: the built-in agent. */
   readonly program?: MeasuredProgram
   /** Write the report and charts. Default: true. `swimbench report` can do it later. */

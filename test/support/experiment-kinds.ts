@@ -42,7 +42,7 @@ function input({ out, resume, isChanged }: Call, first: object, change: object) 
 
 export async function compare(call: Call, names: string[], change: object = { nodes: 5 }) {
   const sides = call.resume ? [] : names.map((name) => adapter(call.out, name))
-  const options = input(call, { blocks: 2, margin: '20%', duration: '3s' }, change)
+  const options = input(call, { blocks: 2, serial: true, margin: '20%', duration: '3s' }, change)
   return (await performCompare(sides, options, session(call.context))).result
 }
 
@@ -66,6 +66,7 @@ export const experimentKinds = (repositoryFolder: string): Record<string, Kind> 
     changed: /nodes: 4, now 5/,
     async run({ out, context, resume, isChanged }) {
       const request = await bisectRequestFrom({
+        serial: true,
         out,
         resume,
         start: adapter(out),

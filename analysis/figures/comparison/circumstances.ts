@@ -15,7 +15,7 @@ export function circumstancesOf(record: RunRecord): Circumstances {
   const { environment, implementation, measuredUnder } = record
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
   return {
-    world: record.parallel ? `${record.world} (parallel)` : record.world,
+    world: record.world + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
       Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),

@@ -43,11 +43,13 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
     ...judged(exploratory, 'exploratory', options),
   ]
   const { metrics: _, ...kept } = options
+  const counts = ({ role, metric, verdict }: MetricComparison): boolean =>
+    role === 'primary' && !(verdict === 'inconclusive' && options.bounded?.includes(metric))
   return {
     base: base.label,
     candidate: candidate.label,
     options: kept,
-    verdict: worst(metrics.filter(({ role }) => role === 'primary')),
+    verdict: worst(metrics.filter(counts)),
     metrics,
     warnings: comparisonWarnings({ base, candidate, metrics, options }),
   }

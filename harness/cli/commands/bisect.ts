@@ -6,7 +6,11 @@ import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { BisectRequest } from '../../compare/bisect/bisect.ts'
 import { ableToMeasure, refuseParallel } from '../../compare/blocks/block-run-options.ts'
-import { interleavedOptions, interleavedRuns } from '../../library/options/interleaved.ts'
+import {
+  interleavedOptions,
+  interleavedRuns,
+  sizingFrom,
+} from '../../library/options/interleaved.ts'
 import { choice, type Input, integer, readOptions } from '../../machine/option.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
@@ -46,7 +50,8 @@ export async function bisectRequestFrom(
   const runs = await interleavedRuns(values, given)
   const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
-  return { ...runs, runOptions, metric, margin, blocks, seed: given.seed, resumeFrom }
+  const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
+  return { ...runs, runOptions, sizing, metric, margin, blocks, seed: given.seed, resumeFrom }
 }
 
 export default class Bisect extends ReportCommand {

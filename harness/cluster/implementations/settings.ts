@@ -38,7 +38,10 @@ export type SettingsRequest = {
    * What the command would like, most important first. Each applies only if the subject has the setting, the user left
    * it alone, and the result is valid.
    */
-  readonly preferred?: Partial<ProtocolConfig> | undefined
+  readonly preferred?:
+    | Partial<ProtocolConfig>
+    | ((subject: Implementation) => Partial<ProtocolConfig>)
+    | undefined
 }
 
 export type Settings = {
@@ -54,9 +57,10 @@ const SETTING_NAME = new RegExp(`\\b(?:${Object.keys(SETTING_FLAGS).join('|')})\
 
 export function chooseSettings(
   implementation: Implementation,
-  { preset: asked, changed = {}, preferred = {} }: SettingsRequest = {},
+  { preset: asked, changed = {}, preferred: wishes = {} }: SettingsRequest = {},
 ): Settings {
   const { presets, knobs } = implementation
+  const preferred = typeof wishes === 'function' ? wishes(implementation) : wishes
   if (asked !== undefined && !presets.includes(asked)) {
     throw unsupported(implementation, `--preset ${asked}`)
   }

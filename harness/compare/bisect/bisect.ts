@@ -52,6 +52,7 @@ import {
 } from '../blocks/block-set.ts'
 import { type MeasureRequest, withStoredWarmup } from '../blocks/measure-blocks.ts'
 import { runBlocks } from '../blocks/run-blocks.ts'
+import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
 import { checkContract } from '../building/check-contract.ts'
 import { commitsBetween } from '../building/commits.ts'
@@ -146,7 +147,12 @@ async function openSearch(asked: BisectRequest): Promise<Search> {
   const commits = await commitsBetween(repository, good, bad)
   const found = resumeFrom && (await findMeasurement(resumeFrom, resultsDir, BISECTION_FILE))
   const stored = found ? await readBisection(found) : undefined
-  const options = stored ? withStoredWarmup(asked.runOptions, stored.options) : asked.runOptions
+  const sizing = stored && !stored.options['isSized'] ? undefined : asked.sizing
+  const settings = sizing ? withFastProbes(asked.settings) : asked.settings
+  const open = sizing ? beforeSizing(asked.runOptions, sizing, settings) : asked.runOptions
+  const options = stored
+    ? asSizedBefore(withStoredWarmup(open, stored.options), sizing ?? [], stored.options)
+    : open
   const fresh: Bisection = {
     schemaVersion: 1,
     id: newId('bisect'),
@@ -165,10 +171,14 @@ async function openSearch(asked: BisectRequest): Promise<Search> {
   const { reason: _, ...bisection } = stored ? { ...stored, ...conclude(stored) } : fresh
   refuseChanges(bisection.id, differences(decisive(bisection), decisive(fresh)))
   const building = { signal, observer, project }
-  const base = await buildSide(repositoryFolder, good, building, asked.settings)
-  const runOptions = withWarmup(options, [base.program], note)
-  bisection.options = storedOptions(runOptions)
+  const base = await buildSide(repositoryFolder, good, building, settings)
+  let runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
+  if (sizing && !stored) {
+    const sides = { builds: { base, candidate: base }, runOptions }
+    runOptions = (await sizeRuns(sides, sizing, [asked.metric.id], asked)).runOptions
+  }
+  bisection.options = storedOptions(runOptions)
   const folder = found || join(resultsDir, bisection.id)
   const programs = { [project?.start ?? 'GOOD']: base.fingerprint }
   await pinConditions(
@@ -179,7 +189,7 @@ async function openSearch(asked: BisectRequest): Promise<Search> {
   await writeStored(folder, BISECTION_FILE, bisection)
   const { isDefaultWarmup } = asked.runOptions
   return {
-    request: { ...asked, runOptions: { ...runOptions, isDefaultWarmup } },
+    request: { ...asked, settings, runOptions: { ...runOptions, isDefaultWarmup } },
     folder,
     base,
     bisection,

@@ -11,9 +11,21 @@ import type { ProjectCommands } from '../building/side.ts'
 
 export type BlockRunOptions = Omit<
   RunOptions,
-  'name' | 'seed' | 'program' | 'report' | 'signal' | 'thresholds' | 'tool'
+  | 'name'
+  | 'seed'
+  | 'program'
+  | 'report'
+  | 'signal'
+  | 'thresholds'
+  | 'tool'
+  | 'partner'
+  | 'phasePosition'
 > & {
   readonly project?: ProjectCommands | undefined
+  /** The options were fitted to the subjects (sizing.ts), and members probe out of step. */
+  readonly isSized?: true | undefined
+  /** Both runs of a block measure at the same time. */
+  readonly isDuet?: true | undefined
   /** Default: 1. */
   readonly jobs?: Jobs | undefined
   /** `warmupMs` is the command's default, and is raised to what the subjects need. */

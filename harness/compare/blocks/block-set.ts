@@ -5,7 +5,7 @@ import { z } from 'zod'
 import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { differences, hasSameScenarios } from '../../experiment/storage.ts'
+import { hasSameScenarios } from '../../experiment/storage.ts'
 import { readPlan } from '../../records/store/json-files.ts'
 import {
   BLOCKS_FILE,
@@ -15,12 +15,7 @@ import {
 } from '../../records/store/recorded-folders.ts'
 import { listRuns, resolveRun } from '../../records/store/store.ts'
 import type { Revision } from '../building/revision.ts'
-import {
-  type BlockRunOptions,
-  decisiveOptions,
-  storedOptions,
-  upgradedOptions,
-} from './block-run-options.ts'
+import { upgradedOptions } from './block-run-options.ts'
 
 export const SIDES = ['base', 'candidate'] as const
 export type SideName = (typeof SIDES)[number]
@@ -67,6 +62,16 @@ const blockSet = z.object({
       z.looseObject({ protocol: z.record(z.string(), z.unknown()), turned: z.array(z.string()) }),
     )
     .optional(),
+  /** Absent if the user fixed the number of blocks. `alpha` is the level of each look, if there are several. */
+  sequential: z
+    .object({
+      looks: z.array(z.number().int().positive()).readonly(),
+      alpha: z.number().positive().optional(),
+      budgetMs: z.number().positive().optional(),
+    })
+    .optional(),
+  /** Why a sequential measurement ended. */
+  stopped: z.enum(['decided', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),
   /** Why it was last stopped early: the runs of a side stayed invalid. */
   abandoned: z.string().optional(),
@@ -79,7 +84,11 @@ export type StoredBlocks = { readonly folder: string; readonly set: BlockSet }
 export type MeasuredBlock = Omit<BlockSet['blocks'][number], SideName> &
   Readonly<Record<SideName, RunRecord | undefined>>
 
-export type MeasuredBlocks = Pick<BlockSet, 'id' | 'seed' | 'planned' | 'abandoned' | SideName> & {
+export type MeasuredBlocks = Pick<
+  BlockSet,
+  'id' | 'seed' | 'planned' | 'abandoned' | 'sequential' | 'stopped' | SideName
+> & {
+  readonly options?: BlockSet['options']
   readonly folder: string
   readonly outcome: 'complete' | 'interrupted'
   readonly blocks: readonly MeasuredBlock[]
@@ -107,31 +116,30 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   for (const one of set.blocks) {
     blocks.push({ ...one, base: await usable(one.base), candidate: await usable(one.candidate) })
   }
-  const { id, seed, planned, base, candidate, abandoned } = set
-  const outcome = abandoned !== undefined || blocks.length >= planned ? 'complete' : 'interrupted'
+  const { id, seed, planned, base, candidate, abandoned, sequential, stopped, options } = set
+  const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
   const invalidRuns = countInvalid(runs.map(({ record }) => runProblem(record)))
-  return { id, folder, outcome, seed, planned, base, candidate, blocks, invalidRuns, abandoned }
+  return {
+    ...{ id, folder, seed, planned, base, candidate, options, blocks, invalidRuns },
+    ...{ abandoned, sequential, stopped, outcome: hasEnded ? 'complete' : 'interrupted' },
+  }
 }
 
-/** The newest finished measurement of two commits. With `like`, it must have those options and as many blocks. */
+/** The newest finished measurement of two commits that `isAlike` accepts. */
 export async function findMeasuredBlocks(
   resultsDir: string,
   [base, candidate]: readonly [Revision, Revision],
-  like?: { readonly runOptions: BlockRunOptions; readonly blocks: number },
+  isAlike: (set: BlockSet) => boolean = () => true,
 ): Promise<MeasuredBlocks | undefined> {
-  const isAlike = ({ planned, options }: BlockSet): boolean => {
-    if (like === undefined) return true
-    const wanted = { ...decisiveOptions(storedOptions(like.runOptions)) }
-    const { isDefaultWarmup, warmupMs } = like.runOptions
-    if (isDefaultWarmup) wanted['warmupMs'] = Math.max(warmupMs, Number(options['warmupMs']))
-    return planned >= like.blocks && differences(decisiveOptions(options), wanted).length === 0
-  }
   for (const name of (await recordedFolders(resultsDir, holdsBlocks)).toReversed()) {
     // A broken plan is reported only when it is named.
     const stored = await storedPlan(join(resultsDir, name), resultsDir).catch(() => undefined)
     if (stored === undefined) continue
     const { set, folder } = stored
-    if (set.abandoned !== undefined || set.blocks.length < set.planned) continue
+    const isFinished = set.stopped
+      ? set.stopped !== 'unmeasurable'
+      : set.blocks.length >= set.planned
+    if (set.abandoned !== undefined || !isFinished) continue
     const hasCommits =
       set.base.checkout === base.checkout && set.candidate.checkout === candidate.checkout
     if (hasCommits && isAlike(set) && (await hasSameScenarios(folder))) return readBlocks(stored)

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { formatDurationShort, plural } from '../../../analysis/figures/format.ts'
 import type { SettingsRequest } from '../../cluster/implementations/settings.ts'
@@ -19,7 +20,7 @@ import { refuseMasked } from '../../records/store/json-files.ts'
 import { newId } from '../../records/store/run-id.ts'
 import { checkContract } from '../building/check-contract.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
-import { buildSide, resolveSide } from '../building/side.ts'
+import { type Build, buildSide, resolveSide } from '../building/side.ts'
 import {
   type BlockRunOptions,
   decisiveOptions,
@@ -35,7 +36,9 @@ import {
   type SideName,
   type StoredBlocks,
 } from './block-set.ts'
-import { blockTrials, type Pairing, runBlocks } from './run-blocks.ts'
+import { blockTrials, type Pairing, runBlocks, type Sides } from './run-blocks.ts'
+import { asSizedBefore, beforeSizing, type Sizing, sizeRuns, withFastProbes } from './sizing.ts'
+import { planWithin } from './stopping.ts'
 
 export type MeasureRequest = Context & {
   /** A git ref or a subject. An undefined base is the stored one, and an undefined candidate the working tree. */
@@ -44,6 +47,10 @@ export type MeasureRequest = Context & {
   /** Default: the working directory. */
   readonly repositoryFolder?: string
   readonly blocks: number
+  /** Set if `blocks` is only a default. `ms` is the time for the blocks, if the user set it. */
+  readonly budget?: { readonly ms: number | undefined } | undefined
+  /** Set for the steady scenario, whose runs are fitted to the subjects. */
+  readonly sizing?: Sizing | undefined
   /** Default: the stored seed, or a random one. */
   readonly seed?: number | undefined
   readonly runOptions: BlockRunOptions
@@ -58,26 +65,41 @@ export type MeasureRequest = Context & {
 }
 
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
-export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBlocks> {
-  const { repositoryFolder = process.cwd(), resumed, signal, observer, criteria } = request
+export async function measureBlocks(
+  request: MeasureRequest,
+): Promise<MeasuredBlocks & { readonly pairing: Pairing }> {
+  const { resumed, signal, observer, criteria } = request
   const note = (text: string): void => observer.note(text)
-  const building = { signal, observer, project: request.runOptions.project }
-  const build = async (side: SideName) =>
-    buildSide(repositoryFolder, await revisionOf(side, request), building, request.settings)
-  const builds = { base: await build('base'), candidate: await build('candidate') }
+  const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
+  const { builds, settings } = await buildSides(request, sizing !== undefined)
   const sides = SIDES.map((side) => builds[side])
-  const runOptions = withWarmup(
-    request.runOptions,
+  const asked = withWarmup(
+    sizing && !request.runOptions.isSized
+      ? beforeSizing(request.runOptions, sizing, settings)
+      : request.runOptions,
     sides.map(({ program }) => program),
     note,
   )
+  const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
+  const check = async (): Promise<void> => {
+    for (const one of isSelf ? sides.slice(0, 1) : sides) await checkContract(one, asked, signal)
+  }
+  if (resumed === undefined) await check()
+  const sized =
+    sizing &&
+    !resumed &&
+    (await sizeRuns({ builds, runOptions: asked }, sizing, criteria?.primary ?? [], request))
+  const runOptions = sized
+    ? sized.runOptions
+    : asSizedBefore(asked, sizing ?? [], resumed?.set.options ?? {})
+  const blockMs = sized ? sized.blockMs : blockMsOf({ builds, runOptions })
   const id = resumed?.set.id ?? newId('compare')
   const set: BlockSet = storable({
     schemaVersion: 1,
     id,
     startedAt: resumed?.set.startedAt ?? new Date().toISOString(),
     seed: request.seed ?? resumed?.set.seed ?? randomInt(2 ** 32),
-    planned: request.blocks,
+    ...planOf(request, blockMs, { isSelf, isSized: sizing !== undefined }),
     base: builds.base.revision,
     candidate: builds.candidate.revision,
     options: storedOptions(runOptions),
@@ -90,9 +112,14 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
     ),
     blocks: resumed?.set.blocks ?? [],
   })
-  if (resumed !== undefined) refuseChanges(id, changesTo(resumed.set, set))
-  const distinct = set.base.checkout === set.candidate.checkout ? sides.slice(0, 1) : sides
-  for (const one of distinct) await checkContract(one, runOptions, signal)
+  if (resumed !== undefined) {
+    refuseChanges(id, changesTo(resumed.set, set))
+    await check()
+    // Other criteria may need more blocks.
+    const isSettled =
+      resumed.set.stopped === 'budget' || isDeepStrictEqual(resumed.set.criteria, set.criteria)
+    if (isSettled) set.stopped = resumed.set.stopped
+  }
   const folder = resumed?.folder ?? join(runOptions.resultsDir, id)
   const programs = Object.fromEntries(sides.map((one) => [one.revision.name, one.fingerprint]))
   await pinConditions(
@@ -105,8 +132,9 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
     },
     observer,
   )
-  const pairing = { id, set, folder, tracesDir: join(runOptions.tracesDir, id), builds, runOptions }
-  note(describePlan(pairing))
+  const tracesDir = join(runOptions.tracesDir, id)
+  const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm: Boolean(sized) }
+  note(describePlan(pairing, blockMs))
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
   }
@@ -116,7 +144,71 @@ export async function measureBlocks(request: MeasureRequest): Promise<MeasuredBl
     const count = plural(measured.blocks.length, 'block')
     note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
   }
-  return measured
+  return { ...measured, pairing }
+}
+
+/** Faster probes have shorter RTTs, so the sides get them only if both can. */
+async function buildSides(
+  request: MeasureRequest,
+  prefersFastProbes: boolean,
+): Promise<Pick<Pairing, 'builds'> & Pick<MeasureRequest, 'settings'>> {
+  const { repositoryFolder = process.cwd(), signal, observer, runOptions } = request
+  const building = { signal, observer, project: runOptions.project }
+  const settings = prefersFastProbes ? withFastProbes(request.settings) : request.settings
+  const build = async (side: SideName): Promise<Build> =>
+    buildSide(repositoryFolder, await revisionOf(side, request), building, settings)
+  const builds = { base: await build('base'), candidate: await build('candidate') }
+  const common = beforeSizing(runOptions, [], settings)
+  const [one, other] = SIDES.map(
+    (side) => (builds[side].settings ?? common).protocol.probeIntervalMs,
+  )
+  return prefersFastProbes && one !== other ? buildSides(request, false) : { builds, settings }
+}
+
+function blockMsOf(sides: Sides): number {
+  return expectedMs(blockTrials(sides, 1, 0).flat()) / (sides.runOptions.isDuet ? 2 : 1)
+}
+
+/** Scenarios with faults have long runs, and keep their number of blocks unless there is a budget. */
+function planOf(
+  { blocks, budget, resumed }: MeasureRequest,
+  blockMs: number,
+  { isSelf, isSized }: { readonly isSelf: boolean; readonly isSized: boolean },
+): Pick<BlockSet, 'planned' | 'sequential'> {
+  if (budget === undefined) return { planned: blocks }
+  if (resumed !== undefined) {
+    const { planned, sequential } = resumed.set
+    if (budget.ms === undefined || budget.ms === sequential?.budgetMs)
+      return { planned, sequential }
+    refuse(
+      'the --budget of a measurement cannot change, because a second chance makes false verdicts more likely',
+      'Start a new measurement with --measure.',
+    )
+  }
+  if (isSized || budget.ms !== undefined) return planWithin(budget.ms, blockMs, isSelf)
+  return { planned: blocks, sequential: { looks: [blocks] } }
+}
+
+/** Whether a stored measurement was made as the request asks, with at least as many blocks or as much time. */
+export function isAsRequested(request: MeasureRequest, set: BlockSet): boolean {
+  const { options, sequential, planned } = set
+  const { budget, blocks, settings } = request
+  const sizing = options['isSized'] ? request.sizing : undefined
+  const asked = sizing
+    ? asSizedBefore(
+        beforeSizing(request.runOptions, sizing, withFastProbes(settings)),
+        sizing,
+        options,
+      )
+    : request.runOptions
+  const wanted = { ...decisiveOptions(storedOptions(asked)) }
+  if (asked.isDefaultWarmup)
+    wanted['warmupMs'] = Math.max(asked.warmupMs, Number(options['warmupMs']))
+  const isEnough =
+    budget?.ms === undefined
+      ? planned >= blocks && (budget !== undefined || sequential?.alpha === undefined)
+      : (sequential?.budgetMs ?? 0) >= budget.ms
+  return isEnough && differences(decisiveOptions(options), wanted).length === 0
 }
 
 /** Fills in from the stored plan what the user did not set, so that `--resume` needs no other argument. */
@@ -183,15 +275,17 @@ function changesTo(before: BlockSet, now: BlockSet): string[] {
   ]
 }
 
-function describePlan(pairing: Pairing): string {
-  const { planned, blocks, seed, base, candidate, id } = pairing.set
+function describePlan(pairing: Pairing, blockMs: number): string {
+  const { planned, blocks, seed, base, candidate, id, sequential } = pairing.set
+  const most = sequential?.alpha === undefined ? '' : 'at most '
   const names = [describeRevision(base), describeRevision(candidate)]
   const what = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
   const progress = blocks.length === 0 ? '' : `${blocks.length} of `
-  const time = roughly(expectedMs(blockTrials(pairing, planned).slice(blocks.length).flat()))
+  const time = roughly(blockMs * (planned - blocks.length))
   const each = formatDurationShort(pairing.runOptions.durationMs / 1000)
   const pace = isParallel(pairing.runOptions)
     ? `in parallel (about ${time} if serial)`
-    : `about ${time}`
-  return `${what}: ${progress}${plural(planned, 'block')} of two runs of ${each}, ${pace}; seed ${seed}; ${id}`
+    : `${most || 'about '}${time}`
+  const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${each}`
+  return `${what}: ${progress}${most}${plural(planned, 'block')} of ${runs}, ${pace}; seed ${seed}; ${id}`
 }

@@ -3,9 +3,10 @@
 import { join } from 'node:path'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
 import { ABSENT, formatDuration } from '../../../analysis/figures/format.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { withCommonRttSource } from '../../cluster/implementations/common-rtt-source.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
-import { clusterExecutor } from '../../experiment/executors.ts'
+import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
 import { type Position, roughly, type StepView } from '../../experiment/progress.ts'
 import {
   adviceFor,
@@ -22,7 +23,8 @@ import { UnmeasurableError } from '../building/build-checkout.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { Build } from '../building/side.ts'
 import { type BlockRunOptions, isParallel } from './block-run-options.ts'
-import { type BlockSet, type MeasuredBlock, SIDES, type SideName } from './block-set.ts'
+import { type BlockSet, type MeasuredBlock, readBlocks, SIDES, type SideName } from './block-set.ts'
+import { reasonToStop } from './stopping.ts'
 
 /** `runBlocks` adds finished blocks to `set`. */
 export type Pairing = {
@@ -36,10 +38,16 @@ export type Pairing = {
   isWarm?: boolean
 }
 
+export type Sides = Pick<Pairing, 'builds' | 'runOptions'>
+
+/** The records of a discarded block, and the time that it spent on starting and stopping. */
+export type Rehearsal = { readonly records: readonly RunRecord[]; readonly setupMs: number }
+
 type BlockTrial = Trial & { readonly block: number; readonly arm: SideName }
 
 /** Long enough for files to be cached and the CPU to reach its speed. */
 const WARM_UP_RUN_MS = 2000
+export const WARMING_UP = 'Warming up with one discarded run of each build.'
 const WIDE_COLUMNS = 112
 const COLUMN_TITLES: Readonly<Record<string, string>> = {
   'rtt.p50': 'p50',
@@ -50,12 +58,16 @@ const COLUMN_TITLES: Readonly<Record<string, string>> = {
 const NO_RTT =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
-export function blockTrials({ set, builds, runOptions }: Pairing, count: number): BlockTrial[][] {
+export function blockTrials(
+  { builds, runOptions }: Sides,
+  count: number,
+  seed: number,
+): BlockTrial[][] {
   const programs = SIDES.map((side) => builds[side].program)
   // Other programs need a host each, and then our agent must not have a shorter path.
   const needsHosts = programs.some(({ isOurs }) => !isOurs)
-  return balancedPairs<SideName>(...SIDES, count, set.seed).map((order, index) =>
-    order.map((arm) => ({
+  return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
+    order.map((arm, place) => ({
       name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
       label: `block ${index + 1}, ${arm}`,
       block: index + 1,
@@ -65,15 +77,16 @@ export function blockTrials({ set, builds, runOptions }: Pairing, count: number)
         ...builds[arm].settings,
         ...(needsHosts && { network: 'virtual' }),
         program: withCommonRttSource(builds[arm].program, programs),
-        seed: seedOf(set.seed, index + 1),
+        seed: seedOf(seed, index + 1),
+        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && place === 1 ? 1 : 0 }),
       },
     })),
   )
 }
 
 /**
- * Measures the missing blocks among the first `count`. If the runs of a side stay invalid, it stops, sets `abandoned`
- * and returns the last of them. If they keep failing, it throws.
+ * Measures the missing blocks among the first `count`, unless a sequential plan stops before. If the runs of a side stay
+ * invalid, it stops, sets `abandoned` and returns the last of them. If they keep failing, it throws.
  */
 export async function runBlocks(
   pairing: Pairing,
@@ -81,20 +94,35 @@ export async function runBlocks(
   context: Context,
 ): Promise<TrialResult | undefined> {
   const { set, folder, tracesDir, runOptions } = pairing
-  const groups = blockTrials(pairing, count)
+  const groups = blockTrials(pairing, count, set.seed)
   const showsStored = pairing.isWarm !== true
   delete set.abandoned
   await writeStored(folder, BLOCKS_FILE, set)
   await using executor = context.executor ?? clusterExecutor(runOptions.jobs)
   const complete = set.blocks.filter(({ base, candidate }) => base && candidate).length
-  if (!pairing.isWarm && complete < count) {
+  if (!pairing.isWarm && complete < count && set.stopped === undefined) {
     // Only RTT and CPU use depend on a warm machine.
-    if (!isParallel(runOptions)) await warmUp(pairing, groups[0] ?? [], { ...context, executor })
+    if (!isParallel(runOptions)) {
+      context.observer.note(WARMING_UP)
+      await warmUp(pairing, { ...context, executor })
+    }
     pairing.isWarm = true
   }
   let hasWarned = false
   let invalid: TrialResult | undefined
   const stop = new AbortController()
+  const [startedAtMs, countBefore] = [performance.now(), set.blocks.length]
+  const stopIfDone = async (): Promise<void> => {
+    if (set.sequential === undefined) return
+    const { blocks } = await readBlocks(pairing)
+    const elapsedMs = performance.now() - startedAtMs
+    const blockMs = elapsedMs / Math.max(1, blocks.length - countBefore)
+    set.stopped = reasonToStop(set, { blocks, elapsedMs, blockMs })
+    if (set.stopped === undefined) return
+    await writeStored(folder, BLOCKS_FILE, set)
+    stop.abort()
+  }
+  if (set.stopped !== undefined) stop.abort()
   const finished = async (results: readonly TrialResult<BlockTrial>[], position: Position) => {
     const lost = results.filter(({ isGivenUp, problem }) => isGivenUp && problem)
     const failed = lost.find(({ problem }) => problem?.kind === 'failed')
@@ -111,33 +139,45 @@ export async function runBlocks(
     if (hasNoRtt && !hasWarned) context.observer.note({ text: NO_RTT, tone: 'attention' })
     hasWarned ||= hasNoRtt
     const isStored = results.every((result) => result.isStored)
-    return isStored && !showsStored ? undefined : blockRow(block, position)
+    // Stored blocks are judged once, when the last of them has been shown.
+    if (invalid === undefined && position.finished >= countBefore && !stop.signal.aborted)
+      await stopIfDone()
+    return isStored && !showsStored
+      ? undefined
+      : blockRow(
+          block,
+          { ...position, ...(set.stopped && { leftMs: 0 }) },
+          set.sequential?.alpha !== undefined,
+        )
   }
-  const plan = { groups, resultsDir: folder, tracesDir, reuses: true, finished }
+  const isTogether = runOptions.isDuet
+  const plan = { groups, isTogether, resultsDir: folder, tracesDir, reuses: true, finished }
   const signal = AbortSignal.any([context.signal, stop.signal])
   await runPlan(plan, { ...context, signal, executor })
   return invalid
 }
 
 /** One discarded run of each build, so that the first block is like the others. */
-async function warmUp(
-  { builds }: Pairing,
-  block: readonly BlockTrial[],
-  context: Parameters<typeof runPlan>[1],
-): Promise<void> {
-  context.observer.note('Warming up with one discarded run of each build.')
+export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal> {
+  const { builds, runOptions } = sides
   await using scratch = await temporaryFolder()
-  const trials = block.map(({ options, ...trial }) => {
-    const durationMs = Math.min(WARM_UP_RUN_MS, options.durationMs)
-    return {
-      ...trial,
-      name: `warm-up-${trial.arm}`,
-      options: { ...options, durationMs, bareRtt: false },
-    }
-  })
+  await using own = context.executor ? undefined : clusterExecutor()
+  const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
+  const records: RunRecord[] = []
+  const startedAtMs = performance.now()
+  const trials = blockTrials(sides, 1, 0)
+    .flat()
+    .map(({ options, ...trial }) => {
+      return {
+        ...trial,
+        name: `warm-up-${trial.arm}`,
+        options: { ...options, durationMs, bareRtt: false },
+      }
+    })
   await runPlan(
     {
       groups: [trials],
+      isTogether: runOptions.isDuet,
       resultsDir: join(scratch.path, 'results'),
       tracesDir: join(scratch.path, 'traces'),
       reuses: false,
@@ -148,10 +188,12 @@ async function warmUp(
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${reason}`
         throw new (arm === 'base' ? UserError : UnmeasurableError)(message)
       },
-      finished: () => undefined,
+      finished: (results) => void records.push(...results.flatMap(({ record }) => record ?? [])),
     },
-    context,
+    { ...context, executor: context.executor ?? (own as Executor) },
   )
+  const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
+  return { records, setupMs: Math.max(0, performance.now() - startedAtMs - measuredMs) }
 }
 
 async function saveBlock(
@@ -188,10 +230,11 @@ function givenUp(lost: TrialResult<BlockTrial>, id: string): UserError {
   })
 }
 
-/** Shows no verdict: stopping on a pleasing interim result finds differences that do not exist. */
+/** Shows no verdict: stopping by hand on a pleasing interim result finds differences that do not exist. */
 export function blockRow(
   { block, first, base, candidate }: MeasuredBlock,
   { planned, leftMs }: Position,
+  mayStopEarly = false,
 ): StepView {
   const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
   const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetrics(hasCrashes)
@@ -199,7 +242,7 @@ export function blockRow(
     [number.padEnd(7), side.padEnd(9), ...cells.map((cell) => cell.padStart(12)), ...rest].join(
       '  ',
     )
-  const left = leftMs > 0 ? [roughly(leftMs)] : []
+  const left = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
   return {
     line(columns) {
       const metrics = METRICS.filter(({ id }) => ids.includes(id)).slice(

@@ -34,7 +34,13 @@ import {
   readBlocks,
   storedPlan,
 } from '../blocks/block-set.ts'
-import { type MeasureRequest, measureBlocks, withStoredPlan } from '../blocks/measure-blocks.ts'
+import {
+  isAsRequested,
+  type MeasureRequest,
+  measureBlocks,
+  withStoredPlan,
+} from '../blocks/measure-blocks.ts'
+import { designOptions } from '../blocks/stopping.ts'
 import { resolveSide } from '../building/side.ts'
 import { capturedChanges } from './captured-changes.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
@@ -141,8 +147,8 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Foun
   const [one, other] = named.map((side) => (side.kind === 'samples' ? undefined : side.revision))
   const commits = one && other && ([one, other] as const)
   const isParticular = request.isParticular === true && measure !== 'never'
-  const blocks =
-    commits && (await findMeasuredBlocks(resultsDir, commits, isParticular ? request : undefined))
+  const isAlike = (set: BlockSet): boolean => !isParticular || isAsRequested(request, set)
+  const blocks = commits && (await findMeasuredBlocks(resultsDir, commits, isAlike))
   if (blocks !== undefined) {
     observer.note(`Reusing the measurement ${blocks.id}; use --measure to measure again.`)
     return { sides: measuredSides(blocks), blocks }
@@ -268,9 +274,12 @@ async function compareOptionsFor(
   const primary = asked.primary ?? defaultPrimary(sides)
   // An A/A test measures the noise floor, and so is not bound by it.
   const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
-  const noiseFloor = noiseOf(noise, primary)
+  const designed = sides.plan && designOptions(sides.plan, asked.primary)
+  const settled = primary.filter((id) => !designed?.bounded?.includes(id))
+  const noiseFloor = noiseOf(noise, settled)
   const options: CompareOptions = {
     ...{ margin, primary, normalizeBy, design, seed },
+    ...designed,
     ...(noiseFloor !== undefined && { noiseFloor }),
     ...(metrics !== undefined && { metrics }),
     ...(plannedBlocks !== undefined && { plannedBlocks }),

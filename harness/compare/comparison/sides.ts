@@ -49,6 +49,7 @@ export type ComparedSides = {
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]
   readonly plannedBlocks?: number
+  readonly plan?: Pick<MeasuredBlocks, 'sequential' | 'options'>
   /** An A/A test. */
   readonly isSelf: boolean
 }
@@ -150,7 +151,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     candidate: sideOf('candidate', measured, isSelf ? 'same build as the base' : candidate.subject),
     design: 'interleaved',
     facts: [
-      `${plural(blocks.length, 'interleaved block')} of ${planned} planned`,
+      describeBlocks(measured),
       ...(blocks.some((block) => block.base?.parallel)
         ? ['parallel runs: RTT and CPU not measured']
         : []),
@@ -160,10 +161,31 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     ],
     warnings: [...failures.map((message) => ({ code: 'run-failed', message, advice })), ...stopped],
     invalidRuns: measured.invalidRuns,
-    shortfall: measured.abandoned ?? lostBlocks(measured),
-    plannedBlocks: planned,
+    shortfall:
+      measured.stopped === 'unmeasurable'
+        ? UNMEASURABLE
+        : (measured.abandoned ?? lostBlocks(measured)),
+    plannedBlocks: measured.stopped === undefined ? planned : blocks.length,
+    plan: measured,
     isSelf,
   }
+}
+
+const UNMEASURABLE =
+  'the first block measured none of the primary metrics on both sides. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash'
+
+function describeBlocks({ blocks, planned, options, sequential, stopped }: MeasuredBlocks): string {
+  const count = options?.['isDuet']
+    ? `${plural(blocks.length, 'block')} with both sides at once`
+    : plural(blocks.length, 'interleaved block')
+  if (sequential?.alpha === undefined)
+    return `${count}${options?.['isDuet'] ? ',' : ''} of ${planned} planned`
+  const reason = {
+    decided: 'at a verdict',
+    budget: 'when the time budget was spent',
+    unmeasurable: 'early',
+  }
+  return `${count}, of at most ${planned}${stopped ? `, stopped ${reason[stopped]}` : ''}`
 }
 
 function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined {

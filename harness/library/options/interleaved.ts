@@ -3,7 +3,16 @@ import { swimbench } from '../../cluster/implementations/own-agent.ts'
 import { findImplementation } from '../../cluster/implementations/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../cluster/implementations/settings.ts'
 import type { BlockRunOptions } from '../../compare/blocks/block-run-options.ts'
-import { duration, type Given, refuse, share, text, type Values } from '../../machine/option.ts'
+import type { Sizing } from '../../compare/blocks/sizing.ts'
+import {
+  duration,
+  type Given,
+  refuse,
+  share,
+  text,
+  toggle,
+  type Values,
+} from '../../machine/option.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { conditionOptions, hostsFrom, hostsOptions, jobs, out, warmup } from './common.ts'
 import { protocolOptions, settingsRequest } from './protocol.ts'
@@ -16,7 +25,12 @@ const { nodes, spans, bareRtt, transport, seed } = directOptions
 
 /** They say how to measure. Results that were measured differently are not reused. */
 export const methodOptions = {
-  duration: duration('Measurement time of each run.', { char: 'd', default: '10s' }),
+  duration: duration('Measurement time of each run.', {
+    description:
+      'In the steady scenario, the default for two sides is 5 to 10 s, as their samples need.',
+    char: 'd',
+    default: '10s',
+  }),
   ...{ warmup, nodes, ...scenarioOptions, spans, bareRtt, transport, ...conditionOptions },
   build: text("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
@@ -36,7 +50,8 @@ export const methodOptions = {
   ...protocolOptions,
   probeInterval: {
     ...protocolOptions.probeInterval,
-    description: 'Defaults to 100ms for swimbench agents.',
+    description:
+      'For two sides in the steady scenario, the default is 50ms if both can take it. Otherwise it is 100ms for swimbench agents.',
   },
 }
 
@@ -48,6 +63,10 @@ export const interleavedOptions = {
     max: 1 - Number.EPSILON,
   }),
   ...methodOptions,
+  serial: toggle('Run the two sides one after the other, not at the same time.', {
+    description:
+      'Only two sides in the steady scenario run at the same time, and not with --hosts, --ui or a baseline RTT.',
+  }),
   jobs: {
     ...jobs,
     char: 'j',
@@ -58,6 +77,23 @@ export const interleavedOptions = {
     placeholder: '<id>',
   }),
   out,
+}
+
+/** The options that may be fitted to the subjects; undefined unless the scenario is the steady one. */
+export function sizingFrom(
+  { scenario, hosts }: BlockRunOptions,
+  given: Given<typeof interleavedOptions>,
+  needs: { readonly baseline?: boolean; readonly page?: boolean } = {},
+): Sizing | undefined {
+  if (scenario !== 'steady' || hosts !== undefined) return undefined
+  const hasBaseline = given.bareRtt ?? needs.baseline === true
+  const open = {
+    durationMs: given.duration === undefined,
+    nodes: given.nodes === undefined,
+    bareRtt: !hasBaseline,
+    isDuet: !given.serial && !hasBaseline && !needs.page,
+  }
+  return (Object.keys(open) as Sizing[number][]).filter((key) => open[key])
 }
 
 export async function interleavedRuns(

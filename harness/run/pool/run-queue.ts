@@ -71,6 +71,8 @@ export class RunQueue implements Disposable {
   }
 
   #hasRoomFor(next: Entry): boolean {
+    // Its partner waits for it.
+    if (next.options.partner !== undefined) return true
     const running = [...this.#running].map((entry) => {
       const { isStarting, isStrained } = entry.monitor
       return { ...this.#candidate(entry), isStarting, isStrained }

@@ -106,6 +106,7 @@ export function buildRecord(
       contextOnWire: options.protocol.contextOnWire,
       realtime: options.realtime === true,
       tool: options.tool ?? 'none',
+      ...(options.partner !== undefined && { duet: true }),
       methodVersion: METHOD_VERSION,
       ...(ready?.rttMethod !== undefined &&
         (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),

@@ -56,7 +56,7 @@ describe('a measurement in blocks', () => {
 
   test('runs both builds in the planned order, keeps every run with its commit, and sees what differs', async () => {
     const observer = watch()
-    const measured = await measure({}, observer)
+    const { pairing: _, ...measured } = await measure({}, observer)
     assert.equal(measured.outcome, 'complete')
     assert.deepEqual(
       measured.blocks.map(({ block, first }) => [block, first]),

@@ -1,0 +1,91 @@
+/** When a comparison without a fixed number of blocks ends: at a verdict, or when its time budget is spent. */
+import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
+import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
+import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
+import { FIRST_LOOK, sequentialDesign } from '../../../analysis/figures/comparison/sequential.ts'
+import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
+import { type BlockSet, type MeasuredBlock, SIDES, type SideName } from './block-set.ts'
+
+/** With the warm-up and the explanation, a comparison then takes less than five minutes. */
+const DEFAULT_BUDGET_MS = 240_000
+/** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
+const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
+const BLOCKS_MAX = 1000
+
+/** The tail is too noisy to be shown equivalent in minutes. Unless the user names it, it only has to be no worse. */
+const BOUNDED_BY_DEFAULT = ['rtt.p99']
+
+/** An A/A test has a single look, because a noise floor must not depend on where the test happened to stop. */
+export function planWithin(
+  budgetMs: number | undefined,
+  blockMs: number,
+  isSelf: boolean,
+): Pick<BlockSet, 'planned' | 'sequential'> {
+  const fitting = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
+  const least = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
+  const planned = Math.min(BLOCKS_MAX, Math.max(least, fitting))
+  const { looks, alpha } = isSelf
+    ? { looks: [planned], alpha: undefined }
+    : sequentialDesign(planned)
+  return { planned, sequential: { looks, alpha, budgetMs } }
+}
+
+/** What the design of a measurement adds to the options of its judgement. */
+export function designOptions(
+  { sequential, options }: Partial<Pick<BlockSet, 'sequential' | 'options'>>,
+  primary: readonly string[] | undefined,
+): Pick<CompareOptions, 'alpha' | 'sequential' | 'bounded'> {
+  return {
+    ...(sequential?.alpha !== undefined && {
+      alpha: sequential.alpha,
+      sequential: { looks: sequential.looks },
+    }),
+    ...(options?.['isSized'] === true && primary === undefined && { bounded: BOUNDED_BY_DEFAULT }),
+  }
+}
+
+export type Progress = {
+  readonly blocks: readonly MeasuredBlock[]
+  /** Spent on this measurement since it was started or resumed, and the mean for one block. */
+  readonly elapsedMs: number
+  readonly blockMs: number
+}
+
+/** Undefined while more blocks are needed. */
+export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopped'] {
+  const { sequential, criteria, seed } = set
+  if (sequential === undefined) return undefined
+  const { blocks, elapsedMs, blockMs } = progress
+  const complete = blocks.filter(({ base, candidate }) => base && candidate)
+  const records = complete.flatMap((block) => SIDES.flatMap((side) => block[side] ?? []))
+  const hasCrashes = records.some(({ detection }) => detection.length > 0)
+  const primary = criteria?.primary ?? usualMetrics(hasCrashes)
+  const isMeasured = METRICS.some(
+    ({ id, of }) =>
+      primary.includes(id) &&
+      complete.some(({ base, candidate }) =>
+        [base, candidate].every((run) => run && (of(run) ?? null) !== null),
+      ),
+  )
+  if (complete.length > 0 && !isMeasured) return 'unmeasurable'
+  if (sequential.looks.includes(blocks.length)) {
+    const { verdict } = compareSides(sideOf('base', complete), sideOf('candidate', complete), {
+      margin: criteria?.margin ?? DEFAULT_MARGIN,
+      normalizeBy: criteria?.normalizeBy ?? 'none',
+      ...{ primary, seed, design: 'interleaved' },
+      ...designOptions(set, criteria?.primary),
+    })
+    if (verdict !== 'inconclusive') return 'decided'
+  }
+  const isSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
+  const hasEnough = sequential.budgetMs !== undefined || blocks.length >= DEFAULT_BLOCKS_MIN
+  return blocks.length >= set.planned || (isSpent && hasEnough) ? 'budget' : undefined
+}
+
+function sideOf(label: SideName, blocks: readonly MeasuredBlock[]): Side {
+  const runs = blocks.flatMap(({ block, first, [label]: record }) =>
+    record ? [runValues(record, { block, order: first === label ? 'first' : 'second' })] : [],
+  )
+  return { label, runs }
+}
