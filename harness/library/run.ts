@@ -23,6 +23,7 @@ import {
   warmup,
 } from './options/common.ts'
 import { withConfigFile } from './options/config-file.ts'
+import { ownSettings } from './options/own-settings.ts'
 import { protocolOptions } from './options/protocol.ts'
 import { scenarioOptions, withScenario, workloadFrom } from './options/scenario.ts'
 import type { RunOutcome, Session } from './session.ts'
@@ -53,6 +54,7 @@ export const runOptions = {
   ...conditionOptions,
   ...hostsOptions,
   ...protocolOptions,
+  set: ownSettings,
 }
 
 export async function performRun(

@@ -11,7 +11,6 @@ import {
   integer,
   readOptions,
   refuse,
-  repeatable,
   text,
   type Values,
   withDefaults,
@@ -21,6 +20,7 @@ import { refuseUndecidable } from '../run/refuse-undecidable.ts'
 import { directOptions, type RunOptions } from '../run/run-options.ts'
 import { plannedScenario } from '../run/scenarios/planned-scenario.ts'
 import { conditionOptions, out, readThreshold, threshold, warmup } from './options/common.ts'
+import { ownSettings, readOwnSettings } from './options/own-settings.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import { flagWords, resumedOptions } from './options/recorded-command.ts'
 import { scenarioOptions, withScenario, workloadFrom } from './options/scenario.ts'
@@ -35,7 +35,7 @@ const ADVICE_PATIENCE = 4
 
 const sweepable = {
   duration: duration(
-    'Measurement time of each run, in virtual time (default with --advise: 30m).',
+    'Measurement time of each run, in virtual time (default with --advise: 30m, or for a library 8 to 100 crashes).',
     { char: 'd', aliases: ['for'], default: '30s' },
   ),
   // The largest cluster takes 3 GiB, and a minute of CPU time for each crash.
@@ -49,18 +49,13 @@ const sweepable = {
   ...scenarioOptions,
   ...conditionOptions,
   ...protocolOptions,
-  set: repeatable(
-    text(
-      "A library's setting by its own name, such as SuspicionMult=6 or probe_period=2s. --sweep takes these names too.",
-      { placeholder: '<name=value>', group: 'protocol' },
-    ),
-  ),
+  set: ownSettings,
 }
 
 export const simulateOptions = {
   ...sweepable,
   runs: integer(
-    `Number of runs, with consecutive seeds (default: ${RUNS}; with --advise, as many as needed).`,
+    `Number of runs, with consecutive seeds (default: ${RUNS}; with --advise, as many as needed). With --advise for a library, those of the confirmation.`,
     { min: 1 },
   ),
   sweep,
@@ -108,7 +103,6 @@ export async function performSimulate(
   if (given.advise !== undefined && conflict !== undefined) {
     refuse(`--${flagName(conflict)} cannot be used with --advise`, 'Remove one of the two flags.')
   }
-  if (subject !== undefined && given.advise !== undefined) refuse('--advise takes no subject')
   const defaults = { ...(given.advise !== undefined && ADVICE_DEFAULTS) }
   const valuesOf = (one: Given<typeof table>) => ({
     ...one,
@@ -136,6 +130,18 @@ export async function performSimulate(
     ...{ seed: given.seed, resumed: stored, ...folders },
     rounds: asked.runs ?? stored?.plan.rounds ?? rounds,
     ...(await session.experimentContext()),
+  }
+  if (wish && subject !== undefined) {
+    const { adviseSubject } = await import('../compare/sweep/advise.ts')
+    const optionsFor = (own: Readonly<Record<string, string>>): Promise<RunOptions> => {
+      const set = Object.entries(own).map((pair) => pair.join('='))
+      return planSimulation(subject, valuesOf({ ...given, set }), session)
+    }
+    const sizes = { durationMs: given.duration, runs: asked.runs }
+    const search = { wish, spec: subject, options: first, optionsFor, ...sizes }
+    return await finishSweep(await adviseSubject(search, request), {
+      isInterrupted: signal.aborted,
+    })
   }
   const points = variations.map(({ settings }, index) => ({
     settings,
@@ -190,17 +196,4 @@ async function subjectOptions(
   const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
   const note = (text: string): void => session.note(text)
   return (await openSimulated(spec, { ...request, own, nodes: values.nodes, note })).run
-}
-
-function readOwnSettings(texts: readonly string[]): Record<string, string> {
-  const own = new Map<string, string>()
-  for (const one of texts) {
-    const [, name, value] = /^\s*([\w.-]+)\s*=(.+)$/.exec(one) ?? []
-    if (name === undefined || value === undefined) {
-      refuse(`invalid --set ${one}: expected NAME=VALUE`, 'Example: --set SuspicionMult=6')
-    }
-    if (own.has(name)) refuse(`${name} is given twice`, 'Set or sweep it once.')
-    own.set(name, value)
-  }
-  return Object.fromEntries(own)
 }

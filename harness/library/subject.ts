@@ -1,11 +1,18 @@
 /** Opens the subject that a command measures, with the settings in its options. */
 import type { Subject } from '../cluster/implementations/subject.ts'
+import type { SimulatedSubject } from '../cluster/simulator/simulated-subject.ts'
 import { parseDuration } from '../machine/duration.ts'
 import { refuse, type Values } from '../machine/option.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import { readOwnSettings } from './options/own-settings.ts'
 import { type protocolOptions, settingsRequest } from './options/protocol.ts'
 
-type Settings = Partial<Values<typeof protocolOptions> & Pick<RunOptions, 'transport' | 'realtime'>>
+type Settings = Partial<
+  Values<typeof protocolOptions> &
+    Pick<RunOptions, 'transport' | 'realtime' | 'nodes'> & {
+      readonly set: readonly string[] | undefined
+    }
+>
 
 export type MeasuredSubject = Subject & {
   readonly run: Pick<RunOptions, 'preset' | 'protocol' | 'program'>
@@ -20,11 +27,37 @@ export async function openMeasured(
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
   }
   const { openSubject } = await import('../cluster/implementations/subject.ts')
-  const subject = await openSubject(spec, { ...settingsRequest(values), note })
+  const checked = await checkOwnSettings(spec, values, note)
+  const own = checked?.run.simulator.own
+  const subject = {
+    ...(await openSubject(spec, { ...settingsRequest(values), own, note })),
+    ...(checked && { protocol: checked.protocol, guarantees: checked.guarantees }),
+  }
   const { program, preset, protocol } = subject
   const { realtime, transport = 'auto' } = values
   if (!program.isOurs && (realtime || transport !== 'auto')) {
     refuse(`${realtime ? '--realtime' : '--transport'} does not apply to ${program.name}`)
   }
   return { ...subject, run: { preset, protocol, ...(!program.isOurs && { program }) } }
+}
+
+/** Undefined without `--set`. */
+async function checkOwnSettings(
+  spec = 'swimbench',
+  values: Settings,
+  note: (text: string) => void,
+): Promise<SimulatedSubject | undefined> {
+  const { set = [], nodes = 2 } = values
+  if (set.length === 0) return undefined
+  const own = readOwnSettings(set)
+  const { findImplementation } = await import('../cluster/implementations/registry.ts')
+  const { name, simulated } = findImplementation(spec)
+  if (simulated === undefined) {
+    refuse(
+      `${name} does not support --set`,
+      'It is for memberlist and foca. Use the protocol flags, such as --probe-interval.',
+    )
+  }
+  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  return await openSimulated(spec, { ...settingsRequest(values), own, nodes, note })
 }

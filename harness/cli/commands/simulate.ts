@@ -48,6 +48,10 @@ export default class Simulate extends LibraryCommand {
         'Find settings with full detection within 5 s and less than one false death a day (takes minutes)',
       command: '<%= config.bin %> simulate --nodes 20 --loss 5% --advise 5s',
     },
+    {
+      description: 'The same for memberlist, on its own code',
+      command: '<%= config.bin %> simulate memberlist --nodes 100 --loss 5% --advise 15s',
+    },
   ]
   static override flags = {
     ...flagsOf({ ...simulateOptions, ...terminalOptions }),

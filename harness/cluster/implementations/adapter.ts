@@ -116,7 +116,16 @@ export type Member = {
   readonly protocol: ProtocolConfig
   /** The settings that the user changed. */
   readonly changed: readonly Setting[]
+  /** Those given with `--set`, by the names of a built-in library. They override the others. */
+  readonly own?: OwnSettings | undefined
 }
+
+/** A duration is in milliseconds. */
+export type OwnSetting = {
+  readonly kind: 'duration' | 'count' | 'switch'
+  readonly value: number | boolean
+}
+export type OwnSettings = Readonly<Record<string, OwnSetting>>
 
 /** These calls run on the member's host, outside its process tree, and bypass the virtual switch. */
 export type RunningMember = Member & {

@@ -76,11 +76,11 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
     presets,
     knobs: settings,
     configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
-    async open(preset, note, changed = []) {
+    async open(preset, note, changed = [], own = undefined) {
       const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
       const { program, version, checkout, cwd, files = [] } = prepared
       const member = (options: MemberOptions) =>
-        memberOf(options, { program, version, preset, changed })
+        memberOf(options, { program, version, preset, changed, ...(own && { own }) })
       const protocol = defaultProtocol(adapter)
       const given = settings.filter((one) => !adapter.reportsSettings || changed.includes(one))
       await using folder = await temporaryFolder()
@@ -94,6 +94,7 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       return {
         ...traits,
         ...{ name, version, checkout, files, overridable },
+        ...(own && { own }),
         isOurs: false,
         localOnly: localFeature(adapter, sample, configuration),
         takesPeers: configuration.some((text) => text.includes(hostOf(SAMPLE_PEER))),
@@ -155,7 +156,7 @@ function memberOf(
     MemberOptions,
     'addresses' | 'name' | 'home' | 'join' | 'peers' | 'overrides' | 'protocol'
   >,
-  shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed'>,
+  shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed' | 'own'>,
 ): Member {
   const { home = { index: 0, dataDir: '' }, join, overrides, protocol } = options
   const identity = identityOf(options)

@@ -8,7 +8,7 @@ import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import type { Finding, Machine } from '../../machine/doctor/finding.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
-import type { Adapter, Member, Setting, Traits } from './adapter.ts'
+import type { Adapter, Member, OwnSettings, Setting, Traits } from './adapter.ts'
 import type { LibrarySimulator } from './simulator.ts'
 
 export type { Setting }
@@ -34,6 +34,7 @@ export interface Implementation extends Traits {
     preset: PresetName,
     note: (text: string) => void,
     turned?: readonly Setting[],
+    own?: OwnSettings,
   ): Promise<MemberProgram>
 }
 
@@ -62,6 +63,8 @@ export interface MemberProgram extends Traits {
   readonly checkout?: string | undefined
   /** Those of our settings that are in force in it. Members may tell others, which are its own defaults. */
   readonly settings: readonly Setting[]
+  /** The settings that were given by the library's own names. */
+  readonly own?: OwnSettings | undefined
   /** The overrides that `start` applies; none if omitted. */
   readonly overridable?: readonly Overridable[]
   /** Files of this machine that its command line names, and that other hosts need, too. */

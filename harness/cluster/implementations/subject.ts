@@ -4,6 +4,7 @@ import type { PresetName } from '../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readCommit } from '../../machine/commit.ts'
+import type { OwnSettings } from './adapter.ts'
 import { type Fingerprint, fingerprintOf } from './fingerprint.ts'
 import type {
   Implementation,
@@ -17,6 +18,8 @@ import { chooseSettings, type SettingsRequest } from './settings.ts'
 export type SubjectRequest = SettingsRequest & {
   /** A checkout of the user's project, to open the subject at that commit. Relative paths start there. */
   readonly folder?: string | undefined
+  /** Settings by the library's own names, as its simulator has validated them. */
+  readonly own?: OwnSettings | undefined
   /** Shows the progress of a build. */
   readonly note?: ((text: string) => void) | undefined
 }
@@ -40,12 +43,12 @@ export type Subject = {
 /** The default is the built-in agent. Settings are checked before anything is built. */
 export async function openSubject(
   spec: SubjectSpec = 'swimbench',
-  { folder, note = () => {}, ...request }: SubjectRequest = {},
+  { folder, own, note = () => {}, ...request }: SubjectRequest = {},
 ): Promise<Subject> {
   const found = findImplementation(spec, folder)
   const implementation = folder === undefined ? found : await builtFrom(folder, found)
   const { preset, protocol, changed } = chooseSettings(implementation, request)
-  const program = await implementation.open(preset, note, changed)
+  const program = await implementation.open(preset, note, changed, own)
   const hasCommit = program.isOurs || program.checkout !== undefined
   return {
     implementation,

@@ -6,7 +6,7 @@ import { parseDuration, writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
-import type { Setting } from '../implementations/adapter.ts'
+import type { OwnSetting, OwnSettings, Setting } from '../implementations/adapter.ts'
 import { findImplementation, KNOWN, type SubjectSpec } from '../implementations/registry.ts'
 import { SETTING_FLAGS } from '../implementations/settings.ts'
 import type { LibrarySimulator } from '../implementations/simulator.ts'
@@ -21,8 +21,6 @@ const description = z.object({
   own: z.record(z.string(), ownSetting),
 })
 
-/** A duration is in milliseconds. */
-export type OwnSetting = z.infer<typeof ownSetting>
 type Description = z.infer<typeof description>
 
 /** A simulator that is built, with the settings of one run. */
@@ -32,12 +30,12 @@ export type SimulatorLaunch = Omit<LibrarySimulator, 'library' | 'settings' | 'n
   /** The `settings` field of its commands. */
   readonly settings: object
   /** The library's own settings that were given. */
-  readonly own: Readonly<Record<string, OwnSetting>>
+  readonly own: OwnSettings
   /** All settings in force that have a name in swimbench. */
   readonly inForce: Description['settings']
 }
 
-export type SimulatedRequest = Omit<SubjectRequest, 'folder'> & {
+export type SimulatedRequest = Omit<SubjectRequest, 'folder' | 'own'> & {
   readonly nodes: number
   /** By the library's names: text as it is typed, or values with durations in milliseconds. */
   readonly own?: Readonly<Record<string, string | number | boolean>> | undefined
@@ -114,7 +112,7 @@ export async function openSimulated(
   }
 }
 
-export function valuesOf(own: Description['own']): Record<string, number | boolean> {
+export function valuesOf(own: OwnSettings): Record<string, number | boolean> {
   return Object.fromEntries(Object.entries(own).map(([name, { value }]) => [name, value]))
 }
 

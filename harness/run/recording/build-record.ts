@@ -185,7 +185,10 @@ export function settingsInForce(
     leastS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
     mostS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
   }
-  const own = Object.entries(simulator?.own ?? {}).map(([name, one]) => [name, ownText(one)])
+  const own = Object.entries((simulator ?? program)?.own ?? {}).map(([name, one]) => [
+    name,
+    ownText(one),
+  ])
   return {
     settings: { ...inBaseUnits(protocol, settings), ...Object.fromEntries(own) },
     ownDefaults: Object.keys(inBaseUnits(protocol, ownDefaults)),

@@ -1,7 +1,13 @@
 /** The parts of an adapter that the members built with contract.go share. */
 import type { Adapter } from '../adapter.ts'
 import { swimDetection } from '../swim-detection.ts'
-import { CHANGEABLE_SETTINGS, configure, FIXED_SETTINGS, turnedSettings } from './settings.ts'
+import {
+  CHANGEABLE_SETTINGS,
+  configure,
+  FIXED_SETTINGS,
+  ownFields,
+  turnedSettings,
+} from './settings.ts'
 
 export const JOIN_NOTE =
   'The first join is retried every second until a seed answers. The adapter never joins again.'
@@ -26,12 +32,16 @@ export const GO_MEMBER: Omit<Adapter, 'name'> = {
     preset,
     protocol,
     changed,
+    own = {},
   }) => [
     ...program,
     ...['--version', version, '--preset', preset],
     ...['--bind', address, '--advertise', advertise, '--name', name],
     ...(key === undefined ? [] : ['--key', key]),
-    ...['--config', JSON.stringify(turnedSettings(preset, protocol, changed))],
+    ...[
+      '--config',
+      JSON.stringify({ ...turnedSettings(preset, protocol, changed), ...ownFields(own) }),
+    ],
     ...['--leave', `${protocol.leaveMs}ms`],
     ...seeds,
   ],

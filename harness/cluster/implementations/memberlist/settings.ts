@@ -1,7 +1,7 @@
 /** Our settings as fields of `memberlist.Config`. The presets `lan`, `wan` and `local` are memberlist's own. */
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../../agent/protocol/presets.ts'
-import type { Setting } from '../adapter.ts'
+import type { OwnSettings, Setting } from '../adapter.ts'
 import {
   configureMultiples,
   overridesOf,
@@ -34,8 +34,21 @@ export function turnedSettings(
   return overridesOf(translate, PRESETS[preset], protocol, changed)
 }
 
+/** As Go reads them from JSON. */
+export function ownFields(own: OwnSettings): Readonly<Record<string, number | boolean>> {
+  return Object.fromEntries(
+    Object.entries(own).map(([name, { kind, value }]) => [
+      name,
+      kind === 'duration' ? nanoseconds(Number(value)) : value,
+    ]),
+  )
+}
+
+function nanoseconds(durationMs: number): number {
+  return Math.round(durationMs * 1e6)
+}
+
 function translate(protocol: ProtocolConfig): Translation<number>[] {
-  const nanoseconds = (durationMs: number) => Math.round(durationMs * 1e6)
   return [
     ['probeIntervalMs', 'ProbeInterval', nanoseconds(protocol.probeIntervalMs)],
     ['probeTimeoutMs', 'ProbeTimeout', nanoseconds(protocol.probeTimeoutMs)],

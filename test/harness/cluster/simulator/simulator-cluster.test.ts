@@ -79,12 +79,12 @@ test('a crash is recorded with its detection times, traffic, settings and approx
   )
   assert.deepEqual(seen, [
     true,
-    5005,
+    5000,
     true,
     [
       { member: C, identity: `${C}/0`, status: 'alive' },
       { member: B, identity: `${B}/0`, status: 'dead' },
-      { member: B, identity: `${B}/7015000000`, status: 'alive' },
+      { member: B, identity: `${B}/7010000000`, status: 'alive' },
     ],
     2,
   ])
