@@ -177,10 +177,7 @@ const threshold = z.object({
   isMet: z.boolean(),
 })
 
-/**
- * Cluster backends: local processes on loopback, local processes on a virtual network, a simulation on virtual
- * time, and processes on several hosts.
- */
+/** Cluster backends: processes on loopback or a virtual network, virtual time, and processes on several hosts. */
 const WORLDS = ['local', 'virtual-network', 'simulated', 'hosts'] as const
 
 const networkUse = z.object({

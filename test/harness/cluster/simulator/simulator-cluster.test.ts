@@ -97,7 +97,7 @@ test('a crash is recorded with its detection times, traffic, settings and approx
   )
   assert.equal(record.timeline?.traffic?.filter(({ member }) => member === A).length, 10)
   assert.equal(record.timeline?.reports[0]?.identity, `${B}/0`)
-  assert.equal(record.faults.find(({ kind }) => kind === 'loss')?.packets?.lost, 7)
+  assert.equal(record.faults.find(({ kind }) => kind === 'loss')?.packets, 7)
   assert.deepEqual(
     [record.world, record.simulation, record.warnings, record.durationS],
     ['simulated', { isRepeatable: true }, [APPROXIMATE], 10],
