@@ -1,57 +1,137 @@
 /** The charts of a field comparison: a panel of sorted bars per metric, and a picture that combines several. */
 import {
-  estimateLabel,
+  causesOf,
+  conditionsOf,
+  INTERVALS,
+  variantTitle,
+  versionOf,
+} from '../figures/field/conditions.ts'
+import { ascending, type Estimate } from '../figures/field/estimate.ts'
+import {
+  estimateOf,
   estimateText,
-  MAIN_METRICS,
+  FIELD_METRICS,
+  type Group,
+  groupsOf,
   type Metric,
+  metricsOf,
   standings,
+  valueText,
 } from '../figures/field/standings.ts'
+import { plural } from '../figures/format.ts'
 import type { Field, Variant } from '../records/field.ts'
 import { axisEnd, axisLook, round } from './axes.ts'
-import { baseOption, type Chart, color, fn } from './chart.ts'
-import { LIGHT } from './palette.ts'
+import { baseOption, type Chart, color, fn, type Json } from './chart.ts'
+import { type ColorName, LIGHT } from './palette.ts'
 import { renderSvg, TITLE_PX } from './render-svg.ts'
 
-const ROW_PX = 18
-const AXIS_PX = 44
-const PANEL_PX = 400
-const HEADER_PX = 58
-/** The index of the text colour in `stripRenderer`. */
+const BAR_PX = 11
+const ROW_GAP_PX = 5
+const AXIS_PX = 38
+const NAMES_PX = 116
+const PANEL_PX = 360
+const COLUMNS = 3
+const LINE_PX = 14
+/** An upper bound for the mean width of a character in a note. */
+const CHAR_PX = 6
+/** The index of the text colour in `stripRenderer`, and the part of a row's height that it leaves out. */
 const INK = 4
+const STRIP_MARGIN = { share: 0.3, maxPx: 6 }
 /** One very wide interval must not flatten the bars: the axis ends at this multiple of the longest. */
-const REACH_MAX = 1.5
-const LEGEND = 'Lines: 95 % confidence intervals (› cut off, * unknown).'
+const REACH_MAX = 1.2
+const MARKS = '› the interval is cut off; * too few runs for an interval; red: some waits timed out'
 
+/** The ranked metrics that a variant has at any size. */
+export function panelMetrics(field: Field, variant: Variant): Metric[] {
+  const measured = groupsOf(field, [variant]).flatMap((group) => metricsOf(field, group))
+  return FIELD_METRICS.filter((metric) => measured.includes(metric))
+}
+
+/** The conditions and causes that belong with a panel. */
+export function captionOf(
+  field: Field,
+  variant: Variant,
+  metric: Metric,
+): { readonly groups: Group[]; readonly conditions: string; readonly causes: string[] } {
+  const groups = groupsOf(field, [variant]).filter((one) => metricsOf(field, one).includes(metric))
+  const sizes = groups
+    .map(({ nodes }, index) => (index === 0 && groups.length > 1 ? `${nodes} (top bar)` : nodes))
+    .join(' and ')
+  return {
+    groups,
+    conditions: `${sizes} members. ${conditionsOf(field.design, metric)}`,
+    causes: [...new Set(groups.flatMap((group) => causesOf(field, group, metric)))],
+  }
+}
+
+/** A row per implementation, with a bar per cluster size. Rows are sorted by their longest bar. */
 export function fieldPanel(field: Field, variant: Variant, metric: Metric): Chart {
-  const rows = standings(field, variant, metric)
+  const { groups, conditions, causes } = captionOf(field, variant, metric)
   const { timeoutS } = field.design
-  const bars = rows.flatMap(({ entry, estimate }, row) => {
-    if (estimate.kind !== 'value') return []
-    const [low, high] = estimate.interval ?? [estimate.mean, estimate.mean]
-    return { row, isOurs: entry.isOurs, mean: estimate.mean, low, high }
-  })
-  const longest = Math.max(0, ...bars.map(({ mean }) => mean))
-  const max = round(
-    axisEnd(Math.min(REACH_MAX * longest, Math.max(0, ...bars.map(({ high }) => high)))),
-  )
-  const labels = rows.map(({ estimate }, row) => {
-    const high = bars.find((bar) => bar.row === row)?.high ?? 0
-    const mark = estimate.kind === 'value' && estimate.interval === undefined ? '*' : ''
-    return {
-      name: `${high > max ? '› ' : ''}${estimateLabel(estimate, metric, timeoutS)}${mark}`,
-      value: [round(Math.min(high, max)), row],
-      label: { color: color(estimate.kind === 'missed' ? 'dead' : 'ink') },
-    }
+  const rows = standings(field, groups[0] ?? { variant, nodes: field.design.nodes }, metric)
+    .map(({ entry }) => {
+      const estimates = groups.map((group) => estimateOf(field, entry, group, metric))
+      const values = estimates.flatMap((estimate) => estimate?.value ?? [])
+      const longest = values.length > 0 ? Math.max(...values) : Number.POSITIVE_INFINITY
+      return { entry, estimates, longest }
+    })
+    .sort((a, b) => ascending(a.longest, b.longest))
+  const finite = rows.flatMap(({ estimates }) => estimates.filter(hasBar))
+  const reach = REACH_MAX * Math.max(0, ...finite.map(({ value }) => value))
+  const max = round(axisEnd(Math.min(reach, Math.max(0, ...finite.map(highOf)))))
+  const rowPx = groups.length * BAR_PX + ROW_GAP_PX
+  const stripPx = rowPx - Math.min(STRIP_MARGIN.maxPx, STRIP_MARGIN.share * rowPx)
+  const series = groups.flatMap((_, index): Json[] => {
+    const offsetPx = (index - (groups.length - 1) / 2) * BAR_PX
+    const cells = rows.map(({ entry, estimates }, row) => ({ entry, row, of: estimates[index] }))
+    const bars = cells.flatMap(({ of, ...cell }) => (hasBar(of) ? { ...cell, of } : []))
+    const [bottom, top] = [0.5 - (offsetPx + 0.5) / stripPx, 0.5 - (offsetPx - 0.5) / stripPx]
+    return [
+      {
+        type: 'bar',
+        barWidth: BAR_PX - 1,
+        barGap: `${100 / (BAR_PX - 1)}%`,
+        data: bars.map(({ entry, row, of }) => ({
+          value: [round(of.value), row],
+          itemStyle: { color: color(barColor(entry.isOurs, groups.length - 1 - index)) },
+        })),
+      },
+      {
+        type: 'custom',
+        renderItem: fn('strip'),
+        encode: { x: [1, 2], y: 0 },
+        z: 3,
+        data: bars.map(({ row, of }) => {
+          const ends = [of.interval?.[0] ?? of.value, Math.min(highOf(of), max)]
+          return [row, ...ends.map((end) => round(end)), bottom, top, INK]
+        }),
+      },
+      {
+        type: 'scatter',
+        symbolSize: 1,
+        symbolOffset: [0, offsetPx],
+        itemStyle: { color: 'transparent', opacity: 1 },
+        label: { show: true, position: 'right', distance: 3, formatter: '{b}', fontSize: 10 },
+        data: cells.map(({ entry, row, of }) => ({
+          name:
+            variant === 'tuned' && entry.tuned === 'untunable'
+              ? 'cannot be tuned'
+              : barLabel(of, metric, max, timeoutS),
+          value: [hasBar(of) ? round(Math.min(highOf(of), max)) : 0, row],
+          label: { color: color(of?.missed ? 'dead' : 'ink') },
+        })),
+      },
+    ]
   })
   return {
     id: `${variant}-${metric.key.toLowerCase()}`,
     title: metric.title,
-    summary: LEGEND,
-    heightPx: rows.length * ROW_PX + AXIS_PX + 12,
+    summary: [conditions, ...causes.map((cause) => `${cause}.`)].join(' '),
+    heightPx: rows.length * rowPx + AXIS_PX + 12,
     option: baseOption({
       legend: { show: false },
       tooltip: { show: false },
-      grid: { left: 92, right: 44, top: 0, bottom: AXIS_PX, outerBoundsMode: 'none' },
+      grid: { left: NAMES_PX, right: 40, top: 0, bottom: AXIS_PX, outerBoundsMode: 'none' },
       xAxis: {
         ...axisLook(),
         type: 'value',
@@ -64,7 +144,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
         splitLine: { show: false },
         axisLine: { show: true, lineStyle: { color: color('left') } },
         axisLabel: {
-          show: bars.length > 0,
+          show: reach > 0,
           color: color('muted'),
           hideOverlap: true,
           showMaxLabel: false,
@@ -78,74 +158,107 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
           value: entry.name,
           textStyle: { color: color(entry.isOurs ? 'second' : 'ink') },
         })),
-        axisLabel: { interval: 0, width: 90, overflow: 'truncate' },
+        axisLabel: { interval: 0, width: NAMES_PX + 4, overflow: 'truncate', fontSize: 11 },
       },
-      series: [
-        {
-          type: 'bar',
-          barWidth: 12,
-          data: bars.map(({ mean, row, isOurs }) => ({
-            value: [round(mean), row],
-            itemStyle: { color: color(isOurs ? 'second' : 'faint') },
-          })),
-        },
-        {
-          type: 'custom',
-          renderItem: fn('strip'),
-          encode: { x: [1, 2], y: 0 },
-          z: 3,
-          data: bars.map(({ row, low, high }) => [
-            row,
-            round(low),
-            round(Math.min(high, max)),
-            0.45,
-            0.55,
-            INK,
-          ]),
-        },
-        {
-          type: 'scatter',
-          symbolSize: 1,
-          itemStyle: { color: 'transparent', opacity: 1 },
-          label: { show: true, position: 'right', formatter: '{b}' },
-          data: labels,
-        },
-      ],
+      series,
     }),
     table: {
-      columns: ['implementation', metric.unit, 'runs'],
-      rows: rows.map(({ entry, estimate }) => [
+      columns: ['implementation', ...groups.map(({ nodes }) => `${metric.unit}, ${nodes} members`)],
+      rows: rows.map(({ entry, estimates }) => [
         entry.name,
-        estimateText(estimate, metric, timeoutS),
-        String(estimate.runs),
+        ...estimates.map((estimate) => estimateText(estimate, metric, timeoutS)),
       ]),
     },
   }
 }
 
-export function variantTitle({ design }: Field, variant: Variant): string {
-  return variant === 'defaults'
-    ? 'Default settings'
-    : `Tuned to detect a crash in ${design.targetS} s`
+function hasBar(estimate: Estimate | undefined): estimate is Estimate {
+  return estimate !== undefined && Number.isFinite(estimate.value)
 }
 
-/** An SVG, 800 px wide. Its own background keeps it readable on dark pages. */
+function highOf({ value, interval }: Estimate): number {
+  return interval?.[1] ?? value
+}
+
+/** Neighbouring sizes alternate between a strong and a light colour. */
+function barColor(isOurs: boolean, fromLargest: number): ColorName {
+  if (fromLargest % 2 === 0) return isOurs ? 'second' : 'faint'
+  return isOurs ? 'suspect' : 'alive'
+}
+
+function barLabel(of: Estimate | undefined, metric: Metric, max: number, timeoutS: number): string {
+  if (!hasBar(of)) return of ? `${metric.miss} in ${timeoutS} s` : 'not measured'
+  return `${highOf(of) > max ? '› ' : ''}${valueText(of.value, timeoutS)}${of.interval ? '' : '*'}`
+}
+
+/** An SVG of the main metrics. Its own background keeps it readable on dark pages. */
 export async function fieldOverview(field: Field, variant: Variant): Promise<string> {
-  const charts = MAIN_METRICS.map((metric) => fieldPanel(field, variant, metric))
-  const rowPx = (charts[0]?.heightPx ?? 0) + TITLE_PX
-  const panels = charts.map(async (chart, index) => {
-    const svg = await renderSvg(chart, { palette: LIGHT, widthPx: PANEL_PX })
-    const [x, y] = [(index % 2) * PANEL_PX, HEADER_PX + Math.floor(index / 2) * rowPx]
-    return `<g transform="translate(${x} ${y})">${svg}</g>`
-  })
-  const [width, height] = [2 * PANEL_PX, HEADER_PX + Math.ceil(charts.length / 2) * rowPx]
-  const { nodes, loss, slowMembers, lateS } = field.design
-  const faults = `${nodes} members; ${round(100 * loss)} % packet loss; ${slowMembers} slow members, ${lateS} s late`
+  const metrics = panelMetrics(field, variant).filter(({ heading }) => heading !== undefined)
+  const width = COLUMNS * PANEL_PX
+  const page = new Column(0, 14, width)
+  page.write(`${variantTitle(field, variant)}: shorter bars are better`, 'title')
+  page.write(`${INTERVALS}.`)
+  page.write(`${MARKS}.`)
+  for (let first = 0; first < metrics.length; first += COLUMNS) {
+    const panels = metrics.slice(first, first + COLUMNS).map((metric, index) => {
+      const column = new Column(index * PANEL_PX, page.y + LINE_PX, PANEL_PX)
+      const caption = captionOf(field, variant, metric)
+      column.write(metric.title, 'title')
+      column.write(caption.conditions)
+      return { column, caption, chart: fieldPanel(field, variant, metric) }
+    })
+    const chartY = Math.max(...panels.map(({ column }) => column.y)) + 8
+    for (const { column, caption, chart } of panels) {
+      const svg = await renderSvg({ ...chart, title: '' }, { palette: LIGHT, widthPx: PANEL_PX })
+      // Its background would cover the text above it, so it is drawn first.
+      page.parts.unshift(`<g transform="translate(${column.x} ${chartY - TITLE_PX})">${svg}</g>`)
+      column.y = chartY + chart.heightPx - 10
+      for (const cause of caption.causes) column.write(cause)
+      page.parts.push(...column.parts)
+      page.y = Math.max(page.y, column.y)
+    }
+  }
+  const { entries, machine, startedAt } = field
+  page.y += LINE_PX
+  page.write(
+    `Versions: ${entries.map((one) => `${one.name} ${versionOf(field, one)}`).join(', ')}.`,
+  )
+  page.write(
+    `Measured on ${startedAt.slice(0, 10)}: ${machine.cpuModel}, ${plural(machine.cores, 'core')}.`,
+  )
+  const height = page.y + LINE_PX
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="system-ui, 'Segoe UI', Roboto, 'DejaVu Sans', sans-serif">
 <rect width="100%" height="100%" fill="${LIGHT.background}"/>
-<text x="16" y="28" font-size="18" font-weight="600" fill="${LIGHT.ink}">${variantTitle(field, variant)}: shorter bars are better</text>
-<text x="16" y="48" font-size="12" fill="${LIGHT.muted}">${faults}. ${LEGEND}</text>
-${(await Promise.all(panels)).join('\n')}
+${page.parts.join('\n')}
 </svg>
 `
+}
+
+/** Lines of SVG text, wrapped to a width. */
+class Column {
+  readonly parts: string[] = []
+  readonly x: number
+  y: number
+  readonly #chars: number
+
+  constructor(x: number, y: number, widthPx: number) {
+    this.x = x
+    this.y = y
+    this.#chars = Math.floor((widthPx - 24) / CHAR_PX)
+  }
+
+  write(text: string, look: 'title' | 'note' = 'note'): void {
+    const style =
+      look === 'title'
+        ? `font-size="15" font-weight="600" fill="${LIGHT.ink}"`
+        : `font-size="11" fill="${LIGHT.muted}"`
+    const words = text.replace(/[\p{Cc}\ufffe\uffff]/gu, ' ')
+    for (const line of words.match(new RegExp(`\\S.{0,${this.#chars - 1}}(?= |$)|\\S+`, 'g')) ??
+      []) {
+      this.y += LINE_PX
+      const escaped = line.replace(/[&<>]/g, (char) => `&#${char.charCodeAt(0)};`)
+      this.parts.push(`<text x="${this.x + 16}" y="${this.y}" ${style}>${escaped}</text>`)
+    }
+    if (look === 'title') this.y += 3
+  }
 }

@@ -4,12 +4,14 @@ import { invalidRuns } from './cpu-delay.ts'
 import { environment } from './environment.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
 
-export const FIELD_VERSION = 1
+/** Version 1 had one cluster size and one kind of crash. Its files are read as they are, but cannot be resumed. */
+export const FIELD_VERSION = 2
 
 const amount = z.number().nonnegative()
 const count = amount.int()
 
 const design = z.object({
+  /** The first cluster size, at which settings are tuned and costs are measured. */
   nodes: count,
   /** The full detection time that tuning aims at. */
   targetS: amount,
@@ -17,14 +19,20 @@ const design = z.object({
   timeoutS: amount,
   /** The quiet time before a phase. */
   settleS: amount,
+  /** Per run and kind of failure. */
   crashes: count,
-  /** A partition lasts between this and twice this. */
+  /** The shortest partition; 0 for none. */
   partitionS: amount,
+  /** How much longer a partition may last. In version 1, `partitionS`. */
+  healSpreadS: amount.optional(),
   /** The length of the traffic, slow-member and loss phases. */
   phaseS: amount,
   slowMembers: count,
   lateS: amount,
   loss: amount,
+  /** The packet loss under which detection is timed. */
+  detectionLoss: amount.optional(),
+  pauseS: amount.optional(),
   cpuWindowS: amount,
   joins: count,
 })
@@ -46,8 +54,11 @@ const entry = z.object({
   /** Reasons, by conformance case. */
   notGuaranteed: z.record(z.string(), z.string()),
   defaults: configuration,
-  /** `on-target`: the defaults already meet the target. `untunable`: no setting is known to reach it. */
-  tuned: z.union([configuration, z.enum(['on-target', 'untunable'])]),
+  /**
+   * `on-target`: the defaults already meet the target. `untunable`: no setting is known to reach it. `preset`: a preset
+   * was asked for by name, and is left as it is.
+   */
+  tuned: z.union([configuration, z.enum(['on-target', 'untunable', 'preset'])]),
 })
 
 /** Null stands for a wait that timed out. */
@@ -57,6 +68,9 @@ const rate = z.object({ events: count.max(1_000_000), hours: amount })
 const values = z
   .object({
     detectionS: samples,
+    silentDetectionS: samples,
+    hungDetectionS: samples,
+    lossDetectionS: samples,
     recoveryS: samples,
     joinS: samples,
     bytesPerS: samples,
@@ -66,14 +80,20 @@ const values = z
     lossDeadShare: samples,
     lossDeaths: rate,
     slowDeaths: rate,
+    oneWayDeaths: rate,
+    pauseDeaths: rate,
+    /** For each pause, how many peers removed the paused member. */
+    pauseRemovals: samples,
   })
   .partial()
 
 const run = z.object({
   name: z.string(),
   variant: z.enum(['defaults', 'tuned']),
-  kind: z.enum(['cost', 'join', 'failures', 'accuracy']),
-  /** Counts from 1, and is also the seed. */
+  kind: z.enum(['cost', 'join', 'failures', 'accuracy', 'outages']),
+  /** The cluster size. In version 1, that of the design. */
+  nodes: count.optional(),
+  /** Counts from 1. */
   round: count,
   values,
   /** Why some or all values are missing. */
@@ -81,7 +101,7 @@ const run = z.object({
 })
 
 const field = z.object({
-  schemaVersion: z.literal(FIELD_VERSION),
+  schemaVersion: z.literal([1, FIELD_VERSION]),
   startedAt: z.iso.datetime(),
   machine: environment.pick({
     cpuModel: true,
@@ -92,6 +112,8 @@ const field = z.object({
   }),
   design,
   plannedRuns: count,
+  /** While runs are outstanding: the last round that has none, apart from cost runs. */
+  wholeRounds: count.optional(),
   invalidRuns: invalidRuns.optional(),
   entries: z.array(entry),
   unavailable: z.array(z.object({ name: z.string(), reason: z.string() })),
@@ -107,7 +129,7 @@ export type Variant = FieldRun['variant']
 export type RunKind = FieldRun['kind']
 
 export function parseField(text: string): Stored<Field> {
-  const stored = parseStored(text, field, FIELD_VERSION)
+  const stored = parseStored(text, field, FIELD_VERSION, { 1: field })
   if (!stored.ok) return stored
   const names = new Set(stored.value.entries.map(({ name }) => name))
   const orphan = stored.value.runs.find(({ name }) => !names.has(name))

@@ -1,22 +1,31 @@
 /** The report of a field comparison. */
 
-import { fieldPanel, variantTitle } from '../charts/field-panels.ts'
+import { captionOf, fieldPanel, panelMetrics } from '../charts/field-panels.ts'
 import {
+  conditionsOf,
+  INTERVALS,
+  limitsOf,
+  variantTitle,
+  versionOf,
+} from '../figures/field/conditions.ts'
+import {
+  countedRuns,
   DETECTION,
-  type Estimate,
-  estimateLabel,
   estimateOf,
   estimateText,
   FIELD_METRICS,
-  isClearlyBetter,
-  MAIN_METRICS,
+  type Group,
+  groupsOf,
+  lossesOf,
   type Metric,
-  numberText,
+  metricsOf,
   placeIn,
   standings,
   targetRange,
+  valueText,
+  variantsOf,
 } from '../figures/field/standings.ts'
-import { ABSENT, formatNumber, formatPercent, plural } from '../figures/format.ts'
+import { ABSENT, formatNumber, plural } from '../figures/format.ts'
 import { invalidRunWarnings } from '../figures/invalid-runs.ts'
 import type { Entry, Field, Variant } from '../records/field.ts'
 import {
@@ -31,19 +40,20 @@ import {
   warningsOf,
 } from './document.ts'
 
-export const VARIANTS: readonly Variant[] = ['defaults', 'tuned']
-/** The metrics in groups that fit the width of a page. */
+/** The metrics in sets that fit the width of a page. */
 const TABLES: readonly (readonly Metric['key'][])[] = [
-  ['detectionS', 'recoveryS', 'joinS'],
-  ['lossDeaths', 'lossDeadShare', 'slowDeaths'],
+  ['detectionS', 'silentDetectionS', 'hungDetectionS', 'lossDetectionS'],
+  ['slowDeaths', 'lossDeaths', 'oneWayDeaths', 'pauseDeaths'],
+  ['recoveryS', 'joinS'],
   ['bytesPerS', 'packetsPerS', 'cpuCores', 'rssBytes'],
 ]
 
 export function fieldDocument(field: Field): Document {
-  const { machine, design, entries } = field
+  const { machine, entries } = field
+  const sizes = groupsOf(field, ['defaults']).map(({ nodes }) => nodes)
   return {
     command: 'field',
-    title: `${plural(entries.length, 'implementation')}, ${design.nodes} members`,
+    title: `${plural(entries.length, 'implementation')}, ${sizes.join(' and ')} members`,
     about: [
       field.startedAt.slice(0, 10),
       `${machine.cpuModel}, ${plural(machine.cores, 'core')}`,
@@ -53,24 +63,21 @@ export function fieldDocument(field: Field): Document {
     ],
     blocks: presentOf<Block>([
       textOf(
-        `Faults: crashes, a partition of ${design.partitionS} to ${2 * design.partitionS} s, ${formatPercent(design.loss)} packet loss, and ${plural(design.slowMembers, 'slow member')} reading packets ${design.lateS} s late`,
         'Lower is better for every metric',
-        'Ranges are 95 % confidence intervals over runs',
+        INTERVALS,
+        `Versions: ${entries.map((entry) => `${entry.name} ${versionOf(field, entry)}`).join(', ')}`,
       ),
       warningsOf(gaps(field)),
-      ...VARIANTS.map((variant) => results(field, variant)),
+      part('answer', 'limits', 'Limits of these results', [listOf(limitsOf(field))]),
       losses(field),
+      ...variantsOf(field).map((variant) => results(field, variant)),
       predictions(field),
+      unranked(field),
       part(
         'detail',
         'adapters',
         'Versions, adapters and guarantees',
-        entries.flatMap((entry) =>
-          adapter({
-            ...entry,
-            version: entry.version ?? (entry.isOurs ? machine.swimbench : null),
-          }),
-        ),
+        entries.flatMap((entry) => adapter(field, entry)),
       ),
       part('detail', 'problems', 'Failed and incomplete runs', [problems(field)]),
     ]),
@@ -79,24 +86,26 @@ export function fieldDocument(field: Field): Document {
 
 /** The main metrics without their intervals, narrow enough for a terminal. */
 export function fieldSummary(field: Field): Document {
-  const cell = (estimate: Estimate) => {
-    if (estimate.kind === 'missed')
-      return `${estimate.missed}/${estimate.of} > ${field.design.timeoutS}`
-    if (estimate.kind === 'value') return numberText(estimate.mean)
-    return estimate.kind === 'none' ? 'none' : ABSENT
-  }
-  const columns = ['', ...MAIN_METRICS.map(({ heading = '' }) => heading)]
-  const tables = VARIANTS.map((variant) => {
-    const title = variantTitle(field, variant)
-    const rows = standings(field, variant, DETECTION).map(({ entry }) => [
+  const tables = groupsOf(field).map((group) => {
+    const title = groupTitle(field, group)
+    const metrics = metricsOf(field, group).filter(({ heading }) => heading !== undefined)
+    const columns = ['', ...metrics.map(({ heading = '' }) => heading)]
+    const rows = standings(field, group, DETECTION).map(({ entry }) => [
       entry.name,
-      ...MAIN_METRICS.map((metric) => cell(estimateOf(field, entry, variant, metric))),
+      ...metrics.map((metric) => {
+        const estimate = estimateOf(field, entry, group, metric)
+        return estimate ? valueText(estimate.value, field.design.timeoutS) : ABSENT
+      }),
     ])
-    return part('answer', variant, title, [tableOf(title, { columns, rows })])
+    const id = `${group.variant}-${group.nodes}`
+    return metrics.length === 0
+      ? undefined
+      : part('answer', id, title, [tableOf(title, { columns, rows })])
   })
   const legend = textOf(
-    'False positives (FP): time wrongly removed from member lists under loss, and false removals per member-hour with slow members',
-    'Check the confidence intervals in the report before relying on a difference',
+    'Median seconds to detect a killed process, a silent host, a hung process and a silent host under loss, and to heal a partition',
+    'False positives (FP) are removals per member-hour',
+    'Check the intervals in the report before relying on a difference',
   )
   return {
     ...fieldDocument(field),
@@ -104,15 +113,26 @@ export function fieldSummary(field: Field): Document {
   }
 }
 
+function groupTitle(field: Field, { variant, nodes }: Group): string {
+  return `${variantTitle(field, variant)}, ${nodes} members`
+}
+
+function listOf(texts: readonly string[]): Block | undefined {
+  return texts.length === 0 ? undefined : { kind: 'list', items: texts.map((text) => ({ text })) }
+}
+
 function gaps(field: Field): Doubt[] {
-  const { runs, plannedRuns, unavailable, design } = field
+  const { runs, plannedRuns, wholeRounds, unavailable, design } = field
   const warnings: Doubt[] = unavailable.map(({ name, reason }) => ({
     message: `could not measure ${name}: ${reason}`,
     advice: null,
   }))
   if (runs.length < plannedRuns) {
+    const counted = wholeRounds
+      ? `; the results use the ${countedRuns(field).length} of ${plural(wholeRounds, 'whole round')}`
+      : '; no round is whole yet, so slow runs are under-represented'
     warnings.push({
-      message: `${runs.length} of ${plannedRuns} planned runs are finished`,
+      message: `${runs.length} of ${plannedRuns} planned runs are finished${wholeRounds === undefined ? '' : counted}`,
       advice: 'Repeat the command to continue.',
     })
   }
@@ -123,9 +143,10 @@ function gaps(field: Field): Doubt[] {
       advice: 'The end of the report lists them. Repeat the command to retry those without values.',
     })
   }
-  for (const { entry, estimate } of standings(field, 'tuned', DETECTION)) {
+  const tuned = groupsOf(field).filter(({ variant }) => variant === 'tuned')
+  for (const { entry, estimate } of tuned.flatMap((group) => standings(field, group, DETECTION))) {
     const place = placeIn(estimate, targetRange(design.targetS))
-    if (place !== 'above' && place !== 'below') continue
+    if (entry.tuned === 'preset' || (place !== 'above' && place !== 'below')) continue
     warnings.push({
       message: `the tuned detection time of ${entry.name} is ${place} the target of ${design.targetS} s`,
       advice: 'Allow for this when comparing its false positives.',
@@ -134,112 +155,137 @@ function gaps(field: Field): Doubt[] {
   return [...warnings, ...invalidRunWarnings(field.invalidRuns)]
 }
 
-function results(field: Field, variant: Variant): Block | undefined {
-  const title = variantTitle(field, variant)
-  const tables = TABLES.map((keys) => {
-    const metrics = FIELD_METRICS.filter(({ key }) => keys.includes(key))
-    const rows = standings(field, variant, metrics[0] ?? DETECTION).map(({ entry }) => {
-      const estimate = (metric: Metric) => estimateOf(field, entry, variant, metric)
+/** A row per implementation and size. Undefined if none of the metrics was measured. */
+function table(
+  field: Field,
+  groups: readonly Group[],
+  metrics: readonly Metric[],
+): Block | undefined {
+  const rows = groups.flatMap((group) =>
+    standings(field, group, metrics[0] ?? DETECTION).flatMap(({ entry }) => {
+      const estimates = metrics.map((metric) => estimateOf(field, entry, group, metric))
+      if (!estimates.some(Boolean)) return []
       return [
-        entry.name,
-        ...metrics.map((metric) => estimateText(estimate(metric), metric, field.design.timeoutS)),
-        metrics.map((metric) => estimate(metric).runs).join('/'),
+        [
+          entry.name,
+          String(group.nodes),
+          ...metrics.map((one, index) =>
+            estimateText(estimates[index], one, field.design.timeoutS),
+          ),
+          estimates.map((estimate) => estimate?.runs.length ?? 0).join('/'),
+        ],
       ]
+    }),
+  )
+  const titles = metrics.map(({ title, unit }) => `${title} (${unit})`)
+  const columns = ['Implementation', 'Members', ...titles, 'Runs']
+  return tableOf(titles.join('; '), { columns, rows })
+}
+
+function results(field: Field, variant: Variant): Block | undefined {
+  const measured = panelMetrics(field, variant)
+  const inWords = TABLES.flatMap((keys) => {
+    const metrics = measured.filter(({ key }) => keys.includes(key))
+    const captions = metrics.map((metric) => {
+      const { causes } = captionOf(field, variant, metric)
+      const conditions = `${metric.title}: ${conditionsOf(field.design, metric)}`
+      return [conditions, ...causes.map((cause) => `${cause}.`)].join(' ')
     })
-    const columns = [
-      'Implementation',
-      ...metrics.map((one) => `${one.title} (${one.unit})`),
-      'Runs',
-    ]
-    return tableOf(title, { columns, rows })
+    return [table(field, groupsOf(field, [variant]), metrics), listOf(captions)]
   })
-  const unchanged = field.entries
-    .filter(({ tuned }) => variant === 'tuned' && tuned === 'on-target')
-    .map(({ name }) => name)
-  return part('answer', variant, title, [
-    unchanged.length === 0
-      ? undefined
-      : textOf(
-          `Predicted to meet the target at their defaults, and shown with the same runs: ${unchanged.join(', ')}`,
-        ),
+  const named = (label: string, tuning: Entry['tuned']): string | undefined => {
+    const names = field.entries.flatMap(({ name, tuned }) => (tuned === tuning ? name : []))
+    return variant === 'tuned' && names.length > 0 ? `${label}: ${names.join(', ')}` : undefined
+  }
+  return part('answer', variant, variantTitle(field, variant), [
+    textOf(
+      named(
+        'Predicted to meet the target at their defaults, and shown with the same runs',
+        'on-target',
+      ),
+      named('Presets that are not tuned, and shown with the same runs', 'preset'),
+      named('No setting is known to reach the target', 'untunable'),
+    ),
     chartsOf(
-      FIELD_METRICS.map((metric) => fieldPanel(field, variant, metric)),
-      tables,
+      measured.map((metric) => fieldPanel(field, variant, metric)),
+      inWords,
     ),
   ])
 }
 
-function losses(field: Field): Block | undefined {
-  const ours = field.entries.find(({ isOurs }) => isOurs)
-  if (ours === undefined || field.entries.length < 2) return undefined
-  const rows = FIELD_METRICS.flatMap((metric) =>
-    VARIANTS.flatMap((variant) => {
-      const all = standings(field, variant, metric)
-      const own = estimateOf(field, ours, variant, metric)
-      const ahead = all
-        .slice(
-          0,
-          all.findIndex(({ entry }) => entry === ours),
-        )
-        .map(({ entry, estimate }) => ({
-          name: entry.name,
-          // No events at all is at least as good as a clearly better rate over as many runs.
-          isClear: all.some(
-            ({ estimate: other }) =>
-              (other === estimate || (estimate.kind === 'none' && other.runs <= estimate.runs)) &&
-              isClearlyBetter(other, own),
-          ),
-        }))
-      if (ahead.length === 0 || own.runs === 0 || own.kind === 'none') return []
-      const names = (clear: boolean) =>
-        ahead.flatMap(({ name, isClear }) => (isClear === clear ? name : [])).join(', ') || ABSENT
-      const value = estimateLabel(own, metric, field.design.timeoutS)
-      return [[`${metric.title} (${metric.unit})`, variant, value, names(true), names(false)]]
+function unranked(field: Field): Block | undefined {
+  const blocks = FIELD_METRICS.filter(({ isUnranked }) => isUnranked).flatMap((metric) =>
+    variantsOf(field).flatMap((variant) => {
+      const values = table(field, groupsOf(field, [variant]), [metric])
+      const text = `${variantTitle(field, variant)}. ${conditionsOf(field.design, metric)}`
+      return values ? [{ kind: 'text' as const, text }, values] : []
     }),
   )
-  const columns = [
-    'Metric',
-    'Settings',
-    ours.name,
-    'Clearly better',
-    'Level or ahead, inconclusive',
-  ]
-  const title = 'Where the swimbench agent loses'
-  return part('answer', 'losses', title, [
-    tableOf(title, { columns, rows }, { texts: [0, 1, 3, 4] }) ??
-      textOf('No implementation is ahead of it in the finished runs'),
-  ])
+  return part('detail', 'unranked', 'How long false removals lasted (not ranked)', blocks)
+}
+
+function losses(field: Field): Block | undefined {
+  if (field.entries.every(({ isOurs }) => isOurs)) return undefined
+  const text = (value: number): string => valueText(value, field.design.timeoutS)
+  const blocks = field.entries
+    .filter(({ isOurs }) => isOurs)
+    .map((ours) => {
+      const rows = lossesOf(field, ours).map(({ group, metric, estimate, ahead }) => {
+        const names = (clear: boolean): string =>
+          ahead
+            .filter(({ isClear }) => isClear === clear)
+            .map((other) => `${other.name} ${text(other.estimate.value)}`)
+            .join(', ') || ABSENT
+        const cluster = `${group.nodes}${group.variant === 'tuned' ? ', tuned' : ''}`
+        const title = `${metric.title} (${metric.unit})`
+        return [title, cluster, text(estimate.value), names(true), names(false)]
+      })
+      const columns = ['Metric', 'Members', ours.name, 'Clearly better', 'Ahead, inconclusive']
+      return (
+        tableOf(`Where ${ours.name} loses`, { columns, rows }, { texts: [0, 1, 3, 4] }) ??
+        textOf(`No implementation is ahead of ${ours.name} in the finished runs`)
+      )
+    })
+  const rule = textOf(
+    'Every case in which another implementation is more than 5 % lower',
+    'It is clearly better if a rank-sum test on the runs gives p ≤ 0.05',
+  )
+  return blocks.length === 0
+    ? undefined
+    : part('answer', 'losses', 'Where the swimbench agent loses', [rule, ...blocks])
 }
 
 function predictions(field: Field): Block | undefined {
+  const { nodes, timeoutS } = field.design
   const rows = field.entries.flatMap((entry) =>
-    VARIANTS.flatMap((variant) => {
+    variantsOf(field).flatMap((variant) => {
       const configuration = entry[variant]
       if (typeof configuration === 'string') return []
       const { settings, predictedS } = configuration
       const changes = Object.entries(settings)
         .filter(([name, value]) => value !== entry.defaults.settings[name])
         .map(([name, value]) => `${name} ${entry.defaults.settings[name]} → ${value}`)
-      const estimate = estimateOf(field, entry, variant, DETECTION)
+      const estimate = estimateOf(field, entry, { variant, nodes }, DETECTION)
       return [
         [
           entry.name,
           changes.join(', ') || variant,
           predictedS?.map(formatNumber).join(' … ') ?? ABSENT,
-          estimateText(estimate, DETECTION, field.design.timeoutS),
+          estimateText(estimate, DETECTION, timeoutS),
           predictedS === null ? 'no prediction' : placeIn(estimate, predictedS),
         ],
       ]
     }),
   )
   const columns = ['Implementation', 'Settings', 'Predicted (s)', 'Measured (s)', 'Result']
-  const title = 'Predicted and measured detection time'
+  const title = `Predicted and measured detection time, killed process, ${nodes} members`
   return part('answer', 'predictions', title, [
     tableOf(title, { columns, rows }, { texts: [0, 1, 4] }),
   ])
 }
 
-function adapter({ name, version, warmupS, notes, notGuaranteed }: Entry): Block[] {
+function adapter(field: Field, entry: Entry): Block[] {
+  const { name, version, warmupS, notes, notGuaranteed } = entry
   const byReason = Map.groupBy(Object.keys(notGuaranteed), (key) => notGuaranteed[key])
   const lines = [
     `Warm-up: ${warmupS} s.`,
@@ -247,14 +293,19 @@ function adapter({ name, version, warmupS, notes, notGuaranteed }: Entry): Block
     ...[...byReason].map(([reason, cases]) => `Not guaranteed (${cases.join(', ')}): ${reason}`),
   ]
   return [
-    { kind: 'text', text: [{ text: name, look: 'strong' }, ` ${version ?? '(unknown version)'}`] },
+    {
+      kind: 'text',
+      text: [{ text: name, look: 'strong' }, ` ${version ?? versionOf(field, entry)}`],
+    },
     { kind: 'list', items: lines.map((text) => ({ text })) },
   ]
 }
 
-function problems({ runs }: Field): Block | undefined {
-  const items = runs.flatMap(({ name, variant, kind, round, problem }) =>
-    problem === undefined ? [] : { text: `${name}, ${variant}, ${kind} run ${round}: ${problem}` },
+function problems({ runs, design }: Field): Block | undefined {
+  const items = runs.flatMap(({ name, variant, kind, nodes = design.nodes, round, problem }) =>
+    problem === undefined
+      ? []
+      : { text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}: ${problem}` },
   )
   return items.length === 0 ? undefined : { kind: 'list', items }
 }

@@ -4,7 +4,7 @@ import { DESIGN } from '../../harness/compare/field/scenarios.ts'
 
 export function sampleField(byName: Readonly<Record<string, readonly Values[]>>): Field {
   return {
-    schemaVersion: 1,
+    schemaVersion: 2,
     startedAt: '2026-01-01T00:00:00.000Z',
     machine: { cpuModel: 'Example', cores: 2, kernel: '6.1', node: '24.0.0', swimbench: '1.0.0' },
     design: DESIGN,

@@ -49,8 +49,10 @@ export type Definition = Metric & {
     readonly scale?: number
     /** Its column in the terminal summary. Metrics that have one are also in the overview chart. */
     readonly heading?: string
-    /** What a timeout means. */
+    /** What a timeout means. Metrics that can time out are estimated by their median. */
     readonly miss?: string
+    /** Background for another metric: it has no chart, and decides no loss. */
+    readonly isUnranked?: true
   }
 }
 
@@ -95,35 +97,39 @@ export const CATALOGUE = catalogue([
   ),
 
   // These cover one phase of a field run, and count in the member list of every observer.
-  phaseMetric('Full detection time in member lists', 'seconds', {
-    key: 'detectionS',
-    unit: 'seconds',
-    heading: 'detect s',
-    miss: 'not detected',
-  }),
-  phaseMetric('Recovery after a partition', 'seconds', {
-    key: 'recoveryS',
-    unit: 'seconds',
-    heading: 'recover s',
-    miss: 'did not recover',
-  }),
-  phaseMetric('Time wrongly removed, packet loss', 'share', {
-    key: 'lossDeadShare',
-    unit: '% of the time',
-    scale: 100,
-    heading: 'FP loss %',
-  }),
-  phaseMetric('False removals, slow members', 'count', {
+  detectionMetric('killed process', 'detectionS', 'killed'),
+  detectionMetric('silent host', 'silentDetectionS', 'silent'),
+  detectionMetric('hung process', 'hungDetectionS', 'hung'),
+  detectionMetric('packet loss', 'lossDetectionS', 'lossy'),
+  phaseMetric('False positives, slow members', 'count', {
     key: 'slowDeaths',
     unit: REMOVALS,
     heading: 'FP slow',
   }),
-  phaseMetric('False removals, packet loss', 'count', { key: 'lossDeaths', unit: REMOVALS }),
+  phaseMetric('False positives, packet loss', 'count', {
+    key: 'lossDeaths',
+    unit: REMOVALS,
+    heading: 'FP loss',
+  }),
+  phaseMetric('False positives, one-way loss', 'count', { key: 'oneWayDeaths', unit: REMOVALS }),
+  phaseMetric('False positives, pauses', 'count', { key: 'pauseDeaths', unit: REMOVALS }),
+  phaseMetric('Time wrongly removed, packet loss', 'share', {
+    key: 'lossDeadShare',
+    unit: '% of the time',
+    scale: 100,
+    isUnranked: true,
+  }),
+  phaseMetric('Recovery after a partition', 'seconds', {
+    key: 'recoveryS',
+    unit: 'seconds',
+    heading: 'heal',
+    miss: 'did not recover',
+  }),
   phaseMetric('Join time', 'seconds', { key: 'joinS', unit: 'seconds', miss: 'did not join' }),
   phaseMetric('Idle traffic', 'bytes', {
     key: 'bytesPerS',
     unit: 'bytes/s per member',
-    heading: 'bytes/s',
+    heading: 'B/s',
   }),
   phaseMetric('Idle packets', 'per-second', { key: 'packetsPerS', unit: 'packets/s per member' }),
 
@@ -289,6 +295,11 @@ function phaseMetric(title: string, unit: Quantity['unit'], field: Required<Defi
     estimator,
     field,
   })
+}
+
+function detectionMetric(fault: string, key: keyof Values, heading: string): Definition {
+  const field = { key, heading, unit: 'seconds', miss: 'not detected' }
+  return phaseMetric(`Detection time, ${fault}`, 'seconds', field)
 }
 
 function healthy(count: typeof healthyDeaths): Metric['of'] {

@@ -15,8 +15,20 @@ import {
 } from '../detection/member-lists.ts'
 
 /** A phase lasts from the mark with its name until the next mark. */
-export type Phase = 'crash' | 'recovery' | 'join' | 'traffic' | 'slow' | 'loss'
+export type Phase =
+  | ('crash' | 'silent' | 'hung' | 'silent-under-loss')
+  | ('slow' | 'loss' | 'one-way' | 'pause')
+  | ('recovery' | 'join' | 'traffic')
 
+/** The phases that time a detection from their mark. That of `crash` is timed from the exit. */
+const DETECTIONS = new Map<string, SampleKey>([
+  ['silent', 'silentDetectionS'],
+  ['hung', 'hungDetectionS'],
+  ['silent-under-loss', 'lossDetectionS'],
+])
+
+type RateKey = Extract<keyof Values, `${string}Deaths`>
+type SampleKey = Exclude<keyof Values, RateKey>
 type Window = { readonly from: Mark; readonly to: Mark }
 /** An observer added a peer to its member list, or removed it. */
 type Change = { readonly atS: number; readonly isListed: boolean }
@@ -33,7 +45,7 @@ export function costValues(record: RunRecord): Values {
 export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values {
   const values: Values = {}
   const transitions = transitionsOf(timeline, Number.POSITIVE_INFINITY)
-  const add = (key: Exclude<keyof Values, `${string}Deaths`>, value: number | null) => {
+  const add = (key: SampleKey, value: number | null) => {
     values[key] = [...(values[key] ?? []), value === null ? null : rounded(value)]
   }
   for (const [index, from] of marks.entries()) {
@@ -49,24 +61,37 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
     const lengthS = to.atS - from.atS
     const changes = (pairs: readonly Pair[]) =>
       pairs.map((pair) => changesOf(timeline, transitions, pair, window))
-    const falseDeaths = () => ({
-      events: changes(pairsOf(members, others))
+    const removals = (healthy: readonly string[]): number =>
+      changes(pairsOf(members, healthy))
         .flat()
-        .filter((change) => !change.isListed && change.atS > from.atS).length,
-      hours: rounded((others.length * lengthS) / 3600),
-    })
+        .filter((change) => !change.isListed && change.atS > from.atS).length
+    const count = (key: RateKey, healthy: readonly string[]): void => {
+      const { events = 0, hours = 0 } = values[key] ?? {}
+      values[key] = {
+        events: events + removals(healthy),
+        hours: rounded(hours + (healthy.length * lengthS) / 3600),
+      }
+    }
+    const detection = DETECTIONS.get(from.name)
     if (from.name === 'crash' && subject?.exit) {
       const pairs = pairsOf(others, [subject.member])
       add('detectionS', timeUntilAll(changes(pairs), false, subject.exit.atS))
+    } else if (detection !== undefined) {
+      add(detection, timeUntilAll(changes(pairsOf(others, from.members)), false, from.atS))
     } else if (from.name === 'join' && subject !== undefined) {
       const pairs = [...pairsOf(members, [subject.member]), ...pairsOf([subject.member], members)]
       add('joinS', timeUntilAll(changes(pairs), true, subject.readyAtS ?? from.atS))
     } else if (from.name === 'recovery') {
       add('recoveryS', timeUntilAll(changes(pairsOf(members, members)), true, from.atS))
     } else if (from.name === 'slow') {
-      values.slowDeaths = falseDeaths()
+      count('slowDeaths', others)
+    } else if (from.name === 'one-way') {
+      count('oneWayDeaths', others)
+    } else if (from.name === 'pause') {
+      count('pauseDeaths', members)
+      add('pauseRemovals', removals(from.members))
     } else if (from.name === 'loss') {
-      values.lossDeaths = falseDeaths()
+      count('lossDeaths', members)
       const deadS = changes(pairsOf(members, members)).map((own) => unlistedS(own, window))
       add('lossDeadShare', sum(deadS) / deadS.length / lengthS)
     } else if (from.name === 'traffic' && timeline.traffic !== null) {

@@ -1,10 +1,17 @@
-/** Estimates each metric of a field comparison, with the run as the unit, and ranks the implementations. */
-import { mean } from 'simple-statistics'
+/** Estimates each metric of a field comparison, ranks the implementations, and finds where our agent loses. */
 import type { Entry, Field, FieldRun, Variant } from '../../records/field.ts'
 import { CATALOGUE, type Definition, labelOf } from '../comparison/metrics.ts'
 import { formatNumber, plural } from '../format.ts'
-import { MEAN_ESTIMATORS } from '../repeated-runs.ts'
-import { estimateRate } from '../statistics/event-rate.ts'
+import {
+  ascending,
+  type Estimate,
+  type Interval,
+  meanOfRuns,
+  medianOfRuns,
+  RUNS_MIN,
+  rankSumP,
+  rateOfRuns,
+} from './estimate.ts'
 
 /** A metric of the catalogue as field reports show it. Lower is better for all of them. */
 export type Metric = Required<Definition>['field'] & Pick<Definition, 'title' | 'estimator'>
@@ -14,116 +21,128 @@ export const FIELD_METRICS: readonly Metric[] = CATALOGUE.flatMap(({ id, estimat
   field ? { ...field, estimator, title: labelOf(id).replace(/ \(.*\)$/, '') } : [],
 )
 export const DETECTION = FIELD_METRICS.find(({ key }) => key === 'detectionS') as Metric
-export const MAIN_METRICS = FIELD_METRICS.filter(({ heading }) => heading !== undefined)
+export const VARIANTS: readonly Variant[] = ['defaults', 'tuned']
 
-type Interval = readonly [number, number]
+/** The runs that are compared with each other. */
+export type Group = { readonly variant: Variant; readonly nodes: number }
+export type Standing = { readonly entry: Entry; readonly estimate: Estimate | undefined }
 
-export type Estimate =
-  | {
-      readonly kind: 'value'
-      readonly runs: number
-      readonly mean: number
-      readonly interval: Interval | undefined
-    }
-  /** Nothing happened. A rate still has an upper bound. */
-  | { readonly kind: 'none'; readonly runs: number; readonly interval: Interval | undefined }
-  /** Some waits timed out, so the mean is unknown. */
-  | { readonly kind: 'missed'; readonly runs: number; readonly missed: number; readonly of: number }
-  | { readonly kind: 'unmeasured' | 'untunable'; readonly runs: 0 }
-
-export type Standing = { readonly entry: Entry; readonly estimate: Estimate }
-
-/** The fewest runs that give a confidence interval. */
-export const RUNS_MIN = 3
+/** Another implementation is ahead if its estimate is below this share of ours. */
+const AHEAD_BELOW = 0.95
+const CLEAR_P_MAX = 0.05
 
 export function hasValues({ values }: Pick<FieldRun, 'values'>): boolean {
   return Object.keys(values).length > 0
 }
 
+/** The runs of whole rounds, or all of them until there is one. Serial runs do not overtake each other. */
+export function countedRuns({ runs, wholeRounds }: Field): FieldRun[] {
+  return runs.filter(({ kind, round }) => !wholeRounds || kind === 'cost' || round <= wholeRounds)
+}
+
+/** Without tuned runs, the tuned results would only repeat the others. */
+export function variantsOf(field: Field): Variant[] {
+  const isTuned = countedRuns(field).some(({ variant }) => variant === 'tuned')
+  return isTuned ? [...VARIANTS] : ['defaults']
+}
+
+export function groupsOf(field: Field, variants: readonly Variant[] = variantsOf(field)): Group[] {
+  const first = field.design.nodes
+  const sizes = [...new Set([first, ...field.runs.map(({ nodes = first }) => nodes)])].sort(
+    ascending,
+  )
+  return variants.flatMap((variant) =>
+    (variant === 'tuned' ? [first] : sizes).map((nodes) => ({ variant, nodes })),
+  )
+}
+
+/** The ranked metrics that the group's own runs have measured. */
+export function metricsOf(field: Field, group: Group): Metric[] {
+  const runs = runsOf(field, group)
+  return FIELD_METRICS.filter(
+    ({ key, isUnranked }) => !isUnranked && runs.some(({ values }) => key in values),
+  )
+}
+
+export function runsOf(field: Field, group: Group): FieldRun[] {
+  return countedRuns(field).filter(
+    ({ variant, nodes = field.design.nodes }) => variant === group.variant && nodes === group.nodes,
+  )
+}
+
+/** Whether the entry's defaults stand in for its tuned settings. */
+export function keepsDefaults({ tuned }: Entry): boolean {
+  return tuned === 'on-target' || tuned === 'preset'
+}
+
+/** Undefined if it was not measured. */
 export function estimateOf(
   field: Field,
   entry: Entry,
-  variant: Variant,
-  { key, estimator, scale = 1 }: Metric,
-): Estimate {
-  if (variant === 'tuned' && entry.tuned === 'untunable') return { kind: 'untunable', runs: 0 }
-  const measured = entry.tuned === 'on-target' ? 'defaults' : variant
-  const own = field.runs.filter((run) => run.name === entry.name && run.variant === measured)
-  const stored = own.map(({ values }) => values[key] ?? [])
-  if (estimator !== 'rate') {
-    const samples = stored
-      .filter((value) => Array.isArray(value))
-      .filter(({ length }) => length > 0)
-    return meanOfRuns(samples, MEAN_ESTIMATORS[estimator], scale)
+  { variant, nodes }: Group,
+  { key, estimator, miss, scale = 1 }: Metric,
+): Estimate | undefined {
+  const stored = runsOf(field, { variant: keepsDefaults(entry) ? 'defaults' : variant, nodes })
+    .filter(({ name }) => name === entry.name)
+    .map(({ values }) => values[key] ?? [])
+  if (estimator === 'rate') {
+    const counts = stored.flatMap((one) => (Array.isArray(one) || one.hours === 0 ? [] : one))
+    return counts.length === 0 ? undefined : rateOfRuns(counts, nodes - 1)
   }
-  const counts = stored.flatMap((value) => (Array.isArray(value) ? [] : value))
-  const rate = estimateRate(counts)
-  if (rate === undefined) return { kind: 'unmeasured', runs: 0 }
-  const runs = counts.length
-  // False deaths come in bursts, so a single run says nothing about their variance.
-  const interval = runs > 1 ? rate.interval : undefined
-  if (rate.events > 0) return { kind: 'value', runs, mean: rate.perHour, interval }
-  // One mistake can spread to every peer, and each of them counts it.
-  const burst = field.design.nodes - 1
-  return { kind: 'none', runs, interval: interval && [0, burst * interval[1]] }
+  const samples = stored.flatMap((one) => (Array.isArray(one) && one.length > 0 ? [one] : []))
+  if (samples.length === 0) return undefined
+  return miss === undefined ? meanOfRuns(samples, scale) : medianOfRuns(samples)
 }
-
-function meanOfRuns(
-  samples: readonly (readonly (number | null)[])[],
-  estimator: typeof MEAN_ESTIMATORS.mean,
-  scale: number,
-): Estimate {
-  const runs = samples.length
-  const all = samples.flat()
-  const missed = all.filter((value) => value === null).length
-  if (missed > 0) return { kind: 'missed', runs, missed, of: all.length }
-  const estimate = estimator(
-    samples.map((run) => scale * mean(run.filter((value) => value !== null))),
-  )
-  if (estimate === undefined) return { kind: 'unmeasured', runs: 0 }
-  if (estimate.mean === 0) return { kind: 'none', runs, interval: undefined }
-  return { kind: 'value', runs, mean: estimate.mean, interval: estimate.interval }
-}
-
-const KIND_ORDER: readonly Estimate['kind'][] = [
-  'none',
-  'value',
-  'missed',
-  'unmeasured',
-  'untunable',
-]
 
 /** Every implementation, best first. */
-export function standings(field: Field, variant: Variant, metric: Metric): Standing[] {
-  const rank = ({ estimate }: Standing) => KIND_ORDER.indexOf(estimate.kind)
-  const size = ({ estimate }: Standing) => {
-    if (estimate.kind === 'missed') return estimate.missed / estimate.of
-    return estimate.kind === 'value' ? estimate.mean : 0
-  }
+export function standings(field: Field, group: Group, metric: Metric): Standing[] {
   return field.entries
-    .map((entry) => ({ entry, estimate: estimateOf(field, entry, variant, metric) }))
+    .map((entry) => ({ entry, estimate: estimateOf(field, entry, group, metric) }))
     .sort(
       (a, b) =>
-        rank(a) - rank(b) || size(a) - size(b) || a.entry.name.localeCompare(b.entry.name, 'en'),
+        Number(!a.estimate) - Number(!b.estimate) ||
+        ascending(a.estimate?.value ?? 0, b.estimate?.value ?? 0) ||
+        a.entry.name.localeCompare(b.entry.name, 'en'),
     )
 }
 
-/** Whether `one`'s interval lies below `other`'s, or `one` never timed out where `other` usually did. */
-export function isClearlyBetter(one: Estimate, other: Estimate): boolean {
-  if (!('interval' in one) || one.interval === undefined) return false
-  if (other.kind === 'missed') return other.runs >= RUNS_MIN && other.missed > other.of / 2
-  return (
-    other.kind === 'value' && other.interval !== undefined && one.interval[1] < other.interval[0]
+export type Loss = {
+  readonly group: Group
+  readonly metric: Metric
+  readonly estimate: Estimate
+  /** Best first. */
+  readonly ahead: readonly { name: string; estimate: Estimate; isClear: boolean }[]
+}
+
+/** Every case in which another implementation is ahead of `ours`. A pair of untuned entries counts once. */
+export function lossesOf(field: Field, ours: Entry): Loss[] {
+  return groupsOf(field).flatMap((group) =>
+    metricsOf(field, group).flatMap((metric) => {
+      const own = estimateOf(field, ours, group, metric)
+      if (own === undefined) return []
+      const ahead = standings(field, group, metric).flatMap(({ entry, estimate }) => {
+        const isRepeat = group.variant === 'tuned' && keepsDefaults(ours) && keepsDefaults(entry)
+        if (entry.isOurs || isRepeat || !estimate || estimate.value >= AHEAD_BELOW * own.value)
+          return []
+        return { name: entry.name, estimate, isClear: isClearlyLower(estimate, own) }
+      })
+      return ahead.length === 0 ? [] : { group, metric, estimate: own, ahead }
+    }),
   )
+}
+
+function isClearlyLower(one: Estimate, other: Estimate): boolean {
+  const hasEnough = Math.min(one.runs.length, other.runs.length) >= RUNS_MIN
+  return hasEnough && rankSumP(one.runs, other.runs) <= CLEAR_P_MAX
 }
 
 /** Where an estimate lies relative to a range. It is outside only if its whole interval is. */
 export function placeIn(
-  estimate: Estimate,
+  estimate: Estimate | undefined,
   [low, high]: Interval,
 ): 'within' | 'below' | 'above' | 'inconclusive' {
-  if (estimate.kind !== 'value') return 'inconclusive'
-  if (low <= estimate.mean && estimate.mean <= high) return 'within'
+  if (estimate === undefined) return 'inconclusive'
+  if (low <= estimate.value && estimate.value <= high) return 'within'
   if (estimate.interval === undefined) return 'inconclusive'
   if (estimate.interval[1] < low) return 'below'
   return estimate.interval[0] > high ? 'above' : 'inconclusive'
@@ -134,34 +153,27 @@ export function targetRange(targetS: number): Interval {
   return [0.85 * targetS, 1.15 * targetS]
 }
 
-export function estimateLabel(estimate: Estimate, metric: Metric, timeoutS: number): string {
-  switch (estimate.kind) {
-    case 'value':
-      return numberText(estimate.mean)
-    case 'none':
-      return 'none observed'
-    case 'missed':
-      if (estimate.missed < estimate.of)
-        return `${estimate.missed} of ${estimate.of} over ${timeoutS} s`
-      return `${metric.miss ?? 'no value'} within ${timeoutS} s (${estimate.missed} of ${estimate.of})`
-    case 'unmeasured':
-      return 'not measured'
-    case 'untunable':
-      return 'cannot be tuned'
-  }
+/** A wait that timed out reads as a lower bound, and a small value must not read as zero. */
+export function valueText(value: number, timeoutS: number): string {
+  if (value === Number.POSITIVE_INFINITY) return `> ${timeoutS}`
+  if (value === 0) return '0'
+  return value < 0.001 ? value.toPrecision(1) : formatNumber(value)
 }
 
-/** The label with its confidence interval. */
-export function estimateText(estimate: Estimate, metric: Metric, timeoutS: number): string {
-  const label = estimateLabel(estimate, metric, timeoutS)
-  if (!('interval' in estimate)) return label
-  if (estimate.interval === undefined)
-    return `${label} (${plural(estimate.runs, 'run')}, no interval)`
-  const [low, high] = estimate.interval.map(numberText)
-  return estimate.kind === 'none' ? `${label} (at most ${high})` : `${label} (${low} … ${high})`
-}
-
-/** A small value must not read as zero. */
-export function numberText(value: number): string {
-  return value > 0 && value < 0.001 ? value.toPrecision(1) : formatNumber(value)
+/** The estimate with its interval and timeouts. */
+export function estimateText(
+  estimate: Estimate | undefined,
+  metric: Metric,
+  timeoutS: number,
+): string {
+  if (estimate === undefined) return 'not measured'
+  const { value, interval, runs, missed } = estimate
+  const timeouts = missed && `${missed.count} of ${missed.of}`
+  if (value === Number.POSITIVE_INFINITY) return `${metric.miss} within ${timeoutS} s (${timeouts})`
+  const [low, high] = interval?.map((end) => valueText(end, timeoutS)) ?? []
+  const label =
+    value === 0 && metric.miss === undefined ? 'none observed' : valueText(value, timeoutS)
+  const range = label === 'none observed' ? `at most ${high}` : `${low} … ${high}`
+  const spread = interval ? range : `${plural(runs.length, 'run')}, no interval`
+  return `${label} (${spread}${timeouts ? `; ${timeouts} timed out` : ''})`
 }

@@ -2,12 +2,22 @@
 
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
 import type { FieldOptions } from '../../compare/field/measure-field.ts'
-import { DESIGN } from '../../compare/field/scenarios.ts'
+import { DESIGN, SIZES, USUAL_KINDS } from '../../compare/field/scenarios.ts'
 import { jobs, out } from '../../library/options/common.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
-import { duration, integer, refuse, share, text, type Values } from '../../machine/option.ts'
+import {
+  duration,
+  integer,
+  optionType,
+  refuse,
+  share,
+  text,
+  toggle,
+  type Values,
+} from '../../machine/option.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -15,6 +25,7 @@ import { terminalOptions } from '../flags/terminal-options.ts'
 
 const FIELD = [
   'swimbench',
+  ...('resilient' in PRESETS ? ['swimbench:resilient'] : []),
   'memberlist@v0.7.0',
   'serf@v0.11.0',
   'foca',
@@ -24,8 +35,14 @@ const FIELD = [
   'consul',
   'alertmanager',
   'valkey',
+  'dskit',
 ]
 const WEEK_MS = 7 * 86_400_000
+
+const size = integer('Members per cluster.', { min: 5, max: 32 })
+const sizes = optionType((list) => list.split(',').map((one) => size.parse([one.trim()])), {
+  placeholder: '<n>',
+})
 
 const fieldOptions = {
   rounds: integer('Runs per implementation and fault. Raise it to extend a comparison.', {
@@ -35,7 +52,13 @@ const fieldOptions = {
   }),
   timeLimit: duration('Stop after this long and report the finished runs.'),
   jobs: { ...jobs, default: 'auto' },
-  nodes: integer('Members per cluster.', { char: 'n', default: DESIGN.nodes, min: 5, max: 32 }),
+  nodes: sizes('Cluster sizes, separated by commas. Tuning and costs use the first.', {
+    char: 'n',
+    default: SIZES.join(','),
+  }),
+  crashes: integer('Failures of each kind per run.', { default: DESIGN.crashes, min: 1, max: 20 }),
+  outages: toggle('Also count false positives with short pauses and one-way loss.'),
+  defaultsOnly: toggle('Leave out the tuned settings.'),
   target: duration('Full detection time to tune for.', { default: `${DESIGN.targetS}s` }),
   loss: share('Packet loss in the loss phase.', { default: DESIGN.loss }),
   name: text('Name of the comparison and its folder in results/.', {
@@ -54,7 +77,8 @@ function fieldOptionsFrom(
   sides: readonly string[],
   values: Values<typeof fieldOptions>,
 ): Omit<FieldOptions, 'signal' | 'observer'> {
-  const { name, nodes, loss, target, rounds, jobs, timeLimit: timeLimitMs } = values
+  const { name, crashes, loss, target, rounds, jobs, timeLimit: timeLimitMs } = values
+  const [nodes = DESIGN.nodes, ...moreSizes] = values.nodes
   if (!/^[a-z0-9][\w.-]*$/i.test(name))
     refuse('--name must start with a letter or digit, followed by letters, digits, ".", "_" or "-"')
   if (target < 1000 || target > 30_000) refuse('--target must be between 1s and 30s')
@@ -65,8 +89,10 @@ function fieldOptionsFrom(
   const { resultsDir, tracesDir } = foldersOf(values.out)
   return {
     sides: sides.length > 0 ? sides : FIELD,
-    design: { ...DESIGN, nodes, loss, targetS: target / 1000 },
-    ...{ rounds, jobs, timeLimitMs },
+    design: { ...DESIGN, nodes, crashes, loss, targetS: target / 1000 },
+    kinds: values.outages ? [...USUAL_KINDS, 'outages'] : USUAL_KINDS,
+    variants: values.defaultsOnly ? ['defaults'] : ['defaults', 'tuned'],
+    ...{ moreSizes, rounds, jobs, timeLimitMs },
     resultsDir: join(resultsDir, name),
     tracesDir: join(tracesDir, name),
   }
@@ -76,13 +102,13 @@ export default class Field extends ReportCommand {
   static override summary = 'Rank implementations by speed, accuracy and cost.'
   static override description =
     'Measures detection time, false positives, partition recovery, join time, traffic, CPU and ' +
-    'memory, at default settings and tuned to the same detection time. Without arguments it ' +
-    'measures all built-in implementations, which takes about 45 minutes. Ctrl-C reports the ' +
-    'finished runs; repeat the command to continue.'
+    'memory, at two cluster sizes and also tuned to the same detection time. Without arguments it ' +
+    'measures all built-in implementations, which takes about an hour. Ctrl-C reports the ' +
+    'finished rounds; repeat the command to continue.'
   static override usage = 'field [IMPLEMENTATION...] [FLAGS]'
   static override args = {
     implementations: Args.string({
-      description: 'Names, NAME@version, adapter files or quoted commands.',
+      description: 'Names, NAME@version, NAME:preset, adapter files or quoted commands.',
       multiple: true,
       ignoreStdin: true,
     }),

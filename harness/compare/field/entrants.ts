@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import { configFrom } from '../../../agent/protocol/presets.ts'
+import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { targetRange } from '../../../analysis/figures/field/standings.ts'
 import type { Design, Entry, Field, Variant } from '../../../analysis/records/field.ts'
 import type { Setting } from '../../cluster/implementations/adapter.ts'
@@ -15,6 +15,7 @@ import { openSubject, type Subject } from '../../cluster/implementations/subject
 import { maskCommand } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isRegular } from '../../machine/files/read.ts'
+import { refuse } from '../../machine/option.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 
 export type Setup = Pick<RunOptions, 'preset' | 'protocol' | 'program'>
@@ -33,20 +34,15 @@ export async function openEntrants(
   note: Note,
   signal: AbortSignal,
 ): Promise<Pick<Field, 'unavailable'> & { readonly entrants: Entrant[] }> {
-  const found = [...new Set(sides)].map((side) => ({
-    side,
-    implementation: findImplementation(side),
-  }))
+  const found = [...new Set(sides)].map(findSide)
   const entrants: Entrant[] = []
   const unavailable: Field['unavailable'] = []
-  for (const { side, implementation } of found) {
+  for (const side of found) {
     if (signal.aborted) break
-    const namesakes = found.filter((one) => one.implementation.name === implementation.name)
-    const suffix =
-      namesakes.length > 1 ? ` #${namesakes.findIndex((one) => one.side === side) + 1}` : ''
-    const name = `${publishable(implementation.name)}${suffix}`
+    const namesakes = found.filter((one) => one.name === side.name)
+    const name = namesakes.length > 1 ? `${side.name} #${namesakes.indexOf(side) + 1}` : side.name
     try {
-      entrants.push(await openEntrant({ side, name, implementation }, design, note))
+      entrants.push(await openEntrant({ ...side, name }, design, note))
     } catch (error) {
       if (!(error instanceof UserError)) throw error
       note(`Skipping ${name}: ${error.message}. ${error.suggestion ?? ''}`)
@@ -60,15 +56,33 @@ type Named = {
   readonly side: string
   readonly name: string
   readonly implementation: Implementation
+  readonly preset: PresetName | undefined
+}
+
+/** A built-in name with a preset: `swimbench:resilient`, `memberlist@v0.7.0:wan`. */
+const WITH_PRESET = /^([a-z]+(?:@[\w.-]+)?):([a-z]+)$/
+
+function findSide(asked: string): Named {
+  const [, side = asked, presetName] = WITH_PRESET.exec(asked) ?? []
+  const implementation = findImplementation(side)
+  const { name, presets } = implementation
+  const preset = presets.find((one) => one === presetName)
+  if (presetName !== undefined && preset === undefined) {
+    refuse(
+      `${name} has no preset ${presetName}`,
+      presets.length > 0 ? `Use ${presets.join(', ')}.` : `Leave out ":${presetName}".`,
+    )
+  }
+  return { side, implementation, preset, name: publishable(preset ? `${name}:${preset}` : name) }
 }
 
 async function openEntrant(
-  { side, name, implementation }: Named,
+  { side, name, implementation, preset: asked }: Named,
   design: Design,
   note: Note,
 ): Promise<Entrant> {
   const { knobs, configure = configFrom } = implementation
-  const subject = await openSubject(implementation, { note })
+  const subject = await openSubject(implementation, { preset: asked, note })
   const { program, preset: own } = subject
   const preset = own ?? 'lan'
   const warmupS = Math.max(design.settleS, subject.warmupMs / 1000)
@@ -92,11 +106,13 @@ async function openEntrant(
     const { decoder: _, ...undecoded } = opened
     setups.set(variant, { preset: own, protocol, program: { ...undecoded, commit: null } })
     const settings = Object.fromEntries(
-      [...program.settings, ...knobs].map((key) => [key, protocol[key]]),
+      [...program.settings, ...knobs].flatMap((key) =>
+        protocol[key] === undefined ? [] : [[key, protocol[key]] as const],
+      ),
     )
     return { settings, predictedS: predictS(changes) }
   }
-  const tuning = tune(knobs, predictS, design.targetS)
+  const tuning = asked === undefined ? tune(knobs, predictS, design.targetS) : 'preset'
   const entry: Entry = {
     name,
     version: versionOf(program),

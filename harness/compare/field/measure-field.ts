@@ -2,13 +2,14 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { fieldOverview, variantTitle } from '../../../analysis/charts/field-panels.ts'
+import { fieldOverview } from '../../../analysis/charts/field-panels.ts'
 import { cpuShortage } from '../../../analysis/figures/cpu-shortage.ts'
+import { variantTitle } from '../../../analysis/figures/field/conditions.ts'
+import { RUNS_MIN } from '../../../analysis/figures/field/estimate.ts'
 import { costValues, fieldValues } from '../../../analysis/figures/field/run-values.ts'
-import { hasValues, RUNS_MIN } from '../../../analysis/figures/field/standings.ts'
+import { hasValues, VARIANTS, variantsOf } from '../../../analysis/figures/field/standings.ts'
 import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
 import {
-  type Design,
   type Entry,
   FIELD_VERSION,
   type Field,
@@ -16,9 +17,10 @@ import {
   fieldJson,
   parseField,
   type RunKind,
+  type Variant,
 } from '../../../analysis/records/field.ts'
 import type { Document, Link } from '../../../analysis/reports/document.ts'
-import { fieldDocument, VARIANTS } from '../../../analysis/reports/field-document.ts'
+import { fieldDocument } from '../../../analysis/reports/field-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { type Context, type Plan, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Jobs } from '../../experiment/executors.ts'
@@ -27,16 +29,21 @@ import { type Attempt, SCRIPTED, type Trial, type TrialResult } from '../../expe
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { refuse } from '../../machine/option.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
 import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { writePage } from '../../records/write-report.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { type Entrant, openEntrants, publishable } from './entrants.ts'
-import { fieldScenario, initialCluster } from './scenarios.ts'
+import { type FullDesign, fieldScenario, initialCluster, USUAL_KINDS } from './scenarios.ts'
 
 export type FieldOptions = Context & {
   readonly sides: readonly string[]
-  readonly design: Design
+  readonly design: FullDesign
+  /** Cluster sizes besides that of the design. */
+  readonly moreSizes?: readonly number[]
+  readonly kinds?: readonly RunKind[]
+  readonly variants?: readonly Variant[]
   readonly rounds: number
   readonly jobs: Jobs
   readonly timeLimitMs: number | undefined
@@ -56,24 +63,26 @@ const SERIAL_MARGIN = 1.1
  * measurement therefore has every metric early.
  */
 export async function measureField(options: FieldOptions): Promise<Field> {
-  const { rounds, observer, timeLimitMs, design, resultsDir, tracesDir } = options
+  const { observer, timeLimitMs, resultsDir, tracesDir } = options
   const startedMs = performance.now()
   const { field, entrants } = await openField(options)
   const done = new Set(field.runs.filter(hasValues).map(labelOf))
   using scenarios = new DisposableStack()
-  const pending = (kinds: readonly RunKind[], count: number): FieldTrial[] =>
-    trialsOf(entrants, kinds, count, design, scenarios).filter(({ label }) => !done.has(label))
-  const serial = pending(
-    ['cost', 'join'],
-    Math.max(Math.min(rounds, RUNS_MIN), Math.ceil(rounds / 2)),
-  )
-  const parallel = pending(['failures', 'accuracy'], rounds)
-  const planned = [...field.runs, ...[...serial, ...parallel].map(({ key }) => key)]
-  field.plannedRuns = new Set(planned.map(labelOf)).size
+  const pending = trialsOf(entrants, options, scenarios).filter(({ label }) => !done.has(label))
+  const serial = pending.filter(({ key }) => key.kind === 'cost')
+  const parallel = pending.filter(({ key }) => key.kind !== 'cost')
+  field.plannedRuns = new Set([...field.runs, ...pending.map(({ key }) => key)].map(labelOf)).size
   observer.note(
     `${serial.length} serial and ${parallel.length} parallel runs to go; ${done.size} already finished.`,
   )
-  await saveField(resultsDir, field)
+  const save = (): Promise<void> => {
+    const finished = new Set(field.runs.map(labelOf))
+    const next = parallel.find(({ label }) => !finished.has(label))
+    if (next === undefined) delete field.wholeRounds
+    else field.wholeRounds = next.key.round - 1
+    return saveField(resultsDir, field)
+  }
+  await save()
 
   const plan: Omit<Plan<FieldTrial>, 'groups'> = {
     ...{ resultsDir, tracesDir, reuses: false },
@@ -89,7 +98,7 @@ export async function measureField(options: FieldOptions): Promise<Field> {
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
       field.invalidRuns = countInvalid(rejected, field.invalidRuns)
       const position = { finished: field.runs.length, planned: field.plannedRuns }
-      await saveField(resultsDir, field)
+      await save()
       const line = `${position.finished} of ${position.planned}  ${trial.label}: ${run.problem ?? 'done'}`
       return { ...position, line }
     },
@@ -166,44 +175,53 @@ async function openField({ sides, design, observer, signal, resultsDir }: FieldO
   return { entrants, field }
 }
 
-function labelOf({ name, variant, kind, round }: Key): string {
-  return `${name} ${variant} ${kind} ${round}`
+function labelOf({ name, variant, kind, nodes, round }: Key): string {
+  return `${name} ${variant} ${kind} n${nodes} ${round}`
 }
 
-/** Round by round. Within a round, the runs with the longest warm-up start first. */
+/** Round by round. Within a round and kind, the implementations that take longest start first. */
 function trialsOf(
   entrants: readonly Entrant[],
-  kinds: readonly RunKind[],
-  rounds: number,
-  design: Design,
+  { design, rounds, moreSizes = [], kinds = USUAL_KINDS, variants = VARIANTS }: FieldOptions,
   scenarios: DisposableStack,
 ): FieldTrial[] {
-  const ordered = entrants.toSorted((a, b) => b.entry.warmupS - a.entry.warmupS)
-  const perRound = ordered.flatMap(({ entry: { name, warmupS }, setups }) =>
-    [...setups].flatMap(([variant, setup]) =>
-      kinds.map((kind) => {
-        const scenario = registerScenario(fieldScenario(kind, design, warmupS), `field-${kind}`)
-        const options = { ...SCRIPTED, ...setup, ...initialCluster(kind, design, warmupS) }
-        return {
-          name,
-          variant,
-          kind,
-          options: { ...options, scenario: scenarios.use(scenario).key },
-        }
+  const waitS = ({ entry }: Entrant): number =>
+    entry.warmupS + (entry.defaults.predictedS?.[1] ?? 0)
+  const clusters = entrants
+    .toSorted((a, b) => waitS(b) - waitS(a))
+    .flatMap(({ entry, setups }) =>
+      [...setups].flatMap(([variant, setup]) => {
+        const sizes = new Set([design.nodes, ...(variant === 'defaults' ? moreSizes : [])])
+        return variants.includes(variant)
+          ? [...sizes].map((nodes) => ({ entry, variant, setup, nodes }))
+          : []
       }),
-    ),
-  )
-  return Array.from({ length: rounds }, (_, index) => index + 1).flatMap((round) =>
-    perRound.map(({ options, ...own }) => {
-      const [key, label] = [{ ...own, round }, labelOf({ ...own, round })]
-      return {
-        key,
-        label,
-        name: `run-${label.replace(/\W+/g, '-')}`,
-        options: { ...options, seed: round },
-      }
+    )
+  const trials = kinds.flatMap((kind) =>
+    clusters.flatMap(({ entry: { name, warmupS }, variant, setup, nodes }) => {
+      if (kind === 'cost' && (variant === 'tuned' || nodes !== design.nodes)) return []
+      const sized = { ...design, nodes }
+      return Array.from({ length: roundsOf(kind, rounds) }, (_, index): FieldTrial => {
+        const key = { name, variant, kind, nodes, round: index + 1 }
+        const script = fieldScenario(kind, sized, warmupS, key.round)
+        const scenario = scenarios.use(registerScenario(script, `field-${kind}`)).key
+        const cluster = initialCluster(kind, sized, warmupS)
+        return {
+          key,
+          label: labelOf(key),
+          name: `run-${labelOf(key).replace(/\W+/g, '-')}`,
+          options: { ...SCRIPTED, ...setup, ...cluster, scenario, seed: 100 * nodes + key.round },
+        }
+      })
     }),
   )
+  return trials.sort((a, b) => a.key.round - b.key.round)
+}
+
+/** Traffic and costs vary little, and a join run has several joins, so fewer of these runs are needed. */
+function roundsOf(kind: RunKind, rounds: number): number {
+  if (kind !== 'cost' && kind !== 'join') return rounds
+  return Math.max(Math.min(rounds, RUNS_MIN), Math.ceil(rounds / 2))
 }
 
 export async function readField(path: string): Promise<Field> {
@@ -217,6 +235,12 @@ function saveField(folder: string, field: Field): Promise<void> {
 
 /** Adds the stored runs to a new plan. Implementations may be added or left out, but none may have changed. */
 export function resumeField(stored: Field, fresh: Field): Field {
+  if (stored.schemaVersion !== fresh.schemaVersion) {
+    refuse(
+      'the stored field comparison cannot be resumed: an earlier release measured it by another method',
+      'Measure under another --name. The stored results still open with --from or swimbench report.',
+    )
+  }
   // A newer swimbench may word notes and predictions differently, and still continue the measurement.
   const decisive = ({ version, fingerprint, warmupS, defaults, tuned }: Entry) => {
     const settings = {
@@ -260,7 +284,7 @@ export async function writeField(
     '# Field comparison',
     `Generated by \`swimbench field\` from \`${FIELD_FILE}\`. The manual page "Comparing implementations" describes the method.`,
   ]
-  for (const variant of VARIANTS) {
+  for (const variant of variantsOf(field)) {
     const image = `images/field-${variant}.svg`
     await writeWhole(pageDir, image, await fieldOverview(field, variant))
     page.push(`![${variantTitle(field, variant)}: a bar chart per metric](${image})`)

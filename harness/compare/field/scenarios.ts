@@ -1,97 +1,131 @@
 /** The kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
-import { isListed, pairsOf } from '../../../analysis/figures/detection/member-lists.ts'
+import { isListed, type Pair } from '../../../analysis/figures/detection/member-lists.ts'
 import type { Phase } from '../../../analysis/figures/field/run-values.ts'
 import type { Design, RunKind } from '../../../analysis/records/field.ts'
 import { UserError } from '../../machine/errors.ts'
+import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { RunOptions } from '../../run/run-options.ts'
-import type { Member, Scenario, Stage } from '../../run/scenarios/scenario.ts'
+import type { End, Member, Scenario, Stage } from '../../run/scenarios/scenario.ts'
 
-export const DESIGN: Design = {
-  nodes: 8,
+/** Stored designs of version 1 lack some fields; a new measurement has all. */
+export type FullDesign = { readonly [Key in keyof Design]-?: number }
+
+export const SIZES = [8, 16] as const
+/** Longest first, so that the runs of a round end close together. */
+export const USUAL_KINDS: readonly RunKind[] = ['failures', 'accuracy', 'join', 'cost']
+
+export const DESIGN: FullDesign = {
+  nodes: SIZES[0],
   targetS: 6,
-  timeoutS: 180,
+  timeoutS: 120,
   settleS: 5,
-  crashes: 3,
+  crashes: 1,
   partitionS: 60,
+  healSpreadS: 30,
   phaseS: 60,
   slowMembers: 2,
   lateS: 8,
   loss: 0.4,
+  detectionLoss: 0.2,
+  pauseS: 7,
   cpuWindowS: 8,
-  joins: 2,
+  joins: 3,
 }
 
 /** Cost runs are serial and need no calibrated failure detector, so they cut a long warm-up short. */
 const COST_WARMUP_S_MAX = 20
-const SLOW_SPELLS = 4
-/** The part of each spell for which members are slow. They catch up in the rest. */
-const SLOW_SHARE = 0.8
+/** Intermittent faults come this many times in a phase. */
+const SPELLS = 4
+/** The part of each spell for which members are slow or cut off. They catch up in the rest. */
+const SPELL_SHARE = 0.8
+/** Loss starts this long before a failure, so that local health scores have risen. */
+const LOSS_LEAD_MS = 10_000
+/** How long a cluster may take to repair itself before its missing members are restarted. */
+const REPAIR_MS = 30_000
+/** Its multiples are spread evenly over [0, 1), however many are taken. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2
 
-type Script = (stage: Stage, design: Design, warmupS: number) => Promise<void>
+type Run = {
+  readonly stage: Stage
+  readonly design: FullDesign
+  readonly warmupS: number
+  readonly round: number
+}
 
-const SCRIPTS: Readonly<Record<RunKind, Script>> = {
-  cost: (stage, design) => settle(stage, design, design.cpuWindowS, 'start-up'),
+type Failure = Extract<Phase, 'crash' | 'silent' | 'hung' | 'silent-under-loss'>
 
-  async join(stage, design) {
-    await requireConverged(stage, design, 'start-up')
+const SCRIPTS: Readonly<Record<RunKind, (run: Run) => Promise<void>>> = {
+  async cost(run) {
+    await run.stage.wait(1000 * run.design.cpuWindowS)
+    await requireConverged(run, 'start-up')
+  },
+
+  async join(run) {
+    const { stage, design, warmupS } = run
+    await requireConverged(run, 'start-up')
     for (let count = 0; count < design.joins; count++) {
       await stage.wait((0.5 + stage.random()) * stage.probeIntervalMs)
       const member = await stage.join({ seeds: stage.members.slice(0, 1) })
-      if (!(await phase(stage, 'join', [member], () => converged(stage, design)))) return
+      if (!(await phase(stage, 'join', [member], () => converged(run)))) return
     }
+    // Periodic state sync starts one interval late, and belongs in the traffic.
+    await stage.wait(1000 * Math.max(warmupS, design.phaseS))
+    await phase(stage, 'traffic', [], () => stage.wait(1000 * design.phaseS))
   },
 
-  async failures(stage, design, warmupS) {
-    await requireConverged(stage, design, 'start-up')
-    const victims = stage.pick(stage.members.slice(1), design.crashes)
-    for (const [index, victim] of victims.entries()) {
-      // A restarted member needs its warm-up too, or it would be the last to detect the next crash.
-      if (index > 0) await settle(stage, design, warmupS, 'a restart')
-      await stage.wait(stage.random() * 1000 * design.settleS)
-      const restart = await phase(stage, 'crash', [victim], async () => {
-        const end = await stage.crash(victim)
-        const isDetected = () => !stage.members.some((observer) => lists(stage, observer, victim))
-        await stage.until(isDetected, 1000 * design.timeoutS)
-        return end
-      })
-      await restart()
+  async failures(run) {
+    const { design, warmupS } = run
+    await requireConverged(run, 'start-up')
+    const failures = (['crash', 'silent', 'hung', 'silent-under-loss'] as const).flatMap(
+      (failure) => Array.from({ length: design.crashes }, () => failure),
+    )
+    for (const [index, failure] of failures.entries()) {
+      // A restarted member needs its warm-up too, or it would be the last to detect the next failure.
+      if (index > 0) await settle(run, warmupS, 'a restart')
+      await timeDetection(run, failure)
     }
-    await settle(stage, design, design.settleS, 'a restart')
-    const minority = stage.pick(stage.members, Math.floor((design.nodes - 1) / 2))
-    const majority = stage.members.filter((member) => !minority.includes(member))
-    const cuts = await Promise.all([
-      stage.disturb({ from: minority, to: majority, cut: true }),
-      stage.disturb({ from: majority, to: minority, cut: true }),
-    ])
-    await stage.wait((1 + stage.random()) * 1000 * design.partitionS)
-    await Promise.all(cuts.map((heal) => heal()))
-    await phase(stage, 'recovery', [], () => converged(stage, design))
+    if (design.partitionS === 0) return
+    await settle(run, design.settleS, 'a restart')
+    await timeRecovery(run)
   },
 
-  async accuracy(stage, design, warmupS) {
-    const phaseMs = 1000 * design.phaseS
-    await requireConverged(stage, design, 'start-up')
-    await phase(stage, 'traffic', [], () => stage.wait(phaseMs))
-    const slow = stage.pick(stage.members, design.slowMembers)
-    await phase(stage, 'slow', slow, async () => {
-      for (let spell = 0; spell < SLOW_SPELLS; spell++) {
-        const end = await stage.disturb({ to: slow, starvedMs: 1000 * design.lateS })
-        await stage.wait((SLOW_SHARE * phaseMs) / SLOW_SPELLS)
-        await end()
-        await stage.wait(((1 - SLOW_SHARE) * phaseMs) / SLOW_SPELLS)
-      }
-    })
-    await settle(stage, design, Math.max(warmupS, design.phaseS / 2), 'the slow-member phase')
+  async accuracy(run) {
+    const { stage, design } = run
+    await requireConverged(run, 'start-up')
+    await spells(run, 'slow', { starvedMs: 1000 * design.lateS })
+    await settle(run, design.phaseS / 2, 'the slow-member phase')
     await stage.disturb({ loss: design.loss })
-    await phase(stage, 'loss', [], () => stage.wait(phaseMs))
+    await phase(stage, 'loss', [], () => stage.wait(1000 * design.phaseS))
+  },
+
+  async outages(run) {
+    const { stage, design } = run
+    await requireConverged(run, 'start-up')
+    for (const member of stage.pick(stage.members, SPELLS)) {
+      await stage.wait(stage.random() * stage.probeIntervalMs)
+      await phase(stage, 'pause', [member], async () => {
+        const resume = await stage.pause(member)
+        await stage.wait(1000 * design.pauseS)
+        await resume()
+        await stage.wait(1000 * (design.phaseS / SPELLS - design.pauseS))
+      })
+      await settle(run, 0, 'a pause')
+    }
+    await stage.wait(1000 * design.settleS)
+    await spells(run, 'one-way', { cut: true })
   },
 }
 
-export function fieldScenario(kind: RunKind, design: Design, warmupS: number): Scenario {
+export function fieldScenario(
+  kind: RunKind,
+  design: FullDesign,
+  warmupS: number,
+  round: number,
+): Scenario {
   return {
     summary: `The ${kind} run of a field comparison.`,
     needs: ['network', 'processes', 'timeline'],
-    run: (stage) => SCRIPTS[kind](stage, design, warmupS),
+    run: (stage) => SCRIPTS[kind]({ stage, design, warmupS, round }),
   }
 }
 
@@ -101,17 +135,82 @@ export function initialCluster(
   design: Design,
   warmupS: number,
 ): Pick<RunOptions, 'nodes' | 'warmupMs'> {
-  const warmupsS = {
-    cost: Math.min(warmupS, COST_WARMUP_S_MAX),
-    join: 1,
-    failures: warmupS,
-    // Periodic state sync starts one interval late, and belongs in the traffic.
-    accuracy: Math.max(warmupS, design.phaseS),
+  if (kind === 'join') return { nodes: design.nodes - design.joins, warmupMs: 1000 }
+  const limitS = kind === 'cost' ? COST_WARMUP_S_MAX : warmupS
+  return { nodes: design.nodes, warmupMs: 1000 * Math.min(warmupS, limitS) }
+}
+
+/** Fails a member, waits until no survivor lists it, and restarts it. */
+async function timeDetection({ stage, design }: Run, failure: Failure): Promise<void> {
+  await stage.wait(stage.random() * 1000 * design.settleS)
+  const ends: End[] = []
+  if (failure === 'silent-under-loss') {
+    ends.push(await stage.disturb({ loss: design.detectionLoss }))
+    await stage.wait(LOSS_LEAD_MS)
   }
-  return {
-    nodes: design.nodes - (kind === 'join' ? design.joins : 0),
-    warmupMs: 1000 * warmupsS[kind],
+  // A member that loss has already removed somewhere would seem to be detected early. The first is the seed.
+  const missing = new Set(missingPairs(stage).map(({ member }) => member))
+  const candidates = stage.members.slice(1).filter((member) => !missing.has(member))
+  const [victim] = stage.pick(candidates, 1)
+  if (victim === undefined) return await endAll(ends)
+  const survivors = stage.members.filter((member) => member !== victim)
+  const detected = (): Promise<boolean> =>
+    stage.until(
+      () => !survivors.some((observer) => listOf(stage, observer).has(victim)),
+      1000 * design.timeoutS,
+    )
+  if (failure === 'hung') {
+    const resume = await stage.pause(victim)
+    await phase(stage, failure, [victim], detected)
+    // Once resumed, it would act on everything that it has missed. Resuming its successor only ends the fault.
+    return await endAll([await stage.crash(victim), resume])
   }
+  if (failure !== 'crash') ends.push(await cut(stage, [victim], survivors))
+  await phase(stage, failure, [victim], async () => {
+    const restart = await stage.crash(victim)
+    await detected()
+    ends.push(restart)
+  })
+  await endAll(ends)
+}
+
+async function timeRecovery(run: Run): Promise<void> {
+  const { stage, design, round } = run
+  const minority = stage.pick(stage.members, Math.floor((design.nodes - 1) / 2))
+  const majority = stage.members.filter((member) => !minority.includes(member))
+  const heal = await cut(stage, minority, majority)
+  await stage.wait(1000 * design.partitionS)
+  // Periodic timers run from the cluster's start, so the moment of healing is chosen on that clock.
+  const cycleMs = 1000 * design.healSpreadS
+  await stage.wait(cycleMs * (1 - ((stage.nowMs() / cycleMs + round * GOLDEN_RATIO) % 1)))
+  await heal()
+  await phase(stage, 'recovery', [], () => converged(run))
+}
+
+async function cut(stage: Stage, one: readonly Member[], other: readonly Member[]): Promise<End> {
+  const ends = await Promise.all([
+    stage.disturb({ from: one, to: other, cut: true }),
+    stage.disturb({ from: other, to: one, cut: true }),
+  ])
+  return async () => void (await Promise.all(ends.map((end) => end())))
+}
+
+async function endAll(ends: readonly End[]): Promise<void> {
+  for (const end of ends) await end()
+}
+
+/** A phase in which the conditions come and go for the packets to a few members. */
+async function spells({ stage, design }: Run, name: Phase, conditions: Conditions): Promise<void> {
+  const affected = stage.pick(stage.members, design.slowMembers)
+  const spellMs = (1000 * design.phaseS) / SPELLS
+  await phase(stage, name, affected, async () => {
+    for (let spell = 0; spell < SPELLS; spell++) {
+      const end = await stage.disturb({ ...conditions, to: affected })
+      await stage.wait(SPELL_SHARE * spellMs)
+      await end()
+      await stage.wait((1 - SPELL_SHARE) * spellMs)
+    }
+  })
 }
 
 async function phase<T>(
@@ -126,23 +225,49 @@ async function phase<T>(
   return result
 }
 
-async function settle(stage: Stage, design: Design, quietS: number, after: string): Promise<void> {
+/** Waits for a whole cluster. Ending the run instead would drop the later values of those that repair badly. */
+async function settle(run: Run, quietS: number, after: string): Promise<void> {
+  const { stage, warmupS } = run
   await stage.wait(1000 * quietS)
-  await requireConverged(stage, design, after)
+  if (await converged(run, Math.max(0, REPAIR_MS - 1000 * quietS))) return
+  for (let pairs = missingPairs(stage); pairs.length > 0; ) {
+    const involved = pairs.flatMap(({ agent, member }) => [member, agent])
+    const [[worst] = []] = [...Map.groupBy(involved, (member) => member).values()].sort(
+      (a, b) => b.length - a.length,
+    )
+    if (worst === undefined) break
+    await (await stage.crash(worst))()
+    pairs = pairs.filter(({ agent, member }) => agent !== worst && member !== worst)
+  }
+  await stage.wait(1000 * warmupS)
+  await requireConverged(run, after)
 }
 
 /** Ends the run unless the cluster is whole, so that one fault's damage is never charged to the next. */
-async function requireConverged(stage: Stage, design: Design, after: string): Promise<void> {
-  if (await converged(stage, design)) return
-  throw new UserError(`the cluster did not converge within ${design.timeoutS} s after ${after}`)
+async function requireConverged(run: Run, after: string): Promise<void> {
+  if (await converged(run)) return
+  throw new UserError(`the cluster did not converge within ${run.design.timeoutS} s after ${after}`)
 }
 
-function converged(stage: Stage, { timeoutS }: Design): Promise<boolean> {
-  const isWhole = () =>
-    pairsOf(stage.members, stage.members).every(({ agent, member }) => lists(stage, agent, member))
-  return stage.until(isWhole, 1000 * timeoutS)
+function converged({ stage, design }: Run, timeoutMs = 1000 * design.timeoutS): Promise<boolean> {
+  const isWhole = (): boolean =>
+    stage.members.every((agent) => missingFrom(stage, agent).length === 0)
+  return stage.until(isWhole, timeoutMs)
 }
 
-function lists(stage: Stage, observer: Member, peer: Member): boolean {
-  return stage.view(observer).some(({ member, status }) => member === peer && isListed(status))
+function missingPairs(stage: Stage): Pair[] {
+  return stage.members.flatMap((agent) =>
+    missingFrom(stage, agent).map((member) => ({ agent, member })),
+  )
+}
+
+function missingFrom(stage: Stage, observer: Member): Member[] {
+  const listed = listOf(stage, observer)
+  return stage.members.filter((member) => member !== observer && !listed.has(member))
+}
+
+function listOf(stage: Stage, observer: Member): Set<Member> {
+  return new Set(
+    stage.view(observer).flatMap(({ member, status }) => (isListed(status) ? member : [])),
+  )
 }

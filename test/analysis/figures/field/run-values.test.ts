@@ -62,6 +62,13 @@ test('detection lasts from the exit to the last survivor, and is missed if one o
   assert.deepEqual(detection(report(47, 'bc', 'dead')), [null])
 })
 
+test('a silent or hung member is timed from the mark, and its own view is ignored', () => {
+  const reports = [report(11, 'ca', 'dead'), report(14, 'ac', 'dead'), report(17, 'bc', 'dead')]
+  assert.deepEqual(valuesOf('silent', ['c'], reports), { silentDetectionS: [7] })
+  assert.deepEqual(valuesOf('silent-under-loss', ['c'], reports), { lossDetectionS: [7] })
+  assert.deepEqual(valuesOf('hung', ['c'], reports.slice(0, 2)), { hungDetectionS: [null] })
+})
+
 test('recovery needs all views to be whole at the same moment', () => {
   const reports = [report(5, 'ab', 'dead'), report(12, 'ca', 'dead'), report(13, 'ab', 'alive')]
   assert.deepEqual(valuesOf('recovery', [], reports), { recoveryS: [null] })
@@ -87,6 +94,13 @@ test('a false death counts once per observer, and not for suspects, old identiti
     report(30, 'ca', 'reaped'),
   ]
   assert.deepEqual(valuesOf('slow', ['c'], reports), { slowDeaths: { events: 1, hours: 0.02 } })
+  assert.deepEqual(valuesOf('one-way', ['c'], reports), {
+    oneWayDeaths: { events: 1, hours: 0.02 },
+  })
+  assert.deepEqual(valuesOf('pause', ['c'], reports), {
+    pauseDeaths: { events: 2, hours: 0.03 },
+    pauseRemovals: [1],
+  })
   assert.deepEqual(valuesOf('loss', [], reports), {
     lossDeaths: { events: 2, hours: 0.03 },
     lossDeadShare: [0.25],

@@ -1,34 +1,49 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DETECTION, placeIn, standings } from '../../../../analysis/figures/field/standings.ts'
+import { captionOf } from '../../../../analysis/charts/field-panels.ts'
+import { limitsOf } from '../../../../analysis/figures/field/conditions.ts'
+import {
+  DETECTION,
+  FIELD_METRICS,
+  lossesOf,
+  placeIn,
+  standings,
+} from '../../../../analysis/figures/field/standings.ts'
 import { fieldDocument } from '../../../../analysis/reports/field-document.ts'
 import { detections, sampleField } from '../../../support/sample-field.ts'
 
-test('runs weigh equally, and a timeout is neither averaged nor dropped', () => {
+const SMALL = { variant: 'defaults', nodes: 8 } as const
+const metricOf = (key) => FIELD_METRICS.find((metric) => metric.key === key)
+const ranking = (field, group = SMALL) =>
+  standings(field, group, DETECTION).map(({ entry, estimate }) => [entry.name, estimate?.value])
+const aheadOf = (field, index = 0) =>
+  lossesOf(field, field.entries[index]).map(({ group, ahead }) => [
+    group.nodes,
+    ...ahead.map(({ name, isClear }) => (isClear ? name : `${name}?`)),
+  ])
+
+function withLarger(field, byName) {
+  const runs = sampleField(byName).runs.map((run) => ({ ...run, nodes: 16 }))
+  return { ...field, runs: [...field.runs, ...runs] }
+}
+
+test('timeouts rank after every time, and before what was not measured', () => {
   const field = sampleField({
     failed: [{}],
-    missed: detections(1, 1, null),
-    steady: [{ detectionS: [4, 4, 4] }, { detectionS: [8] }],
+    missed: detections(1, null, null),
+    slow: detections(99),
   })
-  assert.deepEqual(
-    standings(field, 'defaults', DETECTION).map(({ estimate }) => estimate),
-    [
-      { kind: 'value', runs: 2, mean: 6, interval: undefined },
-      { kind: 'missed', runs: 3, missed: 1, of: 3 },
-      { kind: 'unmeasured', runs: 0 },
-    ],
-  )
+  assert.deepEqual(ranking(field), [
+    ['slow', 99],
+    ['missed', Number.POSITIVE_INFINITY],
+    ['failed', undefined],
+  ])
 })
 
-test('zero events give an upper bound instead of a value', () => {
-  const quiet = { lossDeaths: { events: 0, hours: 0.5 } }
-  const [first] = standings(sampleField({ a: [quiet, quiet] }), 'defaults', {
-    ...DETECTION,
-    key: 'lossDeaths',
-    estimator: 'rate',
-  })
-  assert.ok(first?.estimate.kind === 'none')
-  assert.equal(first.estimate.interval?.[1].toFixed(3), (-7 * Math.log(0.025)).toFixed(3))
+test('an unfinished round counts only until a round is whole', () => {
+  const field = sampleField({ a: detections(5, 7, 1) })
+  assert.deepEqual(ranking({ ...field, wholeRounds: 2 }), [['a', 6]])
+  assert.deepEqual(ranking({ ...field, wholeRounds: 0 }), [['a', 5]])
 })
 
 test('a prediction is contradicted only by a whole interval', () => {
@@ -38,34 +53,58 @@ test('a prediction is contradicted only by a whole interval', () => {
     c: detections(6, 8, 10),
     d: detections(9, 9.1, 9.2),
   })
-  const places = standings(field, 'defaults', DETECTION).map(({ estimate }) =>
-    placeIn(estimate, [5, 7]),
-  )
+  const places = standings(field, SMALL, DETECTION).map(({ estimate }) => placeIn(estimate, [5, 7]))
   assert.deepEqual(places, ['below', 'within', 'inconclusive', 'above'])
 })
 
-test('the report separates clear losses of our agent from inconclusive ones', () => {
-  const field = sampleField({
+test('losses are listed for each of our presets and each size, as clear or inconclusive', () => {
+  const small = sampleField({
     ours: detections(5.9, 6, 6.1),
+    other: detections(1, 1, 1),
     fast: detections(3, 3.1, 3.2),
     noisy: detections(3, 5, 7),
-    slow: detections(9, 9, 9),
+    level: detections(5.8, 5.8, 5.8),
+    few: detections(4, 4),
   })
-  const [table] = fieldDocument(field).blocks.flatMap((block) =>
-    block.kind === 'part' && block.id === 'losses' ? block.blocks : [],
+  small.entries[1].isOurs = true
+  const field = withLarger(small, {
+    other: detections(null, null, null),
+    fast: detections(9, 9, 9),
+  })
+  assert.deepEqual(aheadOf(field), [[8, 'fast', 'few?', 'noisy?']])
+  assert.deepEqual(aheadOf(field, 1), [[16, 'fast']])
+  const [, ...tables] = fieldDocument(field).blocks.find(({ id }) => id === 'losses').blocks
+  assert.deepEqual(
+    tables.map(({ rows }) => rows[0].slice(1, 4)),
+    [
+      ['8', '6.00', 'fast 3.10'],
+      ['16', '> 120', 'fast 9.00'],
+    ],
   )
-  assert.ok(table?.kind === 'table')
-  assert.deepEqual(table.rows[0]?.slice(1), ['defaults', '6.00', 'fast', 'noisy'])
 })
 
-test('no false deaths is clearly better wherever one false death is', () => {
-  const deaths = (...counts) => counts.map((events) => ({ slowDeaths: { events, hours: 0.1 } }))
+test('no false positives is clearly better wherever one is, and only removals are ranked', () => {
+  const deaths = (share, ...counts) =>
+    counts.map((events) => ({ lossDeaths: { events, hours: 0.1 }, lossDeadShare: [share] }))
   const field = sampleField({
-    swimbench: deaths(6, 6, 6, 6, 6),
-    one: deaths(1, 0, 0, 0, 0),
-    zero: deaths(0, 0, 0, 0, 0),
+    ours: deaths(0.5, 6, 6, 6, 6, 6),
+    one: deaths(0.1, 1, 0, 0, 0, 0),
+    zero: deaths(0, 0, 0, 0, 0, 0),
   })
-  for (const entry of field.entries) entry.isOurs = entry.name === 'swimbench'
-  const losses = fieldDocument(field).blocks.find(({ id }) => id === 'losses')
-  assert.equal(losses.blocks[0].rows[0][3], 'zero, one')
+  assert.deepEqual(aheadOf(field), [[8, 'zero', 'one']])
+})
+
+test('a panel has its own sizes, conditions and causes', () => {
+  const values = [{ recoveryS: [null], lossDetectionS: [9], rssBytes: [1] }]
+  const small = sampleField({ memberlist: values, scalecube: values })
+  const field = withLarger(small, { memberlist: [{ recoveryS: [null] }] })
+  const caption = (key) => captionOf(field, 'defaults', metricOf(key))
+  assert.match(caption('recoveryS').conditions, /^8 \(top bar\) and 16 members.* 60 to 90 s/)
+  assert.match(caption('recoveryS').causes.join(), /^memberlist: .*application$/)
+  assert.match(caption('lossDetectionS').conditions, /^8 members\..* 20 % /)
+  assert.match(caption('lossDetectionS').causes.join(), /^scalecube: TCP/)
+  assert.deepEqual(
+    [small, field].map((one) => limitsOf(one).some((text) => text.includes('8 members only'))),
+    [true, false],
+  )
 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import type { RunKind } from '../../../../analysis/records/field.ts'
 import {
   type FieldOptions,
   measureField,
@@ -27,7 +28,7 @@ async function schedule(
 ) {
   const asked: string[] = []
   const context = mockContext(({ name, seed }) => {
-    asked.push(`${name.split('-')[3]} ${seed}`)
+    asked.push(`${name.split('-')[3]} ${seed % 100}`)
     onRun(asked.at(-1) ?? '')
     return FIELD_RUN
   })
@@ -53,21 +54,21 @@ test('a failed run is retried once and reported; resuming repeats it and adds ro
   })
   assert.deepEqual(first.asked, [
     'cost 1',
-    'join 1',
     'failures 1',
     'accuracy 1',
     'accuracy 1',
+    'join 1',
     'failures 2',
     'accuracy 2',
-    'cost 2',
     'join 2',
+    'cost 2',
   ])
   assert.deepEqual(
     first.field.runs.flatMap(({ problem }) => problem ?? []),
     ['broken'],
   )
   const { asked, field } = await schedule(folder.path, { rounds: 3 })
-  assert.deepEqual(asked, ['cost 3', 'join 3', 'accuracy 1', 'failures 3', 'accuracy 3'])
+  assert.deepEqual(asked, ['cost 3', 'accuracy 1', 'failures 3', 'accuracy 3', 'join 3'])
   assert.deepEqual([field.runs.length, field.plannedRuns], [12, 12])
 })
 
@@ -86,18 +87,61 @@ test('an unavailable implementation is reported, and an interrupted run is not s
   )
   assert.deepEqual(
     field.runs.map(({ kind }) => kind),
-    ['cost', 'join'],
+    ['cost'],
   )
   assert.ok(!JSON.stringify(field).includes(folder.path))
 })
 
-async function simulate(kind: 'join' | 'failures' | 'accuracy', loss = 0) {
+test('each size is measured, costs at the first only, and an interruption notes the whole rounds', async () => {
   await using folder = await temporaryFolder()
-  using scenario = registerScenario(fieldScenario(kind, { ...DESIGN, loss }, 5))
+  const stop = new AbortController()
+  const first = await schedule(folder.path, { moreSizes: [16], signal: stop.signal }, (run) => {
+    if (run !== 'join 2') return
+    stop.abort()
+    throw new UserError('interrupted')
+  })
+  assert.deepEqual([first.field.wholeRounds, first.field.plannedRuns], [1, 14])
+  const { field } = await schedule(folder.path, { moreSizes: [16] })
+  assert.equal(field.wholeRounds, undefined)
+  assert.deepEqual(
+    field.runs.filter(({ round }) => round === 1).map(({ kind, nodes }) => `${kind} ${nodes}`),
+    ['cost 8', 'failures 8', 'failures 16', 'accuracy 8', 'accuracy 16', 'join 8', 'join 16'],
+  )
+})
+
+test('a named preset is an entrant of its own and is not tuned; an unknown one is refused', async () => {
+  await using folder = await temporaryFolder()
+  const sides = ['swimbench', 'swimbench:lan']
+  const { field } = await schedule(folder.path, { sides, rounds: 1, variants: ['defaults'] })
+  assert.deepEqual(
+    field.entries.map(({ name, defaults, tuned }) => [
+      name,
+      defaults.settings.suspicionMs,
+      tuned === 'preset',
+    ]),
+    [
+      ['swimbench', 2000, false],
+      ['swimbench:lan', 4000, true],
+    ],
+  )
+  assert.ok(field.runs.every(({ variant }) => variant === 'defaults'))
+  await assert.rejects(schedule(folder.path, { sides: ['swimbench:fast'] }), {
+    exitCode: 2,
+    suggestion: /lan, wan/,
+  })
+})
+
+async function simulate(
+  kind: RunKind,
+  { design = {}, round = 1, protocol = PRESETS.default, staged = (stage) => stage } = {},
+) {
+  await using folder = await temporaryFolder()
+  const script = fieldScenario(kind, { ...DESIGN, loss: 0, ...design }, 5, round)
+  using scenario = registerScenario({ ...script, run: (stage) => script.run(staged(stage), {}) })
   const options = {
     ...initialCluster(kind, DESIGN, 5),
     scenario: scenario.key,
-    protocol: PRESETS.default,
+    protocol,
     isSimulated: true,
     spans: false,
     report: false,
@@ -105,27 +149,69 @@ async function simulate(kind: 'join' | 'failures' | 'accuracy', loss = 0) {
   return await recordRun(shortRun(folder.path, options), { progress() {}, note() {} })
 }
 
-test('simulated detection times equal those of the run record, unless CPU was short', async () => {
-  const record = await simulate('failures')
-  const { values } = outcomeOf('failures', { record })
-  assert.equal(values.detectionS?.length, DESIGN.crashes)
+test('each kind of failure is timed as the run record does, unless CPU was short', async () => {
+  const record = await simulate('failures', { design: { crashes: 2 } })
+  const { values, problem } = outcomeOf('failures', { record })
+  assert.equal(problem, undefined)
   // Simulated members start with full lists, which they report only after a restart.
-  assert.deepEqual(
-    values.detectionS?.slice(1),
-    record.detection.slice(1).map(({ allDeadS }) => Number(allDeadS?.toPrecision(4))),
-  )
+  assert.equal(values.detectionS[1], Number(record.detection[1]?.allDeadS?.toPrecision(4)))
+  for (const key of ['silentDetectionS', 'hungDetectionS', 'lossDetectionS'])
+    assert.ok(values[key].length === 2 && Math.min(...values[key]) > 2, key)
   assert.equal(values.recoveryS?.length, 1)
   const cpuDelay = { isShort: true, delays: [], limits: { peakS: 1, typicalS: 1 } }
   assert.deepEqual(outcomeOf('failures', { record: { ...record, cpuDelay } }).values, {})
 })
 
+test('three rounds heal their partitions in different thirds of a 30 s cycle', async () => {
+  const thirds = []
+  for (const round of [1, 2, 3]) {
+    const { startedAtS, endedAtS } = (await simulate('failures', { round })).faults.at(-1)
+    assert.ok(endedAtS - startedAtS >= 60 && endedAtS - startedAtS <= 90)
+    thirds.push(Math.floor((endedAtS % 30) / 10))
+  }
+  assert.deepEqual(thirds.sort(), [0, 1, 2])
+})
+
 test('false positives are charged to the phase that caused them', async () => {
-  const lossless = outcomeOf('accuracy', { record: await simulate('accuracy', 0) }).values
+  const lossless = outcomeOf('accuracy', { record: await simulate('accuracy') }).values
   assert.ok(lossless.slowDeaths?.events)
   assert.equal(lossless.lossDeaths?.events, 0)
-  const lossy = outcomeOf('accuracy', { record: await simulate('accuracy', 0.9) }).values
+  const lossy = outcomeOf('accuracy', {
+    record: await simulate('accuracy', { design: { loss: 0.9 } }),
+  }).values
   assert.deepEqual(lossy.slowDeaths, lossless.slowDeaths)
   assert.ok(lossy.lossDeaths?.events)
+})
+
+test('members that never return are restarted, so that later phases keep their values', async () => {
+  let lost: string | undefined
+  const staged = (stage) => ({
+    ...stage,
+    mark(name, members) {
+      if (name === 'slow') lost = members[0]
+      stage.mark(name, members)
+    },
+    crash(member) {
+      if (member === lost) lost = undefined
+      return stage.crash(member)
+    },
+    view: (observer) => stage.view(observer).filter(({ member }) => member !== lost),
+  })
+  const record = await simulate('accuracy', { staged })
+  assert.deepEqual(
+    record.faults.flatMap(({ kind, to }) => (kind === 'crash' ? to : [])),
+    record.marks[0].members.slice(0, 1),
+  )
+  assert.equal(outcomeOf('accuracy', { record }).values.lossDeaths?.events, 0)
+})
+
+test('a pause ends in death only if it outlasts the suspicion', async () => {
+  const removals = async (suspicionMs) => {
+    const record = await simulate('outages', { protocol: { ...PRESETS.default, suspicionMs } })
+    return outcomeOf('outages', { record }).values.pauseRemovals
+  }
+  assert.deepEqual(await removals(500), [7, 7, 7, 7])
+  assert.deepEqual(await removals(20_000), [0, 0, 0, 0])
 })
 
 test('every join is timed', async () => {
