@@ -3,9 +3,11 @@
  * commit ÷ GOOD − 1.
  */
 import { z } from 'zod'
+import { change } from './comparison.ts'
 import { invalidRuns } from './cpu-delay.ts'
 import { currentName } from './former-names.ts'
 import { parseStored } from './parse-stored.ts'
+import { warning } from './run-record.ts'
 
 const interval = z.tuple([z.number(), z.number()])
 
@@ -53,6 +55,10 @@ const bisection = z.object({
   /** Set if the search stopped because runs stayed invalid. It can be resumed. */
   reason: z.string().optional(),
   culprit: bisectionCommit.nullable(),
+  /** What untimed trials found between the culprit and its parent. Absent if there were none. */
+  changes: z.array(change).readonly().optional(),
+  /** What those trials could not compare. */
+  warnings: z.array(warning).readonly().optional(),
   /** Commits that may have caused the change; exactly one if the outcome is `found`. */
   suspects: z.array(bisectionCommit),
   /** The sum over all steps. */

@@ -89,12 +89,33 @@ const spread = z
 
 const interval = z.tuple([z.number(), z.number()]).readonly()
 
+/** `bare-rtts`: multiples of the baseline RTT. */
+const unit = named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number', 'bare-rtts'])
+
+/** An established difference between the sides. */
+export const change = z
+  .object({
+    kind: z.enum(['metric', 'function', 'syscall', 'message']),
+    /** A metric id, or the name of the function, system call or message type. */
+    name: z.string(),
+    base: z.number(),
+    candidate: z.number(),
+    unit,
+    /** Set for results of untimed trials, which are rates per member. */
+    per: z.enum(['cycle', 'second', 'minute']).optional(),
+    verdict: z.enum(['regression', 'improvement']),
+    /** For a function: its outermost caller that only one side has. */
+    caller: z.string().optional(),
+    /** For a message type whose size changed: the mean size. */
+    bytesEach: z.object({ base: z.number(), candidate: z.number() }).readonly().optional(),
+  })
+  .readonly()
+
 const metricComparison = z
   .object({
     metric: metricId,
     title: z.string(),
-    /** `bare-rtts`: multiples of the baseline RTT. */
-    unit: named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number', 'bare-rtts']),
+    unit,
     better: z.enum(['lower', 'higher']),
     role: z.enum(['primary', 'exploratory']),
     /** `ratio`: changes are candidate ÷ base − 1. `difference`: candidate − base in the unit. */
@@ -140,12 +161,15 @@ const comparison = z
     /** Set if the verdict is inconclusive because runs were invalid. */
     reason: z.string().optional(),
     metrics: z.array(metricComparison).readonly(),
+    /** Most important first. Absent in files of earlier releases. */
+    changes: z.array(change).readonly().optional(),
     invalidRuns: invalidRuns.optional(),
     warnings: z.array(warning).readonly(),
   })
   .readonly()
 
 export type Verdict = z.infer<typeof verdict>
+export type Change = z.infer<typeof change>
 export type Spread = z.infer<typeof spread>
 export type MetricComparison = z.infer<typeof metricComparison>
 export type Scale = MetricComparison['scale']

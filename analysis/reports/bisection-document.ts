@@ -3,7 +3,9 @@
 import { plural } from '../figures/format.ts'
 import { invalidRunWarnings } from '../figures/invalid-runs.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../figures/metric-text.ts'
+import type { ProfileDiff } from '../figures/profiles/diff-profiles.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
+import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
 import {
   asideOf,
   type Cell,
@@ -31,7 +33,11 @@ const WORDS: Readonly<Record<Bisection['outcome'], string>> = {
   interrupted: 'Interrupted',
 }
 
-export function bisectionDocument(bisection: Bisection): Document {
+const NO_CHANGES =
+  'untimed trials against its parent found no change in functions, system calls, messages or memory growth'
+
+/** `profiles` compares the culprit with its parent. */
+export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff): Document {
   const { metric, good, bad, commits, margin, looks, seed, id, steps } = bisection
   const skipped = steps.filter(({ reason }) => reason !== null)
   return {
@@ -46,16 +52,23 @@ export function bisectionDocument(bisection: Bisection): Document {
       `seed ${seed}`,
     ],
     blocks: presentOf([
+      changeSummary(bisection.changes),
+      textOf(isUnchanged(bisection) ? NO_CHANGES : ''),
       commitTable(bisection),
       textOf(...skipped.map(({ sha, reason }) => `${sha.slice(0, 8)} was skipped: ${reason}`)),
-      warningsOf(invalidRunWarnings(bisection.invalidRuns)),
+      warningsOf([...invalidRunWarnings(bisection.invalidRuns), ...(bisection.warnings ?? [])]),
       asideOf(
         steps.length === 0
           ? ''
           : 'Changes are relative to GOOD. Each interval is wider than 95 %, so that all verdicts together have 95 % confidence.',
       ),
+      flameGraphPart(profiles),
     ]),
   }
+}
+
+function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
+  return changes?.length === 0 && warnings.length === 0
 }
 
 /** A step in a few words: `bad, +12.3 % (+8.1 … +16.7 %), 6 blocks, confidence 99.8 %`. */

@@ -38,6 +38,11 @@ import type { ComparisonOutcome, Session, SweepOutcome } from './session.ts'
 const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
 
+export const explainOption = toggle(
+  'After measuring, trace and profile both sides in untimed trials (about 25 s) to name what changed.',
+  { default: true, negatable: true },
+)
+
 export const compareOptions = {
   measure: toggle(
     'Measure both sides now, interleaved. This is the default when a commit has no recorded runs.',
@@ -62,6 +67,7 @@ export const compareOptions = {
     { placeholder: '<metrics>' },
   ),
   normalize: choice(['bare-rtt'], currentName)("Divide RTT metrics by each run's baseline RTT."),
+  explain: explainOption,
   sweep,
   html: text('Also write the HTML report to this file.', FILE),
   markdown: text('Write Markdown for a pull request to this file (- for stdout).', FILE),
@@ -119,7 +125,7 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, given, { baseline, page: session.isLive }),
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
-    ...{ blocks: values.blocks, seed, resumeFrom: resume },
+    ...{ blocks: values.blocks, seed, resumeFrom: resume, explains: values.explain },
     isParticular: method.length > 0,
     method: Object.fromEntries(method),
     ...(await session.experimentContext()),

@@ -17,7 +17,7 @@ const FAST_RUN = [
   ...['--no-bare-rtt', '--no-spans'],
 ]
 const TINY = ['--duration', '300ms', '--nodes', '2', '--warmup', '0', '--no-bare-rtt', '--no-spans']
-const TINY_PROBES = ['--probe-interval', '10ms', '--probe-timeout', '5ms']
+const TINY_PROBES = ['--probe-interval', '10ms', '--probe-timeout', '5ms', '--no-explain']
 
 /** A repository of two commits, with ten runs of each beside it; those of the second are slower. */
 async function recorded() {
@@ -39,10 +39,7 @@ describe('swimbench compare over what is on disk', () => {
     await using _ = folder
     const { code, stdout, stderr } = await compare(['main~1', 'main', '--full'])
     assert.equal(code, 0, stderr)
-    assert.match(
-      stdout,
-      /^main~1 \(\w{8}\) → main \(\w{8}\)\nRegression\. RTT p50 is [\d.]+ % higher/,
-    )
+    assert.match(stdout, /^main~1 \(\w{8}\) → main \(\w{8}\)\n✗ Regression: RTT p50 \+[\d.]+ % \(/)
     assert.match(stdout, /^base: 10 runs of commit \w{8} · candidate: 10 runs of commit \w{8} /m)
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
     assert.match(await readFile(page, 'utf8'), /<strong>Regression\.<\/strong>/)
@@ -116,7 +113,7 @@ describe('swimbench compare over what is on disk', () => {
     await write('after.txt', [90, 91, 89, 92, 90, 88, 91])
     const { stdout, code } = await compare(['before:ms=../before.txt', 'after:ms=../after.txt'])
     assert.equal(code, 0)
-    assert.match(stdout, /^Improvement\. value is [\d.]+ % lower/m)
+    assert.match(stdout, /^✓ Improvement: value −[\d.]+ % \(/m)
   })
 })
 
@@ -160,7 +157,10 @@ describe('swimbench compare --measure', () => {
     await rm(join(results, id, 'comparison.json'))
     repository.commit({ delayUs: 1 })
     assert.deepEqual(await call('report', id), { ...first, runs: 1 })
-    assert.deepEqual(await call('compare', '--resume', 'latest'), { ...first, runs: 2 })
+    assert.deepEqual(await call('compare', '--resume', 'latest', '--no-explain'), {
+      ...first,
+      runs: 2,
+    })
   })
 
   test('measures two commits in turns, tells them apart, and knows the answer later', async () => {

@@ -79,7 +79,7 @@ describe('--jobs', { skip: await networkMissing() }, () => {
     ])
     assert.equal((await stored()).set.blocks.length, 1)
     await assert.rejects(compare({ resume: 'latest', out, jobs: 1 }), { exitCode: 2 })
-    await compare({ resume: 'latest', out, jobs: 'auto' })
+    await compare({ resume: 'latest', out, jobs: 'auto', explain: false })
     const plan = await stored()
     assert.deepEqual(
       plan.set.blocks.map(({ block, problems }) => [block, problems]),

@@ -107,5 +107,5 @@ export function tinyRuns(base: string, some: Partial<BlockRunOptions> = {}): Blo
 /** The same for the command line. */
 export const TINY_FLAGS = [
   ...['--nodes', '2', '--duration', '500ms', '--warmup', '0', '--no-spans', '--no-bare-rtt'],
-  ...['--probe-interval', '10ms', '--probe-timeout', '9ms', '--leave', '0'],
+  ...['--probe-interval', '10ms', '--probe-timeout', '9ms', '--leave', '0', '--no-explain'],
 ] as const

@@ -15,8 +15,9 @@ import {
   warningsOf,
 } from '../document.ts'
 import { diffBlocks } from '../syscalls/syscall-diff.ts'
+import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonFindings } from './comparison-findings.ts'
-import { VERDICT_TONES, VERDICT_WORDS, verdictSentences } from './comparison-verdict.ts'
+import { headline, VERDICT_TONES, VERDICT_WORDS } from './comparison-verdict.ts'
 import { metricTable } from './metric-table.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 
@@ -29,10 +30,12 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
     verdict: {
       tone: VERDICT_TONES[comparison.verdict],
       word: VERDICT_WORDS[comparison.verdict],
-      text: verdictSentences(comparison).join(' '),
+      text: headline(comparison),
+      isLabelled: true,
     },
     about: [],
     blocks: presentOf([
+      changeSummary(comparison.changes, comparison.metrics),
       metricTable(comparison, 'primary'),
       warningsOf(comparison.warnings),
       asideOf(noise),
@@ -42,7 +45,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
         asideOf(
           others === undefined
             ? ''
-            : 'Base and candidate are means over runs. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others.',
+            : 'Base and candidate are means over runs. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts need a stricter test.',
         ),
       ]),
     ]),
@@ -61,6 +64,7 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks,
+      flameGraphPart(findings.profiles),
       runByRun(findings),
       distributions(findings),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),

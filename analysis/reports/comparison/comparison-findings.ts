@@ -3,6 +3,7 @@
 import type { RttHistograms } from '../../charts/comparison-distribution.ts'
 import type { Sides } from '../../charts/comparison-runs.ts'
 import type { ShiftFunction } from '../../figures/comparison/shift-function.ts'
+import type { ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
 import type { SyscallDiff } from '../../figures/syscalls/diff.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Link } from '../document.ts'
@@ -34,6 +35,8 @@ export type ComparisonFindings = {
         readonly names: { readonly a: string; readonly b: string }
       }
     | undefined
+  /** CPU profiles of the untimed trials. */
+  readonly profiles?: ProfileDiff | undefined
   /** Reports and flame graphs of captures, by path relative to the page. */
   readonly captures: readonly Link[]
 }

@@ -1,7 +1,7 @@
 /** A comparison in words: the verdict first, then what each primary metric says. */
 
 import { plural } from '../../figures/format.ts'
-import { changeIntervalText, changeText, sizeText } from '../../figures/metric-text.ts'
+import { changeIntervalText, changeText, isTooWide, sizeText } from '../../figures/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
 import type { Tone } from '../document.ts'
 
@@ -27,6 +27,41 @@ export function verdictSentences({ metrics, verdict, reason }: Comparison): stri
   const others = primary.filter((metric) => metric.verdict !== verdict)
   if (primary.length === 0) return ['None of the primary metrics was measured.']
   return [...decisive, ...others].map(sentence)
+}
+
+/** The text that follows the verdict's word. What is established comes before what is only bounded. */
+export function headline(comparison: Comparison): string {
+  const { metrics, verdict, reason, options, changes = [] } = comparison
+  const primary = metrics.filter(({ role }) => role === 'primary')
+  if (reason !== undefined || primary.length === 0) return verdictSentences(comparison).join(' ')
+  const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']
+  const clauses = order.flatMap((one) =>
+    primary
+      .filter((metric) => metric.verdict === one)
+      .map((metric) =>
+        clause(metric, verdict === 'inconclusive' && !options.bounded?.includes(metric.metric)),
+      ),
+  )
+  const hasOthers = verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
+  return [...clauses, ...(hasOthers ? ['Other measurements got worse:'] : [])].join('. ')
+}
+
+/** `isBlocking`: the verdict needs this metric, so the reader needs to know why it is open. */
+function clause(metric: MetricComparison, isBlocking: boolean): string {
+  const { title, verdict, change, interval, reason, blocksToDecide } = metric
+  if (change === null) return `${title} is unknown: ${reason}`
+  const range = interval === null ? '' : ` (${changeIntervalText(metric, interval)})`
+  const figure = `${changeText(metric, change)}${range}`
+  if (verdict === 'equivalent') return `${title} ${figure}, within ${marginText(metric)}`
+  if (verdict !== 'inconclusive') return `${title} ${figure}`
+  const bounded =
+    interval === null || (metric.scale === 'ratio' && isTooWide(interval))
+      ? `${title} ${changeText(metric, change)} is not settled`
+      : `${title} is only bounded: ${changeIntervalText(metric, interval)}`
+  if (!isBlocking) return bounded
+  const more =
+    blocksToDecide === null ? '' : `; about ${plural(blocksToDecide, 'block')} would decide`
+  return reason === null ? bounded : `${bounded} (${reason}${more})`
 }
 
 function sentence(metric: MetricComparison): string {

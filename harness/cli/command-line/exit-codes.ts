@@ -9,11 +9,13 @@ import {
 } from '../../machine/errors.ts'
 
 export function comparisonExitCode(
-  { verdict }: Pick<Comparison, 'verdict'>,
+  { verdict, changes = [] }: Pick<Comparison, 'verdict' | 'changes'>,
   isInterrupted: boolean,
   failOn: readonly string[],
 ): number {
   if (isInterrupted) return INTERRUPTED_EXIT_CODE
+  const isWorse = [{ verdict }, ...changes].some((one) => one.verdict === 'regression')
+  if (isWorse && failOn.includes('any-regression')) return MISSED_EXIT_CODE
   if (!failOn.includes(verdict)) return 0
   return verdict === 'regression' ? MISSED_EXIT_CODE : INCONCLUSIVE_EXIT_CODE
 }

@@ -1,4 +1,6 @@
 /** `swimbench bisect`: which commit moved a metric. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, type Metric, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
@@ -6,6 +8,7 @@ import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { BisectRequest } from '../../compare/bisect/bisect.ts'
 import { ableToMeasure, refuseParallel } from '../../compare/blocks/block-run-options.ts'
+import { explainOption } from '../../library/compare.ts'
 import {
   interleavedOptions,
   interleavedRuns,
@@ -34,6 +37,10 @@ const options = {
     min: BLOCKS_MIN,
     max: 1000,
   }),
+  explain: {
+    ...explainOption,
+    summary: 'Trace and profile the commit that is found, and its parent, to name what changed.',
+  },
   ...interleavedOptions,
   quiet: terminalOptions.quiet,
 }
@@ -43,7 +50,7 @@ export async function bisectRequestFrom(
 ): Promise<Omit<BisectRequest, 'good' | 'bad' | 'signal' | 'observer'>> {
   const values = valuesOf(options, flags)
   const given = readOptions(options, inputOf(options, flags))
-  const { margin, blocks, resume: resumeFrom } = values
+  const { margin, blocks, resume: resumeFrom, explain: explains } = values
   const { crashMs } = await findScenario(values.scenario)
   const [usual] = usualMetrics(crashMs !== undefined)
   const metric = METRICS.find(({ id }) => id === (values.metric ?? usual)) as Metric
@@ -51,7 +58,17 @@ export async function bisectRequestFrom(
   const runOptions = ableToMeasure(runs.runOptions, [metric.id])
   await refuseParallel(runOptions, { metrics: [metric.id] })
   const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
-  return { ...runs, runOptions, sizing, metric, margin, blocks, seed: given.seed, resumeFrom }
+  return {
+    ...runs,
+    runOptions,
+    sizing,
+    metric,
+    margin,
+    blocks,
+    seed: given.seed,
+    resumeFrom,
+    explains,
+  }
 }
 
 export default class Bisect extends ReportCommand {
@@ -92,7 +109,9 @@ export default class Bisect extends ReportCommand {
     await using session = new TerminalSession('bisect', { quiet: flags['quiet'] === true })
     const bisection = await session.experiment((context) => bisect({ ...request, ...context }))
     const { bisectionDocument } = await import('../../../analysis/reports/bisection-document.ts')
-    await this.show(bisectionDocument(bisection))
+    const page = join(request.runOptions.resultsDir, bisection.id, 'report.html')
+    const files = existsSync(page) ? [{ label: 'report', path: page }] : []
+    await this.show(bisectionDocument(bisection), files)
     process.exitCode = bisectionExitCode(bisection)
     return bisection
   }

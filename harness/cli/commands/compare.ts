@@ -8,8 +8,8 @@ import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 
 const exitOptions = {
   failOn: repeatable(
-    choice(['regression', 'inconclusive'])(
-      'Exit 99 on a regression, 3 on inconclusive; may be given more than once.',
+    choice(['regression', 'any-regression', 'inconclusive'])(
+      'Exit 99 on a regression of a primary metric (any-regression: of anything measured), 3 on inconclusive; may be given more than once.',
     ),
   ),
 }
@@ -17,7 +17,7 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Compares stored runs, or measures both sides if one has none. Each commit is built outside the working tree. Runs are interleaved in blocks, so that machine noise affects both sides alike. The verdict compares the 95 % confidence interval of each primary metric with the margin. Exit codes: 0 compared, 99 regression with --fail-on regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
+    'Compares stored runs, or measures both sides if one has none. Each commit is built outside the working tree. Runs are interleaved in blocks, so that machine noise affects both sides alike. The verdict compares the 95 % confidence interval of each primary metric with the margin. Untimed trials then name the functions, system calls, messages and memory growth that changed. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
   static override usage = 'compare BASE [CANDIDATE] [FLAGS]'
   static override examples = [
     {

@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { basename, dirname, join, relative } from 'node:path'
 import { parseComparison } from '../../../analysis/records/comparison.ts'
-import { bisectionDocument } from '../../../analysis/reports/bisection-document.ts'
 import { captureDocument } from '../../../analysis/reports/captures/capture-document.ts'
 import { checkDocument } from '../../../analysis/reports/check/check-document.ts'
 import { storedComparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
@@ -13,7 +12,7 @@ import { fieldDocument, fieldSummary } from '../../../analysis/reports/field-doc
 import type { Recorded } from '../../../analysis/reports/recorded-document.ts'
 import { runDocument } from '../../../analysis/reports/run/run-document.ts'
 import { readCheck } from '../../check/check.ts'
-import { readBisection } from '../../compare/bisect/bisect.ts'
+import { bisectionReport, readBisection } from '../../compare/bisect/bisect.ts'
 import { storedPlan } from '../../compare/blocks/block-set.ts'
 import { reportBlocks } from '../../compare/comparison/compare.ts'
 import { readField } from '../../compare/field/measure-field.ts'
@@ -143,7 +142,7 @@ const RESULT_KINDS: readonly ResultKind[] = [
     section: 'bisections',
     row: async (record) => ({ record }),
     async report(summary, request) {
-      const document = bisectionDocument(summary)
+      const document = await bisectionReport(summary, request.folder)
       return { summary, document, files: await pageOf(() => document, request) }
     },
   }),

@@ -13,19 +13,22 @@ import {
   lookSchedule,
   planLooks,
 } from '../../../analysis/figures/bisection/decide.ts'
+import { profileDiffOf } from '../../../analysis/figures/changes/function-changes.ts'
+import { trialChanges } from '../../../analysis/figures/changes/trial-changes.ts'
 import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import type { Metric } from '../../../analysis/figures/comparison/metrics.ts'
 import { plural } from '../../../analysis/figures/format.ts'
 import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
 import {
   type Bisection,
+  type BisectionCommit,
   type BisectionStep,
   parseBisection,
 } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { stepText } from '../../../analysis/reports/bisection-document.ts'
-import type { Text } from '../../../analysis/reports/document.ts'
+import { bisectionDocument, stepText } from '../../../analysis/reports/bisection-document.ts'
+import type { Document, Text } from '../../../analysis/reports/document.ts'
 import { differences, pinConditions, refuseChanges } from '../../experiment/storage.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -37,6 +40,7 @@ import {
 } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
 import { listRuns } from '../../records/store/store.ts'
+import { writePage } from '../../records/write-report.ts'
 import {
   decisiveOptions,
   storedOptions,
@@ -58,6 +62,7 @@ import { checkContract } from '../building/check-contract.ts'
 import { commitsBetween } from '../building/commits.ts'
 import { type Revision, repositoryAt, resolveRevision } from '../building/revision.ts'
 import { type Build, buildSide } from '../building/side.ts'
+import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 
 export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
   /** Git refs. */
@@ -68,6 +73,8 @@ export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed
   readonly margin: number
   /** An id, a unique prefix, `latest` or a folder. */
   readonly resumeFrom?: string | undefined
+  /** Whether to run untimed trials of the commit that is found. */
+  readonly explains?: boolean
 }
 
 type Search = {
@@ -97,14 +104,8 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
     const next = steps.length === 0 ? commits.length : standingOf(bisection).next
     const commit = commits[(next ?? 0) - 1]
     if (commit === undefined || signal.aborted) break
-    const { sha, subject } = commit
-    const revision = {
-      name: sha.slice(0, 8),
-      commit: { sha, dirty: false, ref: null },
-      checkout: sha,
-      subject,
-    }
-    const step = await measureCommit(search, revision).catch((error: unknown) => {
+    const { sha } = commit
+    const step = await measureCommit(search, revisionOf(commit)).catch((error: unknown) => {
       if (signal.aborted) return undefined
       if (!(error instanceof UnmeasurableError) || steps.length === 0) throw error
       const unknown = { change: null, interval: null, confidence: null }
@@ -122,7 +123,35 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
   if (bisection.outcome === 'interrupted') {
     observer.note(`Interrupted. To continue, repeat the command with --resume ${id}`)
   }
+  if (request.explains) await explainCulprit(search)
   return bisection
+}
+
+function revisionOf({ sha, subject }: BisectionCommit): Revision {
+  return { name: sha.slice(0, 8), commit: { sha, dirty: false, ref: null }, checkout: sha, subject }
+}
+
+/** Compares it with its parent, because the commits since GOOD may have changed other things. */
+async function explainCulprit({ request, folder, base, bisection }: Search): Promise<void> {
+  const { repositoryFolder = process.cwd(), runOptions, signal, observer } = request
+  const { culprit, commits } = bisection
+  if (culprit === null || signal.aborted) return
+  const building = { signal, observer, project: runOptions.project }
+  const build = (commit: BisectionCommit): Promise<Build> =>
+    buildSide(repositoryFolder, revisionOf(commit), building, request.settings)
+  const parent = commits[commits.findIndex(({ sha }) => sha === culprit.sha) - 1]
+  const builds = { base: parent ? await build(parent) : base, candidate: await build(culprit) }
+  const explanation = await explainSides({ folder, builds, runOptions, set: bisection }, request)
+  if (explanation === undefined) return
+  Object.assign(bisection, { changes: trialChanges(explanation), warnings: explanation.warnings })
+  await writeStored(folder, BISECTION_FILE, bisection)
+  await writePage(join(folder, 'report.html'), await bisectionReport(bisection, folder))
+}
+
+/** With the flame graph of the culprit, if it was profiled. */
+export async function bisectionReport(bisection: Bisection, folder: string): Promise<Document> {
+  const explanation = await storedExplanation(folder)
+  return bisectionDocument(bisection, explanation && profileDiffOf(explanation))
 }
 
 async function invalidRunsIn(folder: string): Promise<InvalidRuns> {

@@ -3,6 +3,8 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { withChanges } from '../../../analysis/figures/changes/changes.ts'
+import { profileDiffOf } from '../../../analysis/figures/changes/function-changes.ts'
 import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
@@ -13,6 +15,7 @@ import {
 import { formatPercent } from '../../../analysis/figures/format.ts'
 import { invalidRunWarnings } from '../../../analysis/figures/invalid-runs.ts'
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
+import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
@@ -42,6 +45,7 @@ import {
 } from '../blocks/measure-blocks.ts'
 import { designOptions } from '../blocks/stopping.ts'
 import { resolveSide } from '../building/side.ts'
+import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { capturedChanges } from './captured-changes.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
 import { keepNoiseFloor, type NoiseFloor, noiseOf, readNoiseFloor } from './noise-floor.ts'
@@ -52,6 +56,8 @@ export type CompareRequest = Omit<MeasureRequest, 'resumed' | 'criteria'> & {
   readonly measure: 'always' | 'needed' | 'never'
   /** An id, a unique prefix, `latest` or a folder. */
   readonly resumeFrom?: string | undefined
+  /** Whether a measurement is followed by untimed trials. */
+  readonly explains?: boolean
 }
 
 /** A criterion that is not set comes from the resumed measurement, or has its default. */
@@ -61,7 +67,7 @@ export type Criteria = {
 
 export type ComparisonResult = WrittenReport & {
   readonly findings: ComparisonFindings
-  /** There are fewer blocks than planned. */
+  /** There are fewer blocks than planned, or the untimed trials were cut short. */
   readonly isInterrupted: boolean
 }
 
@@ -70,6 +76,8 @@ type Found = {
   readonly sides: ComparedSides
   readonly folder?: string
   readonly blocks?: MeasuredBlocks
+  /** Set if untimed trials were run just now. */
+  readonly explanation?: Explanation | undefined
 }
 
 export async function compare(
@@ -92,8 +100,10 @@ export async function compare(
   const labels = [sides.base.side.label, sides.candidate.side.label]
   const folder = found.folder ?? comparisonFolder(resultsDir, labels)
   const seed = request.seed ?? blocks?.seed ?? randomInt(2 ** 32)
-  const findings = await judgeSides(sides, folder, { ...criteria, seed, resultsDir, tracesDir })
-  const isInterrupted = blocks?.outcome === 'interrupted'
+  const explanation = found.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
+  const judging = { ...criteria, seed, resultsDir, tracesDir, explanation }
+  const findings = await judgeSides(sides, folder, judging)
+  const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted
   const noise =
     sides.isSelf && !isInterrupted
       ? await keepNoiseFloor(resultsDir, findings.comparison, sides.base.side, new Date())
@@ -115,7 +125,8 @@ export async function reportBlocks(
     })
   }
   const sides = measuredSides(await readBlocks({ folder, set }))
-  const judging = { ...folders, ...criteriaFrom({}, set), seed: set.seed }
+  const explanation = await storedExplanation(folder)
+  const judging = { ...folders, ...criteriaFrom({}, set), seed: set.seed, explanation }
   const findings = await judgeSides(sides, folder, judging)
   const written = await writeComparison(findings, undefined, folder, { html })
   return { ...written, summary: findings.comparison }
@@ -172,7 +183,7 @@ async function findSides(request: CompareRequest & MeasureRequest): Promise<Foun
   return measureNow(request)
 }
 
-async function measureNow(request: MeasureRequest): Promise<Found> {
+async function measureNow(request: CompareRequest & MeasureRequest): Promise<Found> {
   const { base, candidate, repositoryFolder = process.cwd() } = request
   // The same name twice asks for an A/A test. Two names for one commit are a mistake.
   if (base !== candidate && request.resumed === undefined) {
@@ -182,9 +193,11 @@ async function measureNow(request: MeasureRequest): Promise<Found> {
     )
   }
   const blocks = await measureBlocks(request)
-  if (blocks.blocks.length > 0)
-    return { sides: measuredSides(blocks), folder: blocks.folder, blocks }
-  throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
+  if (blocks.blocks.length === 0)
+    throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
+  const explains = request.explains && blocks.outcome === 'complete' && !blocks.abandoned
+  const explanation = explains ? await explainSides(blocks.pairing, request) : undefined
+  return { sides: measuredSides(blocks), folder: blocks.folder, blocks, explanation }
 }
 
 export async function writeComparison(
@@ -223,6 +236,7 @@ export type JudgeOptions = {
   readonly seed: number
   readonly resultsDir: string
   readonly tracesDir: string
+  readonly explanation?: Explanation | undefined
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
@@ -236,7 +250,8 @@ export async function judgeSides(
 ): Promise<ComparisonFindings> {
   const { base, candidate } = sides
   const options = await compareOptionsFor(sides, judging)
-  const judged = compareSides(base.side, candidate.side, options)
+  const { explanation } = judging
+  const judged = withChanges(compareSides(base.side, candidate.side, options), explanation)
   const { invalidRuns } = sides
   const reason = judged.verdict === 'inconclusive' ? sides.shortfall : undefined
   const warnings = judged.warnings.filter(({ code }) => !(reason && SYMPTOMS.includes(code)))
@@ -245,7 +260,12 @@ export async function judgeSides(
     ...judged,
     ...(reason && { reason }),
     ...(invalidRuns && { invalidRuns }),
-    warnings: [...invalidRunWarnings(invalidRuns), ...warnings, ...sides.warnings],
+    warnings: [
+      ...invalidRunWarnings(invalidRuns),
+      ...warnings,
+      ...sides.warnings,
+      ...(explanation?.warnings ?? []),
+    ],
   }
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
@@ -261,6 +281,7 @@ export async function judgeSides(
     rtts,
     shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judging.seed }),
     segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
+    profiles: explanation && profileDiffOf(explanation),
     ...changes,
   }
 }

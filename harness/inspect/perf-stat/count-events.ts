@@ -26,15 +26,15 @@ export const THREADS_MAX = 64
  * Counts until it is stopped, then writes `capturePath`: a count for every thread, or one for all together.
  */
 export function attachPerfStat(
-  options: AttachOptions & { readonly isPerThread: boolean },
+  options: AttachOptions & { readonly isPerThread: boolean; readonly events?: readonly string[] },
 ): Promise<Attachment> {
-  const { pids, capturePath, isPerThread } = options
+  const { pids, capturePath, isPerThread, events = EVENTS } = options
   return attachCommand(
     {
       file: 'perf',
       args: [
         'stat',
-        ...['-x', ',', '-o', capturePath, '-e', EVENTS.join(',')],
+        ...['-x', ',', '-o', capturePath, '-e', events.join(',')],
         ...(isPerThread ? ['--per-thread'] : []),
         ...['-p', pids.join(',')],
       ],

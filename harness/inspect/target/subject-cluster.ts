@@ -212,7 +212,7 @@ export function isNodeCommand(file: string): boolean {
 }
 
 /** The built-in agent needs no observer: it reports its own cycles. */
-function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
+export function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
   if (observer === undefined) return { source: 'events', reason: null }
   const { source = null, withheld = null, coverage } = observer
   if (source !== 'inferred' || coverage >= COVERAGE_MIN) return { source, reason: withheld }

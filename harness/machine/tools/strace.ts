@@ -11,7 +11,7 @@ import { maskStraceLine } from '../credentials.ts'
 import { installCommand } from '../doctor/tools.ts'
 import { attachCommand } from './attached-command.ts'
 import type { CallFilter } from './call-filter.ts'
-import type { Tool } from './tool.ts'
+import type { Attachment, AttachOptions, Tool } from './tool.ts'
 
 /** The first version that has all options below. */
 const VERSION_MIN = [5, 10] as const
@@ -52,22 +52,29 @@ export const strace: Tool = {
     return { ok: true, version }
   },
 
-  attach(options) {
-    const { pids, calls, capturePath } = options
-    const whom = pids.flatMap((pid) => ['-p', String(pid)])
-    return attachCommand(
-      {
-        file: 'strace',
-        args: [...ARGS, ...only(calls), '-o', capturePath, ...whom],
-        install: 'sudo apt-get install strace',
-        maskLine: maskStraceLine,
-        isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
-        suggestion:
-          'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',
-      },
-      options,
-    )
-  },
+  attach: (options) => attachStrace([...ARGS, ...only(options.calls)], options),
+}
+
+/** Counts all calls by name, and writes their table when it is stopped. */
+export function attachStraceCounts(options: AttachOptions): Promise<Attachment> {
+  return attachStrace(['-f', '-c'], options)
+}
+
+function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
+  const { pids, capturePath } = options
+  const whom = pids.flatMap((pid) => ['-p', String(pid)])
+  return attachCommand(
+    {
+      file: 'strace',
+      args: [...args, '-o', capturePath, ...whom],
+      install: 'sudo apt-get install strace',
+      maskLine: maskStraceLine,
+      isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
+      suggestion:
+        'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',
+    },
+    options,
+  )
 }
 
 /**

@@ -24,6 +24,25 @@ test('a comparison ends with what was asked to fail, and only with that', () => 
   assert.equal(ending(0.3, both, true), 130)
 })
 
+test('any-regression covers every listed change, and regression only the verdict', () => {
+  const ending = (verdict, failOn: string) => {
+    const leak = {
+      kind: 'metric',
+      name: 'memory.growth',
+      base: 0,
+      candidate: 1,
+      unit: 'bytes',
+    } as const
+    return comparisonExitCode({ verdict: 'equivalent', changes: [{ ...leak, verdict }] }, false, [
+      failOn,
+    ])
+  }
+  assert.equal(ending('regression', 'any-regression'), 99)
+  assert.equal(ending('regression', 'regression'), 0)
+  assert.equal(ending('improvement', 'any-regression'), 0)
+  assert.equal(comparisonExitCode({ verdict: 'regression' }, false, ['any-regression']), 99)
+})
+
 test('a bisection has an exit code of its own for what could not be concluded', () => {
   const ending = (outcome: Bisection['outcome']) => bisectionExitCode(sampleBisection({ outcome }))
   assert.deepEqual(

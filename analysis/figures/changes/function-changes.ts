@@ -1,0 +1,124 @@
+/**
+ * Finds the functions whose CPU time per probe cycle changed. A function's time includes what it calls. Functions are
+ * matched by name, so lines and build paths do not matter. Each change is given to the innermost function that shows it.
+ */
+import { sum } from 'simple-statistics'
+import { ANONYMOUS } from '../../readers/profiles/frame-name.ts'
+import { ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
+import type { Change } from '../../records/comparison.ts'
+import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import type { Layer } from '../../records/layer-names.ts'
+import { diffProfiles, type ProfileDiff } from '../profiles/diff-profiles.ts'
+import { allOf, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
+
+type Cpu = NonNullable<MemberTrial['cpu']>
+type Frame = Explanation['frames'][number]
+/** Indexes of stacks. */
+type Stacks = ReadonlySet<number>
+
+const OWN_LAYERS: readonly Layer[] = [
+  ...(['own', 'script'] as const),
+  ...(['protocol', 'wire', 'transport', 'telemetry', 'runtime'] as const),
+]
+/** A change must be this share of the member's CPU time, and this share of the function's. */
+const [SHARE_OF_ALL, SHARE_OF_FUNCTION] = [0.02, 0.5]
+
+export function functionChanges(explanation: Explanation): Omit<Change, 'verdict'>[] {
+  const readings = readingsOf(explanation, 'cpu')
+  if (readings === undefined) return []
+  const rates = new Rates(readings)
+  const paths = explanation.stacks.map((stack) => pathOf(stack, explanation.frames))
+  const timeIn =
+    (stacks: Stacks) =>
+    ({ samples }: Cpu): number =>
+      samples.reduce((total, [stack, , timeS]) => total + (stacks.has(stack) ? timeS : 0), 0)
+  const costOf = (stacks: Stacks): Levels => levelsOf(rates.of(timeIn(stacks)))
+  const samples = allOf(readings).flatMap((reading) => reading.samples)
+  const weights = paths.map(() => 0)
+  for (const [stack, , timeS] of samples) weights[stack] = (weights[stack] ?? 0) + timeS
+  const sampleS = sum(weights) / sum(samples.map(([, count]) => count))
+  const whole = costOf(new Set(paths.keys()))
+  const least = SHARE_OF_ALL * Math.min(whole.base, whole.candidate)
+  const stacksOf = stacksByName(paths)
+  const heaviest = (stacks: Iterable<number>): readonly string[] =>
+    paths[[...stacks].reduce((a, b) => ((weights[b] ?? 0) > (weights[a] ?? 0) ? b : a))] ?? []
+  const weightMin = (sum(weights) * least) / (whole.base + whole.candidate)
+  const tested = [...stacksOf]
+    .filter(([, stacks]) => sum([...stacks].map((stack) => weights[stack] ?? 0)) >= weightMin)
+    .map(([name, stacks]) => {
+      const path = heaviest(stacks)
+      return { name, stacks, callers: path.slice(0, path.indexOf(name)).reverse() }
+    })
+    .sort((a, b) => b.callers.length - a.callers.length)
+  const criterion = {
+    alpha: FAMILY_ALPHA / tested.length,
+    threshold: (lower: number) => Math.max(least, SHARE_OF_FUNCTION * lower),
+    varianceMin: (level: number) => (level * sampleS) / rates.exposure,
+  }
+  const explained = new Set<number>()
+  const unexplained = (stacks: Iterable<number> = []): Stacks =>
+    new Set([...stacks].filter((stack) => !explained.has(stack)))
+  const changes: Omit<Change, 'verdict'>[] = []
+  for (const { name, stacks, callers } of tested) {
+    const rest = unexplained(stacks)
+    const levels = rates.shift(timeIn(rest), criterion)
+    if (levels === undefined) continue
+    // Renaming or inlining moves time between functions, and leaves that of their common caller as it was.
+    const costs = callers.map((caller) => costOf(stacksOf.get(caller) ?? new Set()))
+    const common = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
+    const around = stacksOf.get(callers[common] ?? '') ?? paths.keys()
+    if (difference(costOf(unexplained(around))) / difference(levels) < 0.5) continue
+    for (const stack of rest) explained.add(stack)
+    // The outermost caller that only one side has is what the commit added or removed.
+    const caller = callers[common - 1]
+    const change = { kind: 'function', name, ...levels, unit: 'seconds', per: rates.per } as const
+    changes.push({ ...change, ...(caller !== undefined && { caller }) })
+  }
+  return changes.sort((a, b) => Math.abs(difference(b)) - Math.abs(difference(a)))
+}
+
+function difference({ base, candidate }: Levels): number {
+  return candidate - base
+}
+
+/** The program's own functions in a stack, outermost first. Without any, those of its libraries. */
+function pathOf(stack: readonly number[], frames: readonly Frame[]): string[] {
+  const all = stack.flatMap((id) => frames[id] ?? [])
+  const isPackage = ({ file }: Frame): boolean => file.includes('node_modules/')
+  const own = all.filter((frame) => OWN_LAYERS.includes(frame.layer) && !isPackage(frame))
+  const named =
+    own.length > 0 ? own : all.filter((one) => one.layer === 'library' || isPackage(one))
+  return named.map(({ name, file }) =>
+    name === ANONYMOUS ? `${name} in ${file.split('/').at(-1)}` : name,
+  )
+}
+
+function stacksByName(paths: readonly (readonly string[])[]): Map<string, Set<number>> {
+  const stacks = new Map<string, Set<number>>()
+  paths.forEach((path, stack) => {
+    for (const name of path) stacks.set(name, (stacks.get(name) ?? new Set<number>()).add(stack))
+  })
+  return stacks
+}
+
+/** For the differential flame graph: CPU time per member and second. Undefined without profiles. */
+export function profileDiffOf(explanation: Explanation): ProfileDiff | undefined {
+  const readings = readingsOf(explanation, 'cpu')
+  if (readings === undefined) return undefined
+  const profileOf = (title: 'base' | 'candidate') => {
+    const builder = new ProfileBuilder('on-cpu')
+    const ids = explanation.frames.map((frame) => builder.frame({ ...frame, line: 0 }))
+    const thread = builder.thread('all members')
+    const members = readings[title].flat()
+    for (const [stack, count, timeS] of members.flatMap(({ samples }) => samples)) {
+      const frames = (explanation.stacks[stack] ?? []).flatMap((id) => ids[id] ?? [])
+      const node = frames.reduce((parent, frame) => thread.child(parent, frame), 0)
+      thread.hit(node, timeS, count)
+    }
+    const durationS = sum(members.map((member) => member.durationS))
+    return builder.build({ title, unit: 'seconds', durationS })
+  }
+  const options = { title: 'base → candidate', measure: 'second' } as const
+  const result = diffProfiles(profileOf('base'), profileOf('candidate'), options)
+  return result.ok ? result.diff : undefined
+}

@@ -1,0 +1,147 @@
+/** The changes that untimed trials establish: in functions, instructions, system calls, messages and memory growth. */
+import { mean, median, sum } from 'simple-statistics'
+import type { Change } from '../../records/comparison.ts'
+import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import { functionChanges } from './function-changes.ts'
+import {
+  allOf,
+  FAMILY_ALPHA,
+  type Levels,
+  levelsOf,
+  mapSides,
+  Rates,
+  readingsOf,
+  shiftOf,
+} from './shift.ts'
+
+export const MEMORY_GROWTH = 'memory.growth'
+export const INSTRUCTIONS = 'cpu.instructions'
+/** The type of all datagrams when there is no decoder. */
+export const UNTYPED = 'UDP'
+
+/** Waits, wake-ups and heap management. Their number depends on scheduling, which a tracer disturbs. */
+const TIMING_DEPENDENT =
+  /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
+const GROWTH_BYTES_MIN = 64 * 1024
+
+export function trialChanges(explanation: Explanation): Change[] {
+  const found = [
+    ...functionChanges(explanation),
+    ...instructionChanges(explanation),
+    ...syscallChanges(explanation),
+    ...messageChanges(explanation),
+    ...growthChanges(explanation),
+  ]
+  return found.map((one) => ({
+    ...one,
+    verdict: one.candidate > one.base ? 'regression' : 'improvement',
+  }))
+}
+
+type Found = Omit<Change, 'verdict'>
+
+function largestFirst(changes: readonly Found[]): Found[] {
+  const size = ({ base, candidate }: Levels): number => Math.abs(candidate - base)
+  return changes.toSorted((a, b) => size(b) - size(a))
+}
+
+function instructionChanges(explanation: Explanation): Found[] {
+  const readings = readingsOf(explanation, 'instructions')
+  if (readings === undefined) return []
+  const rates = new Rates(readings)
+  const criterion = { alpha: FAMILY_ALPHA, threshold: (lower: number) => 0.05 * lower }
+  const levels = rates.shift(({ count }) => count, criterion)
+  if (levels === undefined) return []
+  return [{ kind: 'metric', name: INSTRUCTIONS, ...levels, unit: 'count', per: rates.per }]
+}
+
+function syscallChanges(explanation: Explanation): Found[] {
+  const readings = readingsOf(explanation, 'syscalls')
+  if (readings === undefined) return []
+  const rates = new Rates(readings)
+  const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
+  const changes = [...names].flatMap((name): Found[] => {
+    const [least, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
+    const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
+      alpha: FAMILY_ALPHA / names.size,
+      threshold: (lower) => Math.max(least, share * lower),
+      varianceMin: () => roundingVariance(rates.exposure),
+    })
+    return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
+  })
+  return largestFirst(changes)
+}
+
+/** A periodic event is counted once more or once less, depending on when counting starts. */
+function roundingVariance(exposure: number): number {
+  return 1 / (6 * exposure ** 2)
+}
+
+type Messages = NonNullable<MemberTrial['messages']>
+
+function messageChanges(explanation: Explanation): Found[] {
+  const given = readingsOf(explanation, 'messages')
+  if (given === undefined) return []
+  const isTyped = allOf(given).every(({ sent }) => sent[UNTYPED] === undefined)
+  const readings = isTyped ? given : mapSides(given, withoutTypes)
+  const rates = new Rates(readings)
+  const { per } = rates
+  const names = new Set(allOf(readings).flatMap(({ sent }) => Object.keys(sent)))
+  const alpha = FAMILY_ALPHA / (2 * names.size)
+  return [...names].flatMap((name): Found[] => {
+    const count = ({ sent }: Messages): number => sent[name]?.count ?? 0
+    const bytes = ({ sent }: Messages): number => sent[name]?.bytes ?? 0
+    const counts = rates.shift(count, {
+      alpha,
+      threshold: (lower) => Math.max(0.25, 0.1 * lower),
+      varianceMin: () => roundingVariance(rates.exposure),
+    })
+    const sizes = mapSides(readings, (one) => bytes(one) / count(one))
+    const bytesEach = allOf(sizes).every(Number.isFinite)
+      ? shiftOf(sizes, { alpha, threshold: (lower) => Math.max(2, 0.05 * lower) })
+      : undefined
+    const changes: Found[] = []
+    if (bytesEach !== undefined) {
+      const levels = levelsOf(rates.of(bytes))
+      // Without an established change of the count, its noise must not outweigh the change of size.
+      const each = mean(allOf(rates.of(count)))
+      const steady = { base: each * bytesEach.base, candidate: each * bytesEach.candidate }
+      const shown = counts === undefined ? steady : levels
+      changes.push({ kind: 'message', name, ...shown, unit: 'bytes', per, bytesEach })
+    }
+    if (counts !== undefined) changes.push({ kind: 'message', name, ...counts, unit: 'count', per })
+    return changes
+  })
+}
+
+function withoutTypes({ sent: { TCP, ...datagrams }, ...period }: Messages): Messages {
+  const all = Object.values(datagrams)
+  const total = {
+    count: sum(all.map(({ count }) => count)),
+    bytes: sum(all.map(({ bytes }) => bytes)),
+  }
+  return { ...period, sent: { [UNTYPED]: total, ...(TCP && { TCP }) } }
+}
+
+function growthChanges(explanation: Explanation): Found[] {
+  const readings = readingsOf(explanation, 'memory')
+  if (readings === undefined || allOf(readings).some(({ length }) => length < 8)) return []
+  const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))
+  const levels = shiftOf(mapSides(readings, growthPerMinute), {
+    alpha: FAMILY_ALPHA,
+    // The heap of a garbage-collected runtime fills for minutes. A leak has to stand out from that.
+    threshold: (lower) => Math.max(GROWTH_BYTES_MIN, 0.02 * sizeBytes, 0.5 * lower),
+  })
+  if (levels === undefined) return []
+  return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]
+}
+
+/** The median slope over a quarter of the time, which one jump or one collection does not move. Never negative. */
+function growthPerMinute(series: NonNullable<MemberTrial['memory']>): number {
+  const lag = Math.floor(series.length / 4)
+  const slopes = series.slice(lag).map(([atS, bytes], at) => {
+    const [beforeS = 0, before = 0] = series[at] ?? []
+    return (60 * (bytes - before)) / (atS - beforeS)
+  })
+  return Math.max(0, median(slopes))
+}

@@ -1,0 +1,50 @@
+/**
+ * The format of `explanation.json`: what the members of both sides did in untimed trials. Each instrument's reading
+ * is absent if the instrument was not available.
+ */
+import { z } from 'zod'
+import { LAYER_NAMES } from './layer-names.ts'
+import { parseStored, type Stored } from './parse-stored.ts'
+import { warning } from './run-record.ts'
+
+const amount = z.number().nonnegative()
+const index = z.number().int().nonnegative()
+
+/** `cycles` are the probe cycles that the member began in that time; null if they are unknown. */
+const period = z.object({ durationS: z.number().positive(), cycles: amount.nullable() })
+
+const memberTrial = z.object({
+  syscalls: period.extend({ counts: z.record(z.string(), amount) }).optional(),
+  /** By message type, or `UDP` if the types are unknown. Bytes exclude IP and UDP headers. */
+  messages: period
+    .extend({ sent: z.record(z.string(), z.object({ count: amount, bytes: amount })) })
+    .optional(),
+  /** Each entry has an index into `stacks`, the number of samples, and their CPU time in seconds. */
+  cpu: period.extend({ samples: z.array(z.tuple([index, amount, amount])) }).optional(),
+  /** In user space. */
+  instructions: period.extend({ count: amount }).optional(),
+  /** Readings of anonymous memory: seconds since the first, and bytes. */
+  memory: z.array(z.tuple([amount, amount])).optional(),
+})
+
+/** Clusters, each with its members in the order of their start. */
+const clusters = z.array(z.array(memberTrial))
+
+const explanation = z.object({
+  schemaVersion: z.literal(1),
+  base: clusters,
+  candidate: clusters,
+  frames: z.array(z.object({ name: z.string(), file: z.string(), layer: z.enum(LAYER_NAMES) })),
+  /** Indexes into `frames`, outermost first. */
+  stacks: z.array(z.array(index)),
+  /** What could not be measured, and why. */
+  warnings: z.array(warning),
+})
+
+export type Period = z.infer<typeof period>
+export type MemberTrial = z.infer<typeof memberTrial>
+export type Explanation = z.infer<typeof explanation>
+
+export function parseExplanation(text: string): Stored<Explanation> {
+  return parseStored(text, explanation, 1)
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { trialChanges } from '../../analysis/figures/changes/trial-changes.ts'
+import { openSubject } from '../../harness/cluster/implementations/subject.ts'
+import { explainSides, storedExplanation } from '../../harness/compare/explanation/explain-sides.ts'
+import { instructionsIn } from '../../harness/compare/explanation/instruments.ts'
+import { findProgram, runCommand } from '../../harness/machine/command.ts'
+import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { strace } from '../../harness/machine/tools/strace.ts'
+import { mockContext } from '../support/mock-executor.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+import { tinyRuns } from '../support/tiny-repository.ts'
+
+const SOURCE = fileURLToPath(new URL('../fixtures/explained/member.c', import.meta.url))
+const canTrace = findProgram('gcc') && (await strace.availability(thisMachine())).ok
+const skip = canTrace ? await networkMissing() : 'needs gcc and strace'
+
+async function build(folder: string, name: string, ...flags: string[]) {
+  const path = join(folder, name)
+  const { exit, stderr } = await runCommand('gcc', ['-O2', ...flags, '-o', path, SOURCE], {
+    timeoutMs: 60_000,
+  })
+  assert.equal(exit.code, 0, stderr)
+  const { program, protocol } = await openSubject(`${path} {address} 50 {seeds}`)
+  return { program, settings: { protocol } }
+}
+
+describe('untimed trials', () => {
+  test('of a C member find what was planted, and are kept', { skip }, async () => {
+    await using folder = await temporaryFolder()
+    const builds = {
+      base: await build(folder.path, 'before'),
+      candidate: await build(folder.path, 'after', '-DSYSCALL', '-DLEAK', '-DLARGE', '-DBUSY'),
+    }
+    const sides = {
+      folder: folder.path,
+      builds,
+      runOptions: tinyRuns(folder.path),
+      set: { seed: 1 },
+    }
+    const { signal, observer } = mockContext()
+    const phases = { tracingMs: 2000, profilingMs: 2000 }
+    const explanation = await explainSides(sides, { signal, observer }, phases)
+    assert.ok(explanation)
+    const names = trialChanges(explanation).map(({ name }) => name)
+    for (const name of ['getsockname', 'UDP', 'memory.growth'])
+      assert.ok(names.includes(name), JSON.stringify([names, explanation.warnings]))
+    // Whether its time is significant depends on the machine's load.
+    const isSampled = explanation.frames.some(({ name }) => name === 'validate_ping')
+    assert.ok(isSampled || explanation.warnings.some(({ message }) => /^functions/.test(message)))
+    assert.deepEqual(await storedExplanation(folder.path), explanation)
+  })
+
+  test('that were damaged on disk become a warning', async () => {
+    await using folder = await temporaryFolder()
+    assert.equal(await storedExplanation(folder.path), undefined)
+    await writeFile(join(folder.path, 'explanation.json'), '{"schemaVersion":1,"ba')
+    const damaged = await storedExplanation(folder.path)
+    assert.ok(damaged)
+    assert.deepEqual(trialChanges(damaged), [])
+    assert.deepEqual(
+      damaged.warnings.map(({ code }) => code),
+      ['not-explained'],
+    )
+  })
+
+  test('read instructions as perf stat prints them, also for a hybrid CPU', () => {
+    assert.equal(
+      instructionsIn('# started on Mon\n\n48211,,instructions:u,90211,100.00,,\n'),
+      48_211,
+    )
+    const hybrid = [
+      '<not counted>,,cpu_atom/instructions/u,0,0.00,,',
+      '700,,cpu_core/instructions/u,90211,100.00,,',
+    ]
+    assert.equal(instructionsIn(hybrid.join('\n')), 700)
+    assert.equal(instructionsIn('<not supported>,,instructions:u,0,100.00,,\n'), undefined)
+  })
+})
