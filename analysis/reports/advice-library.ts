@@ -18,13 +18,13 @@ import {
   type Block,
   type Cell,
   chartsOf,
-  type Doubt,
   part,
   presentOf,
   type Table,
   tableOf,
   textOf,
   type Verdict,
+  warningsOf,
 } from './document.ts'
 
 /** Printed before the search starts, and in its report. */
@@ -48,8 +48,10 @@ const MORE_RUNS = 4
 export type AdviceReport = {
   readonly verdict: Verdict
   readonly blocks: readonly (Block | undefined)[]
-  readonly warnings: readonly Doubt[]
 }
+
+/** Shown with its command in a summary too, unlike the advice of a warning. */
+type Caveat = { readonly text: string; readonly command?: string }
 
 export function libraryAdviceReport(
   advice: LibraryAdvice,
@@ -58,6 +60,13 @@ export function libraryAdviceReport(
 ): AdviceReport {
   const { advised, defaults, tried } = advice
   const resume = `swimbench simulate --resume ${search.id}`
+  const caveats = advised
+    ? [shortSuspicion(advised), unboundedRate(advised, wish, resume)]
+    : [
+        search.isOver
+          ? nextStep(tried, wish, resume)
+          : { text: 'No settings are confirmed yet. To continue:', command: resume },
+      ]
   return {
     verdict: verdictOf(advice, wish, search.isOver),
     blocks: [
@@ -72,17 +81,16 @@ export function libraryAdviceReport(
         chartsOf(tradeOffCharts(advice, wish), []),
       ]),
       part('reference', 'method', 'Search method', [textOf(SEARCH_METHOD)]),
+      ...presentOf(caveats).flatMap(caveatBlocks),
     ],
-    warnings: presentOf(
-      advised
-        ? [unboundedRate(advised, wish, resume), shortSuspicion(advised)]
-        : [
-            search.isOver
-              ? nextStep(tried, wish, resume)
-              : { message: 'No settings are confirmed yet', advice: `To continue: ${resume}` },
-          ],
-    ),
   }
+}
+
+export function caveatBlocks({ text, command }: Caveat): (Block | undefined)[] {
+  return [
+    warningsOf([{ message: text, advice: null }]),
+    command === undefined ? undefined : { kind: 'code', lines: [command] },
+  ]
 }
 
 function verdictOf({ advised, tried }: LibraryAdvice, wish: Wish, isOver: boolean): Verdict {
@@ -164,42 +172,39 @@ function isUndecided({ stage, judged }: TriedSettings, wish: Wish): boolean {
   return stage === 'confirmation' && isLikely(judged, wish)
 }
 
-function unboundedRate(advised: TriedSettings, wish: Wish, resume: string): Doubt | undefined {
+function unboundedRate(advised: TriedSettings, wish: Wish, resume: string): Caveat | undefined {
   if (advised.standing !== 'unseen') return undefined
   const hoursEach = advised.metrics.simulatedS / 3600 / advised.records.length
   const runs = runsToTell(wish, hoursEach)
   return {
-    message: `Showing fewer than ${plural(wish.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation`,
-    advice: `${resume} --runs ${runs}`,
+    text: `Showing fewer than ${plural(wish.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation:`,
+    command: `${resume} --runs ${runs}`,
   }
 }
 
-function shortSuspicion({ suspicionS }: TriedSettings): Doubt | undefined {
+function shortSuspicion({ suspicionS }: TriedSettings): Caveat | undefined {
   if (suspicionS === null || suspicionS >= SHORT_SUSPICION_S) return undefined
   return {
-    message: `A member that stalls for ${formatDurationShort(suspicionS)}, as in a garbage collection, can be declared dead. The simulated members never lack CPU`,
-    advice: 'Try the settings on your own machines, or allow more time.',
+    text: `A member that stalls for ${formatDurationShort(suspicionS)}, as in a garbage collection, can be declared dead. The simulated members never lack CPU, so try the settings on your own machines`,
   }
 }
 
 /** Names the nearest miss, so that the user knows which part of the goal to relax. */
-function nextStep(tried: readonly TriedSettings[], wish: Wish, resume: string): Doubt | undefined {
+function nextStep(tried: readonly TriedSettings[], wish: Wish, resume: string): Caveat | undefined {
   const undecided = tried.find((one) => isUndecided(one, wish))
   if (undecided !== undefined) {
     return {
-      message: `With ${undecided.label}, the goal was met on average over ${plural(undecided.records.length, 'run')}, but not significantly`,
-      advice: `Add runs: ${resume} --runs ${MORE_RUNS * undecided.records.length}`,
+      text: `With ${undecided.label}, the goal was met on average over ${plural(undecided.records.length, 'run')}, but not significantly. To add runs:`,
+      command: `${resume} --runs ${MORE_RUNS * undecided.records.length}`,
     }
   }
   const [fastest] = tried
     .filter(({ metrics }) => metrics.falseDeaths === 0 && metrics.detectionP95S !== null)
     .toSorted((a, b) => Number(a.metrics.detectionP95S) - Number(b.metrics.detectionP95S))
-  return {
-    message: fastest
-      ? `The fastest settings without a false death were ${fastest.label}, with a p95 of ${formatDuration(fastest.metrics.detectionP95S)} in ${plural(fastest.records.length, 'run')}`
-      : 'All settings tried had false deaths or missed crashes',
-    advice: 'Allow more time with --advise, or more false deaths with --false-deaths.',
-  }
+  const nearest = fastest
+    ? `The fastest settings without a false death were ${fastest.label}, with a p95 of ${formatDuration(fastest.metrics.detectionP95S)} in ${plural(fastest.records.length, 'run')}`
+    : 'All settings tried had false deaths or missed crashes'
+  return { text: `${nearest}. Allow more time with --advise, or raise --false-deaths` }
 }
 
 function detectionText(seconds: number | null): string {

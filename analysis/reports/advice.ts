@@ -10,8 +10,9 @@ import {
   plural,
 } from '../figures/format.ts'
 import { figureText } from '../figures/runs-figure-text.ts'
+import { shellWord } from '../figures/shell-word.ts'
 import type { MeasuredPoint } from '../figures/survey.ts'
-import { rangeText } from './advice-library.ts'
+import { caveatBlocks, rangeText } from './advice-library.ts'
 import {
   type Block,
   type Cell,
@@ -29,12 +30,8 @@ import {
 export const ADVICE_RULE =
   'The search tries the built-in agent with the presets wan, lan and local, then probe intervals from 5s down to 100ms, each with suspicion timeouts from long to short. It skips settings that cannot meet the detection time. The first configuration that meets both targets is recommended: presets need no tuning, and each later configuration sends more messages or has more false positives'
 
-const OUR_AGENT_ONLY: Doubt = {
-  message:
-    "This result holds for swimbench's own agent only. Other implementations can have far more false deaths with the same settings",
-  advice:
-    'For memberlist, Serf or Consul: swimbench simulate memberlist --advise. For foca: swimbench simulate foca --advise. Both take the same goal and flags.',
-}
+const OUR_AGENT_ONLY =
+  "This result holds for swimbench's own agent only: others can have far more false deaths with the same settings. For memberlist (Serf, Consul) or foca, name the library:"
 
 const COLUMN_LEGEND =
   '“late” is the share of crashes not fully detected in time. “healthy dead/day” is the 95 % interval for healthy members declared dead'
@@ -58,14 +55,17 @@ const STANDINGS: Readonly<Record<Standing, { readonly text: string; readonly ton
 export function adviceOf(
   points: readonly MeasuredPoint[],
   wish: Wish,
-  survey: { readonly id: string; readonly planned?: number | undefined },
+  survey: {
+    readonly id: string
+    readonly planned?: number | undefined
+    readonly args?: readonly string[]
+  },
 ): { readonly verdict: Document['verdict']; readonly blocks: readonly (Block | undefined)[] } {
   const tried = points.map((point) => triedOf(point, wish))
   const best = advised(tried)
   const likely = tried.find(({ standing, judged }) => standing === 'open' && isLikely(judged, wish))
   const more = (runs: number) => `swimbench simulate --resume ${survey.id} --runs ${runs}`
   const doubts = [
-    OUR_AGENT_ONLY,
     best?.standing === 'unseen' ? tooShort(best, wish, more) : undefined,
     best === undefined && likely ? notCertain(likely, more) : undefined,
   ]
@@ -75,9 +75,20 @@ export function adviceOf(
       warningsOf(presentOf(doubts)),
       triedTable(tried),
       part('answer', 'options', 'Recommended settings', [best && optionsOf(best.point)]),
+      ...caveatBlocks({ text: OUR_AGENT_ONLY, command: libraryCommand(wish, survey.args) }),
       part('detail', 'rule', 'Search method', [textOf(ADVICE_RULE, COLUMN_LEGEND, SLOW_MEMBERS)]),
     ],
   }
+}
+
+/** The same question about memberlist, whose runs need other lengths. */
+function libraryCommand(
+  { withinS }: Wish,
+  args = ['--advise', `${withinS}s`] as readonly string[],
+): string {
+  const isSize = (word = ''): boolean => /^--(?:runs|duration)$/.test(word)
+  const kept = args.filter((word, at) => !isSize(word) && !isSize(args[at - 1]))
+  return ['swimbench', 'simulate', 'memberlist', ...kept].map(shellWord).join(' ')
 }
 
 /** A one-line progress message with a configuration's result. */

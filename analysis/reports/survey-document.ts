@@ -6,6 +6,7 @@ import { surveySizesChart } from '../charts/survey-sizes.ts'
 import { sweptFigureChart } from '../charts/swept-figure.ts'
 import { libraryAdvice, type SearchState } from '../figures/advising/library-advice.ts'
 import type { Wish } from '../figures/advising/wish.ts'
+import { faultText } from '../figures/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../figures/format.ts'
 import { invalidRunWarnings } from '../figures/invalid-runs.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../figures/repeated-runs.ts'
@@ -47,6 +48,8 @@ export function surveyDocument(survey: {
   readonly command: 'simulate' | 'compare'
   readonly id: string
   readonly points: readonly SurveyPoint[]
+  /** The command's arguments. */
+  readonly args?: readonly string[]
   /** The targets, if the sweep searched for settings. */
   readonly wish?: Wish | undefined
   /** Present if the search was on a library rather than our agent. */
@@ -120,19 +123,27 @@ function libraryAdviceDocument(
 ): Document {
   const [first] = records as [RunRecord]
   const advice = libraryAdvice(points, wish, search)
-  const { verdict, blocks, warnings } = libraryAdviceReport(advice, wish, { id, ...search })
+  const { verdict, blocks } = libraryAdviceReport(advice, wish, { id, ...search })
+  const conditions = (first.faults ?? [])
+    .filter(({ from, to, startedAtS }) => from === null && to === null && startedAtS <= 0)
+    .map((fault) => faultText(fault).replace(/: all$/, ''))
   // Rejected settings have warnings that say nothing about the advice.
   const doubts = doubtsOf(advice.advised?.records ?? records)
   return {
     command: 'simulate',
-    title: `settings for ${subjectText(first)}, ${plural(first.config.nodes, 'member')}, ${first.config.scenario}`,
+    title: [
+      `settings for ${subjectText(first)}`,
+      plural(first.config.nodes, 'member'),
+      first.config.scenario,
+      ...conditions,
+    ].join(', '),
     verdict,
     about: [
       plural(records.length, 'simulated run'),
       `seeds from ${first.seed}${repeatText(first)}`,
       id,
     ],
-    blocks: presentOf([...blocks, warningsOf([...warnings, ...doubts])]),
+    blocks: presentOf([...blocks, warningsOf(doubts)]),
     note: `Written by swimbench ${first.environment.swimbench}. The library's own code ran on virtual time. A false death is a healthy member declared dead; rates are for the whole cluster.`,
   }
 }

@@ -48,7 +48,10 @@ export function judge(records: readonly RunRecord[], wish: Wish): Judged {
   )
   return {
     crashes,
-    late: late && inUnits(late, 1),
+    late: late && {
+      mean: late.perHour,
+      interval: [late.interval[0], Math.min(1, late.interval[1])],
+    },
     deaths: deaths && { ...inUnits(deaths, DAY_HOURS), count: deaths.events },
     isInTime: isBelow(late && inUnits(late, 1), LATE_MAX),
     isSeldomWrong: isBelow(deaths && inUnits(deaths, DAY_HOURS), wish.deathsPerDay),

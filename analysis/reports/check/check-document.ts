@@ -16,6 +16,7 @@ import {
   part,
   presentOf,
   tableOf,
+  textOf,
   warningsOf,
 } from '../document.ts'
 import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
@@ -58,7 +59,10 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         passed.length === 0 ? [] : [{ kind: 'facts', facts: passed }],
       ),
       warningsOf([...invalidRunWarnings(check.invalidRuns), ...approximatePasses(cases)]),
-      simulation && asideOf(simulationText(simulation)),
+      simulation && asideOf(seedText(simulation.isRepeatable)),
+      part('detail', 'model', 'Simulation model', [
+        textOf(simulation?.notes.join(' ').replace(/\.$/, '')),
+      ]),
       asideOf(
         `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${having('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
       ),
@@ -78,11 +82,10 @@ function approximatePasses(cases: readonly CaseResult[]): Doubt[] {
   )
 }
 
-function simulationText({ isRepeatable, notes }: NonNullable<CheckResult['simulation']>): string {
-  const seed = isRepeatable
+function seedText(isRepeatable: boolean): string {
+  return isRepeatable
     ? 'A seed repeats its simulated run.'
     : 'A seed repeats the choice of victims, but not the whole simulated run.'
-  return [seed, ...notes].join(' ')
 }
 
 function casePart(one: CaseResult, linkTo: (path: string) => string): Block | undefined {
