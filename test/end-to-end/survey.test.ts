@@ -93,9 +93,9 @@ describe('a survey', () => {
     assert.deepEqual(advice.settings, points.at(-1)?.settings)
     assert.deepEqual([points[0]?.runs.length, points.at(-1)?.runs.length], [4, 8])
     const { stdout } = await cli(['report', id, '--out', base.path])
-    for (const line of Object.values(advice.inOtherWords ?? {}).flat()) {
-      assert.ok(stdout.replaceAll(/\s+/g, ' ').includes(line), line)
-    }
+    assert.deepEqual(Object.keys(advice.inOtherWords), ['swimbench', 'memberlist', 'Serf'])
+    assert.ok(stdout.includes(advice.inOtherWords.swimbench[0]))
+    assert.match(stdout, /swimbench simulate memberlist .*--advise 6s/)
   })
 
   test('of a single simulated run has the whole report of a run', async () => {

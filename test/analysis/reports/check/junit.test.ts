@@ -30,12 +30,12 @@ const xml = junitXml({
   })),
 })
 
-test('failed, not-guaranteed and inconclusive become failure, skipped and error', () => {
+test('failed becomes failure, inconclusive error, and not-guaranteed and not-simulated skipped', () => {
   assert.equal(
     xml.match(/(?<=<)\w+/g)?.join(' '),
-    'testsuites testsuite testcase testcase failure testcase skipped testcase error',
+    'testsuites testsuite testcase testcase failure testcase skipped testcase error testcase skipped',
   )
-  assert.match(xml, /tests="4" failures="1" errors="1" time="9.000" skipped="1"/)
+  assert.match(xml, /tests="5" failures="1" errors="1" time="9.000" skipped="2"/)
 })
 
 test("members' output cannot make the XML invalid", () => {

@@ -1,0 +1,39 @@
+/** `--advise` and `check --simulate` on each library's simulator. A library whose toolchain is missing is skipped. */
+import assert from 'node:assert/strict'
+import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
+import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
+import { check, simulate } from '../../harness/library/api.ts'
+import { messageOf } from '../../harness/machine/errors.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const NODES = 5
+/** As on real processes (docs/conformance.md). */
+const SHORT_PAUSE = { memberlist: 'passed', foca: 'failed' }
+
+const wanted = process.argv.slice(2)
+for (const [name, shortPause] of Object.entries(SHORT_PAUSE)) {
+  if (wanted.length > 0 && !wanted.includes(name)) continue
+  try {
+    await openSimulated(name, { nodes: NODES })
+    await verify(name, shortPause)
+    console.log(`passed  advice and simulated check of ${name}`)
+  } catch (error) {
+    const isSkipped =
+      error instanceof BuildError && !['incompatible-api', 'other'].includes(error.kind)
+    console.log(`${isSkipped ? 'skipped' : 'failed '} advice for ${name}: ${messageOf(error)}`)
+    if (!isSkipped) process.exitCode = 1
+  }
+}
+
+async function verify(implementation: string, shortPause: string): Promise<void> {
+  await using out = await temporaryFolder()
+  const common = { implementation, seed: 1, out: out.path }
+  const { cases } = await check({ ...common, simulate: true, runs: 3, case: 'short-pause' })
+  assert.equal(cases[0]?.result, shortPause)
+
+  // The defaults need over 5 s for every crash.
+  const { advice } = await simulate({ ...common, nodes: NODES, advise: '4s', duration: '40s' })
+  assert.ok((advice?.metrics?.detectionP95S ?? Infinity) < 4)
+  assert.equal(advice?.metrics?.falseDeaths, 0)
+  assert.ok((advice?.defaults?.detectionMedianS ?? 0) > 4)
+}
