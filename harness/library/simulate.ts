@@ -113,6 +113,11 @@ export async function performSimulate(
   for (const one of variations)
     runs.push(await planSimulation(subject, valuesOf(one.given), session))
   const [first] = runs as [RunOptions]
+  if (first.simulator?.isRepeatable === false) {
+    session.note(
+      `A seed does not repeat a run of ${first.simulator.name}: it fixes only the scenario's random choices.`,
+    )
+  }
   const wish =
     given.advise === undefined
       ? undefined

@@ -41,7 +41,10 @@ export const go: Toolchain = {
       'old-toolchain',
       /(?:requires go >= |module requires Go |invalid go version '|go: download go)(\d+(?:\.\d+)+)/,
     ],
-    ['old-toolchain', /is not in (?:GOROOT|std)|unknown directive: toolchain/],
+    [
+      'old-toolchain',
+      /is not in (?:GOROOT|std)|unknown directive: toolchain|exclude all Go files in .*synctest/,
+    ],
     [
       'unreachable-registry',
       /dial tcp|tls: |timeout awaiting|handshake timeout|connection reset|EOF$|unable to access|GOPROXY=off|: (?:407|429|5\d\d) [A-Z]/m,

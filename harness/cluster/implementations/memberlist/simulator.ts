@@ -8,6 +8,13 @@ import { turnedSettings } from './settings.ts'
 const PARTS = ['member', 'gossip', 'network', 'tcp'].map((part) => `simulated-${part}.go`)
 const MIB = 2 ** 20
 
+const TCP: Warning = {
+  code: 'simulated-tcp',
+  message:
+    "TCP is modelled: lost segments are sent again on Linux's timers, and there is no congestion control",
+  advice: 'Confirm results that depend on TCP probes or state sync with swimbench run.',
+}
+
 const PAUSE: Warning = {
   code: 'simulated-pause',
   message:
@@ -33,5 +40,12 @@ export const simulator: LibrarySimulator = {
   ],
   // Every member keeps every other, and the garbage collector lets the heap double.
   memoryBytes: (nodes) => 80 * MIB + 0.2 * MIB * nodes + 600 * nodes ** 2,
-  warnings: ({ faults }) => (faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+  warnings: ({ faults }) => [
+    ...(faults.some(
+      ({ kind, protocol }) => (kind === 'loss' || kind === 'rate') && protocol !== 'udp',
+    )
+      ? [TCP]
+      : []),
+    ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+  ],
 }
