@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util'
 import type { ProtocolConfig } from '../protocol/config.ts'
 import { METADATA_BYTES_MAX } from '../protocol/message.ts'
 import { metadataBytes } from '../protocol/metadata.ts'
-import { PRESETS } from '../protocol/presets.ts'
+import { EVERY_SETTING, PRESETS } from '../protocol/presets.ts'
 import { configProblems } from '../protocol/validate-config.ts'
 import { isExposed } from '../runtime/exposure.ts'
 import type { AgentPlace } from '../runtime/thread-messages.ts'
@@ -176,7 +176,7 @@ function seedNumber(text: string): number {
   throw new UsageProblem(`--seed ${text} is not an integer from 0 to 2^53 - 1`)
 }
 
-/** Reads a complete configuration as JSON: every setting, no others, each of its type, and valid together. */
+/** Reads a complete configuration as JSON: every required setting, no unknown ones, each of its type, and valid together. */
 function parseConfig(text: string): ProtocolConfig {
   let value: unknown
   try {
@@ -185,12 +185,13 @@ function parseConfig(text: string): ProtocolConfig {
     throw new UsageProblem(`--config is not valid JSON: ${(error as Error).message}`)
   }
   const given = Object(value) as Record<string, unknown>
-  for (const [knob, sample] of Object.entries(PRESETS.default)) {
+  for (const [knob, sample] of Object.entries(EVERY_SETTING)) {
+    if (!Object.hasOwn(PRESETS.default, knob) && !Object.hasOwn(given, knob)) continue
     if (typeof given[knob] !== typeof sample) {
       throw new UsageProblem(`--config needs ${knob}, a ${typeof sample}`)
     }
   }
-  const unknown = Object.keys(given).filter((knob) => !Object.hasOwn(PRESETS.default, knob))
+  const unknown = Object.keys(given).filter((knob) => !Object.hasOwn(EVERY_SETTING, knob))
   if (unknown.length > 0)
     throw new UsageProblem(`--config has unknown settings: ${unknown.join(', ')}`)
   const config = given as ProtocolConfig

@@ -74,4 +74,23 @@ export type ProtocolConfig = {
   readonly leaveMs: number
   /** Put trace context on pings, so that the answering side joins the trace: 25 bytes a message. */
   readonly contextOnWire: boolean
+
+  // The rest are off when omitted. Presets that do not use them omit them, because older builds refuse unknown settings.
+
+  /** After the probe timeout, also ping the target over TCP. Its answer counts as an indirect ack. */
+  readonly tcpPing?: boolean
+  /**
+   * Skip the suspicion timeout if the target's host reports both its TCP and its UDP port closed, and a relay has sent
+   * a nack. Needs `tcpPing`.
+   */
+  readonly trustClosedPort?: boolean
+  /**
+   * Added to the suspicion timeout if the suspect's port accepts connections, as that of a paused process does. A hung
+   * process is detected this much later. Needs `tcpPing`.
+   */
+  readonly pauseGraceMs?: number
+  /** Nacks from other members that must confirm an expired suspicion before it becomes a death. 0 … 16. Needs `nack`. */
+  readonly witnessCount?: number
+  /** How long to wait for those nacks before declaring the death without gossiping it. 30,000 when omitted. */
+  readonly isolationMs?: number
 }

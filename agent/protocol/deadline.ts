@@ -6,6 +6,7 @@ export type Deadline =
   | { readonly kind: 'probe-cycle' }
   | { readonly kind: 'probe-timeout'; readonly sequence: number }
   | { readonly kind: 'probe-deadline'; readonly sequence: number }
+  | { readonly kind: 'tcp-ping-deadline'; readonly id: number }
   | { readonly kind: 'relay-timeout'; readonly sequence: number }
   | { readonly kind: 'relay-deadline'; readonly sequence: number }
   | { readonly kind: 'suspicion'; readonly member: Address; readonly incarnation: number }

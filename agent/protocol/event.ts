@@ -11,6 +11,7 @@ export type ProtocolEvent =
   | AnsweredEvent
   | RelayedEvent
   | SuspicionEvent
+  | SuspicionStageEvent
   | MemberEvent
   | {
       readonly kind: 'joined'
@@ -33,7 +34,7 @@ export type Arrival = {
   readonly awakeMs: number
 }
 
-/** How a probe cycle can end: with a direct ack, an ack through a relay, or a timeout. */
+/** How a probe cycle can end: with a direct ack, an ack through a relay or over TCP, or a timeout. */
 export const PROBE_OUTCOMES = ['acked', 'acked-indirect', 'timed-out'] as const
 export type ProbeOutcome = (typeof PROBE_OUTCOMES)[number]
 
@@ -56,7 +57,17 @@ export type ProbeCycleEvent = {
   /** This agent's local health score then: interval and timeout were multiplied by score + 1. */
   readonly localHealth: number
   readonly relays: readonly RelayAttempt[]
+  readonly tcp?: TcpAttempt | undefined
   readonly context?: TraceContext | undefined
+}
+
+/** A TCP ping as its sender saw it. */
+export type TcpAttempt = {
+  readonly sentMs: number
+  readonly connectedMs?: number
+  /** Absent without an answer. `port-closed` is a refusal with the UDP port closed too. */
+  readonly result?: 'ack' | 'refused' | 'port-closed' | 'failed'
+  readonly endedMs?: number
 }
 
 /** A ping-req as its requester saw it. */
@@ -117,6 +128,21 @@ export type SuspicionEvent = {
   readonly outcome: 'refuted' | 'confirmed' | 'superseded'
   /** In the order in which this agent heard of them; the first one started the suspicion. */
   readonly accusers: readonly Accusation[]
+}
+
+/** What followed the timeout of a suspicion, reported when the suspicion is over. */
+export type SuspicionStageEvent = {
+  readonly kind: 'suspicion-stage'
+  readonly stage: 'pause-grace' | 'witness-check'
+  readonly member: Address
+  /** This agent's probe cycle that failed, if any. */
+  readonly cycle: number | undefined
+  readonly startedMs: number
+  readonly endedMs: number
+  /** Of the suspicion. */
+  readonly outcome: SuspicionEvent['outcome']
+  /** Of a witness check. */
+  readonly nacks?: number
 }
 
 /** One member's report that another member is not responding. */

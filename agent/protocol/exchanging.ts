@@ -84,6 +84,13 @@ export class Exchanging {
   }
 
   requested(stream: number, from: Address, told: Told, nowMs: number): void {
+    const [first, second] = told.members
+    // A state sync begins with its sender. This is a TCP ping (see `tcp-pings.ts`).
+    if (first?.member === this.#core.self && first.member !== from && second === undefined) {
+      this.#hearsay.hear(first, 'exchange', from, nowMs)
+      this.#core.effect({ kind: 'exchange-reply', stream, members: [this.#membership.own.update] })
+      return
+    }
     this.#core.counters.exchangesCompleted++
     // The list as it was before: whoever joins again must hear what we knew of its last life (see
     // `Membership`), and not what it has just told us.

@@ -1,7 +1,13 @@
 /** The state machine's whole interface: the runtime feeds it inputs and executes the resulting effects in order. */
 import type { Arrival, ProtocolEvent } from './event.ts'
-import type { Address, Message } from './message.ts'
+import type { Address, MemberUpdate, Message } from './message.ts'
 import type { Told } from './roster.ts'
+
+/**
+ * `connected`: a kernel accepted the connection, which proves nothing about the process. `port-closed` can follow
+ * `refused`: the UDP port is closed too.
+ */
+export type TcpPingStep = 'connected' | 'refused' | 'port-closed' | 'failed'
 
 export type Input =
   /** Begin: announce, join through the seeds (when there are any) and start probing. */
@@ -28,6 +34,14 @@ export type Input =
   /** The stream this agent opened with an `exchange` effect was answered, or failed. */
   | (Told & { readonly kind: 'exchange-answer'; readonly from: Address })
   | { readonly kind: 'exchange-failure'; readonly from: Address; readonly reason: string }
+  /** Progress of a `tcp-ping` effect, and its authenticated answer. */
+  | { readonly kind: 'tcp-ping-step'; readonly id: number; readonly step: TcpPingStep }
+  | {
+      readonly kind: 'tcp-ping-answer'
+      readonly id: number
+      readonly from: Address
+      readonly members: readonly MemberUpdate[]
+    }
   /** Leave gracefully. Ends with a `stop` effect. */
   | { readonly kind: 'leave' }
   | { readonly kind: 'set-metadata'; readonly metadata: string }
@@ -46,6 +60,17 @@ export type Effect =
   /** Start a state sync: send this member list to `to` over a stream and feed back the reply or the failure. */
   | (Told & { readonly kind: 'exchange'; readonly to: Address })
   | (Told & { readonly kind: 'exchange-reply'; readonly stream: number })
+  /** Like `exchange`, but feed back each step. The peer gets it as an `exchange-request`. */
+  | {
+      readonly kind: 'tcp-ping'
+      readonly id: number
+      readonly to: Address
+      readonly members: readonly MemberUpdate[]
+      /** After a refusal, find out whether the UDP port is closed too. */
+      readonly checksUdpPort: boolean
+    }
+  /** Close the sockets of a TCP ping. Follows each one, at its deadline at the latest. */
+  | { readonly kind: 'tcp-ping-end'; readonly id: number }
   | { readonly kind: 'report'; readonly event: ProtocolEvent }
   /** The agent is done: close the sockets. */
   | { readonly kind: 'stop'; readonly why: 'left' | 'join-failed' }

@@ -11,8 +11,8 @@ import { OwnStatus } from './own-status.ts'
 import { areFarApart, supersedes } from './precedence.ts'
 import type { Roster, Told } from './roster.ts'
 import { RosterMemberList } from './roster-member-list.ts'
-import { Suspicion } from './suspicion.ts'
-import { suspicionTimeoutMs } from './suspicion-timeout.ts'
+import { type PortState, Suspicion } from './suspicion.ts'
+import { secondHandDelayMs, suspicionTimeoutMs } from './suspicion-timeout.ts'
 
 /**
  * How news reached this agent. `join` is the first answer of a seed, with which it has joined; `answer` is what
@@ -111,6 +111,7 @@ export class Membership {
     member: Address,
     incarnation: number,
     evidence: Omit<Accusation, 'by' | 'evidence'>,
+    port?: PortState,
   ): void {
     const known = this.list.get(member)
     if (known?.incarnation !== incarnation || known.reapTimer !== undefined) return
@@ -124,9 +125,25 @@ export class Membership {
     const accusation: Accusation = { ...evidence, by: self, evidence: 'probe' }
     if (known.status === 'suspect') this.#confirm(known, update, accusation)
     else this.#suspect(known, update, accusation, 'probe-failed')
+    const suspect = this.list.get(member)
+    if (suspect?.suspicion === undefined) return
+    const { suspicion } = suspect
+    suspicion.cycle ??= evidence.cycle
+    suspicion.port = port ?? suspicion.port
+    const isWeighed = port !== undefined || 0 < secondHandDelayMs(this.#core.config)
+    if (isWeighed) this.#scheduleSuspicion(suspect, evidence.atMs)
   }
 
-  suspicionExpired(address: Address, incarnation: number, nowMs: number): void {
+  /** A suspect's port has accepted a connection. */
+  portOpen(address: Address, incarnation: number, nowMs: number): void {
+    const member = this.list.get(address)
+    if (member?.suspicion === undefined || member.incarnation !== incarnation) return
+    member.suspicion.port = 'open'
+    this.#scheduleSuspicion(member, nowMs)
+  }
+
+  /** `locally`: this agent may be the one that is cut off, so it does not gossip the death. */
+  suspicionExpired(address: Address, incarnation: number, nowMs: number, scope?: 'locally'): void {
     const member = this.list.get(address)
     if (member?.status !== 'suspect' || member.incarnation !== incarnation) return
     const by = this.#core.self
@@ -135,6 +152,7 @@ export class Membership {
       member,
       'suspicion-expired',
       nowMs,
+      scope,
     )
   }
 
@@ -213,7 +231,7 @@ export class Membership {
     this.#cancelReap(known)
     const member = this.list.setStatus(known, 'suspect', update.incarnation)
     member.suspicion = new Suspicion(accusation)
-    this.#scheduleSuspicion(member)
+    this.#scheduleSuspicion(member, accusation.atMs)
     this.#core.counters.suspicionsStarted++
     this.#changed(member, why, accusation.by, accusation.atMs)
     this.#core.news.add(update)
@@ -222,7 +240,7 @@ export class Membership {
   #confirm(member: Member, update: MemberUpdate, accusation: Accusation): void {
     if (this.#isConfirmed(member, accusation.by)) return
     member.suspicion?.confirm(accusation)
-    this.#scheduleSuspicion(member)
+    this.#scheduleSuspicion(member, accusation.atMs)
     this.#core.news.add(update)
   }
 
@@ -245,7 +263,13 @@ export class Membership {
     this.#core.news.add(update)
   }
 
-  #declareGone(update: MemberUpdate, known: Member, why: MemberReason, nowMs: number): void {
+  #declareGone(
+    update: MemberUpdate,
+    known: Member,
+    why: MemberReason,
+    nowMs: number,
+    scope?: 'locally',
+  ): void {
     this.#endSuspicion(known, update.status === 'dead' ? 'confirmed' : 'superseded', nowMs)
     this.#cancelReap(known)
     const member = this.list.setStatus(known, update.status, update.incarnation)
@@ -255,16 +279,25 @@ export class Membership {
       incarnation: update.incarnation,
     })
     this.#changed(member, why, update.by, nowMs)
-    this.#core.news.add(update)
+    if (scope !== 'locally') this.#core.news.add(update)
   }
 
-  #scheduleSuspicion(member: Member): void {
+  #scheduleSuspicion(member: Member, nowMs: number): void {
     const { suspicion } = member
     if (suspicion === undefined) return
     const { timers, config } = this.#core
+    const { startedMs, confirmations, cycle, port } = suspicion
+    let dueMs = startedMs + suspicionTimeoutMs(config, this.list.activeCount, confirmations)
+    const graceMs = port === 'open' ? (config.pauseGraceMs ?? 0) : 0
+    suspicion.graceFromMs = cycle !== undefined && 0 < graceMs ? dueMs : undefined
+    if (cycle === undefined) dueMs += secondHandDelayMs(config)
+    else dueMs = port === 'closed' ? nowMs : dueMs + graceMs
+    // A running witness check keeps its pace, unless there is now a reason to wait.
+    const isGraceDue = 0 < graceMs && nowMs < dueMs
+    if (suspicion.check !== undefined && !isGraceDue) return
+    suspicion.check = undefined
     timers.cancel(suspicion.timer)
-    const timeoutMs = suspicionTimeoutMs(config, this.list.activeCount, suspicion.confirmations)
-    suspicion.timer = timers.schedule(suspicion.startedMs + timeoutMs, {
+    suspicion.timer = timers.schedule(dueMs, {
       kind: 'suspicion',
       member: member.address,
       incarnation: member.incarnation,
@@ -279,6 +312,7 @@ export class Membership {
     if (outcome === 'refuted') this.#core.counters.suspicionsRefuted++
     if (outcome === 'confirmed') this.#core.counters.suspicionsConfirmed++
     this.#core.report(suspicion.ended(member.address, member.incarnation, outcome, nowMs))
+    for (const stage of suspicion.stages(member.address, outcome, nowMs)) this.#core.report(stage)
   }
 
   #cancelReap(member: Member): void {

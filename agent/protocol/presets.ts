@@ -25,6 +25,8 @@ const BASE: ProtocolConfig = {
   contextOnWire: false,
 }
 
+export const ISOLATION_MS = 30_000
+
 export const PRESETS = {
   /** As swim-rs documents it: a member is dead two seconds after a probe cycle on it has failed. */
   default: BASE,
@@ -83,9 +85,34 @@ export const PRESETS = {
     gossipIntervalMs: 0,
     antiEntropyMs: 0,
   },
+  /** For a LAN: asks the target's kernel and other members for evidence, instead of waiting longer. */
+  resilient: {
+    ...BASE,
+    probeTimeoutMs: 300,
+    relayCount: 3,
+    suspicionMs: 3000,
+    suspicionGrows: true,
+    localHealthMax: 1,
+    gossipIntervalMs: 100,
+    tcpPing: true,
+    trustClosedPort: true,
+    pauseGraceMs: 5000,
+    witnessCount: 4,
+    isolationMs: ISOLATION_MS,
+  },
 } as const satisfies Record<string, ProtocolConfig>
 
 export type PresetName = keyof typeof PRESETS
+
+/** Every setting, including the optional ones, with a value of its type. */
+export const EVERY_SETTING: Required<ProtocolConfig> = PRESETS.resilient
+
+/** The shortest retention of dead members that outlasts every suspicion about them. */
+export function reapMsMin(config: ProtocolConfig): number {
+  const { suspicionMs, suspicionStretch, pauseGraceMs = 0, isolationMs = ISOLATION_MS } = config
+  const checkMs = config.witnessCount ? isolationMs : 0
+  return 2 * (suspicionMs * suspicionStretch + pauseGraceMs) + checkMs
+}
 
 /**
  * A preset with overrides. Unless overridden too, the probe timeout keeps its ratio to the probe interval, and dead
@@ -97,11 +124,11 @@ export function configFrom(
 ): ProtocolConfig {
   const base: ProtocolConfig = PRESETS[preset]
   const turned = { ...base, ...knobs }
-  const { probeIntervalMs, suspicionMs, suspicionStretch } = turned
+  const { probeIntervalMs } = turned
   return {
     ...turned,
     probeTimeoutMs:
       knobs.probeTimeoutMs ?? base.probeTimeoutMs * (probeIntervalMs / base.probeIntervalMs),
-    reapMs: knobs.reapMs ?? Math.max(base.reapMs, 2 * suspicionMs * suspicionStretch),
+    reapMs: knobs.reapMs ?? Math.max(base.reapMs, reapMsMin(turned)),
   }
 }

@@ -5,18 +5,21 @@
  *
  * Each cycle has two deadlines of its own: after the probe timeout, relays are asked to ping the target; one
  * interval after the ping, the target is accused. A cycle with a direct ack is reported at once, and one that
- * has asked relays at its second deadline, when all of them had time to answer.
+ * has asked relays at its second deadline, when all of them had time to answer. A TCP ping goes out with the
+ * requests to relays; if it finds the target's ports closed, the first nack ends the cycle.
  */
 
 import { randomHex } from './chance.ts'
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
-import type { Arrival, ProbeCycleEvent, ProbeOutcome, RelayAttempt } from './event.ts'
+import type { Arrival, ProbeCycleEvent, ProbeOutcome, RelayAttempt, TcpAttempt } from './event.ts'
 import type { Member } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address, TraceContext } from './message.ts'
 import type { Messenger } from './messenger.ts'
 import type { Questions } from './questions.ts'
+import type { PortState } from './suspicion.ts'
+import type { TcpPings } from './tcp-pings.ts'
 import type { Timer } from './timers.ts'
 
 type RelayState = { -readonly [Key in keyof RelayAttempt]: RelayAttempt[Key] }
@@ -39,6 +42,7 @@ type Probe = {
   sentMs: number
   ack: Ack | undefined
   relays: RelayState[]
+  tcp: TcpAttempt | undefined
   /** When the target is accused. */
   readonly deadlineMs: number
   /** For its probe timeout, then for its deadline. */
@@ -55,6 +59,7 @@ export class Probing {
   readonly #membership: Membership
   readonly #messenger: Messenger
   readonly #questions: Questions
+  readonly #tcpPings: TcpPings
   /** Cycles whose second deadline has not come, by sequence number. */
   readonly #open = new Map<number, Probe>()
   /** Cycles that are over and may still get an answer, by sequence number, the oldest first. */
@@ -64,11 +69,18 @@ export class Probing {
   #intendedMs = 0
   #timer: Timer<Deadline> | undefined
 
-  constructor(core: Core, membership: Membership, messenger: Messenger, questions: Questions) {
+  constructor(
+    core: Core,
+    membership: Membership,
+    messenger: Messenger,
+    questions: Questions,
+    tcpPings: TcpPings,
+  ) {
     this.#core = core
     this.#membership = membership
     this.#messenger = messenger
     this.#questions = questions
+    this.#tcpPings = tcpPings
   }
 
   /** Whether every cycle has come to its end. */
@@ -133,6 +145,12 @@ export class Probing {
       (member) => member.status === 'alive' && member.address !== probe.target,
     )
     for (const { address } of relays) this.#askRelay(probe, address, nowMs)
+    const target = this.#membership.list.get(probe.target)
+    // After a pause of this agent, the deadline may have passed already.
+    if (target === undefined || probe.deadlineMs <= nowMs) return
+    probe.tcp = this.#tcpPings.send(target, nowMs, probe.deadlineMs, (_, atMs) =>
+      this.#weighTcp(probe, atMs),
+    )
   }
 
   deadlineReached(sequence: number, nowMs: number): void {
@@ -173,7 +191,15 @@ export class Probing {
     if (relay === undefined) return false
     relay.answer = 'nack'
     relay.answeredMs = nowMs
+    if (probe !== undefined) this.#weighTcp(probe, nowMs)
     return true
+  }
+
+  #weighTcp(probe: Probe, nowMs: number): void {
+    if (probe.ack !== undefined || !this.#open.has(probe.sequence)) return
+    if (probe.tcp?.result === 'ack') {
+      this.#succeed(probe, { atMs: nowMs, outcome: 'acked-indirect', arrival: undefined })
+    } else if (portOf(probe) === 'closed') this.deadlineReached(probe.sequence, nowMs)
   }
 
   #schedule(atMs: number): void {
@@ -209,6 +235,7 @@ export class Probing {
       sentMs: nowMs,
       ack: undefined,
       relays: [],
+      tcp: undefined,
       deadlineMs: nowMs + config.probeIntervalMs * health.multiplier,
       timer: undefined,
     }
@@ -264,12 +291,19 @@ export class Probing {
     const { config, counters } = this.#core
     counters.probesTimedOut++
     const silent = config.nack ? probe.relays.filter((relay) => relay.answer === undefined) : []
-    this.#core.adjustHealth(1 + silent.length, nowMs)
-    this.#membership.accuse(probe.target, probe.incarnation, {
-      atMs: nowMs,
-      cycle: probe.cycle,
-      ...(probe.context && { context: probe.context }),
-    })
+    const port = portOf(probe)
+    // A closed port explains the failure, and the cycle did not wait for the other relays.
+    if (port !== 'closed') this.#core.adjustHealth(1 + silent.length, nowMs)
+    this.#membership.accuse(
+      probe.target,
+      probe.incarnation,
+      {
+        atMs: nowMs,
+        cycle: probe.cycle,
+        ...(probe.context && { context: probe.context }),
+      },
+      port,
+    )
   }
 
   #late(probe: Probe, nowMs: number): void {
@@ -309,6 +343,12 @@ export class Probing {
       relays: probe.relays.map((relay) => ({ ...relay })),
       context,
     }
-    this.#core.report(event)
+    this.#core.report(probe.tcp === undefined ? event : { ...event, tcp: { ...probe.tcp } })
   }
+}
+
+function portOf({ tcp, relays }: Probe): PortState | undefined {
+  if (tcp?.connectedMs !== undefined) return 'open'
+  const isClosed = tcp?.result === 'port-closed' && relays.some(({ answer }) => answer === 'nack')
+  return isClosed ? 'closed' : undefined
 }

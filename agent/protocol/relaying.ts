@@ -5,6 +5,7 @@
  */
 
 import { randomHex } from './chance.ts'
+import type { ProtocolConfig } from './config.ts'
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import { LIMITS } from './limits.ts'
@@ -29,6 +30,11 @@ type RelayedPing = {
 
 /** The nack is sent after this share of the time that the requester still has when it asks. */
 const NACK_SHARE = 0.8
+
+/** From a ping-req to its nack. */
+export function nackDelayMs({ probeIntervalMs, probeTimeoutMs }: ProtocolConfig): number {
+  return NACK_SHARE * Math.min(probeTimeoutMs, probeIntervalMs - probeTimeoutMs)
+}
 
 export class Relaying {
   readonly #core: Core
@@ -64,8 +70,6 @@ export class Relaying {
       if (config.nack) this.#messenger.answer(requester, { kind: 'nack', sequence })
       return
     }
-    const { probeIntervalMs, probeTimeoutMs } = config
-    const patienceMs = Math.min(probeTimeoutMs, probeIntervalMs - probeTimeoutMs)
     const own = this.#core.nextSequence()
     const spanId = context && randomHex(16, random)
     this.#open.set(own, {
@@ -77,11 +81,11 @@ export class Relaying {
       spanId,
       sentMs: nowMs,
       nackMs: undefined,
-      timeout: timers.schedule(nowMs + NACK_SHARE * patienceMs, {
+      timeout: timers.schedule(nowMs + nackDelayMs(config), {
         kind: 'relay-timeout',
         sequence: own,
       }),
-      deadline: timers.schedule(nowMs + probeIntervalMs, {
+      deadline: timers.schedule(nowMs + config.probeIntervalMs, {
         kind: 'relay-deadline',
         sequence: own,
       }),

@@ -24,3 +24,12 @@ export function suspicionTimeoutMs(
   const share = Math.log(confirmations + 1) / Math.log(expected + 1)
   return Math.max(minMs, maxMs - (maxMs - minMs) * share)
 }
+
+/**
+ * Added to the timeout of a suspicion that this agent has only heard of. The members whose own probes failed gather the
+ * evidence, so a suspect is contacted by a few members whatever the size of the cluster, and the rest wait for the result.
+ */
+export function secondHandDelayMs(config: ProtocolConfig): number {
+  const { pauseGraceMs = 0, witnessCount = 0, probeIntervalMs } = config
+  return pauseGraceMs === 0 && witnessCount === 0 ? 0 : pauseGraceMs + probeIntervalMs
+}

@@ -24,6 +24,8 @@ import { Probing } from './probing.ts'
 import { Questions } from './questions.ts'
 import { Relaying } from './relaying.ts'
 import { allOf } from './roster.ts'
+import { TcpPings } from './tcp-pings.ts'
+import { Witnessing } from './witnessing.ts'
 
 /** A snapshot of an agent's counters and gauges. Member counts include the agent itself. */
 export type SwimTotals = {
@@ -49,6 +51,8 @@ export class Swim {
   readonly #exchanging: Exchanging
   readonly #gossiping: Gossiping
   readonly #answering: Answering
+  readonly #tcpPings: TcpPings
+  readonly #witnessing: Witnessing
   #phase: Phase = 'new'
 
   constructor(options: SwimOptions) {
@@ -60,7 +64,9 @@ export class Swim {
     this.#messenger = messenger
     this.#questions = questions
     this.#hearsay = new Hearsay(this.#core, this.#membership, questions)
-    this.#probing = new Probing(this.#core, this.#membership, messenger, questions)
+    this.#tcpPings = new TcpPings(this.#core, this.#hearsay)
+    this.#witnessing = new Witnessing(this.#core, this.#membership, this.#tcpPings)
+    this.#probing = new Probing(this.#core, this.#membership, messenger, questions, this.#tcpPings)
     this.#relaying = new Relaying(this.#core, this.#membership, messenger)
     this.#exchanging = new Exchanging(this.#core, this.#membership, this.#hearsay)
     this.#gossiping = new Gossiping(this.#core, this.#membership, messenger, questions)
@@ -169,6 +175,12 @@ export class Swim {
       case 'exchange-failure':
         this.#exchanging.failed(input.from)
         return
+      case 'tcp-ping-step':
+        this.#tcpPings.progressed(input.id, input.step, nowMs)
+        return
+      case 'tcp-ping-answer':
+        this.#tcpPings.answered(input.id, input.from, input.members, nowMs)
+        return
       case 'leave':
         if (this.#phase === 'leaving') return
         this.#phase = 'leaving'
@@ -207,6 +219,9 @@ export class Swim {
       case 'probe-deadline':
         this.#probing.deadlineReached(deadline.sequence, nowMs)
         return
+      case 'tcp-ping-deadline':
+        this.#tcpPings.end(deadline.id)
+        return
       case 'relay-timeout':
         this.#relaying.timedOut(deadline.sequence, nowMs)
         return
@@ -214,7 +229,7 @@ export class Swim {
         this.#relaying.deadlineReached(deadline.sequence, nowMs)
         return
       case 'suspicion':
-        this.#membership.suspicionExpired(deadline.member, deadline.incarnation, nowMs)
+        this.#witnessing.due(deadline.member, deadline.incarnation, nowMs)
         return
       case 'reap':
         this.#membership.reap(deadline.member, deadline.incarnation, nowMs)
@@ -275,11 +290,12 @@ export class Swim {
     arrival: Arrival | undefined,
     nowMs: number,
   ): boolean {
-    if (kind === 'nack') return this.#probing.nacked(from, sequence, nowMs)
-    return (
-      this.#probing.acked(from, sequence, arrival, nowMs) ||
-      this.#relaying.acked(from, sequence, nowMs) ||
-      this.#questions.answered(from, sequence)
-    )
+    const isAnswer =
+      kind === 'nack'
+        ? this.#probing.nacked(from, sequence, nowMs)
+        : this.#probing.acked(from, sequence, arrival, nowMs) ||
+          this.#relaying.acked(from, sequence, nowMs) ||
+          this.#questions.answered(from, sequence)
+    return isAnswer || this.#witnessing.answered(from, kind, sequence, nowMs)
   }
 }

@@ -1,8 +1,9 @@
 /** The bounds of every setting, and the rules that settings must keep together. */
 import type { ProtocolConfig } from './config.ts'
+import { reapMsMin } from './presets.ts'
 
 type NumericKnob = {
-  [Knob in keyof ProtocolConfig]: ProtocolConfig[Knob] extends number ? Knob : never
+  [Knob in keyof ProtocolConfig]-?: Required<ProtocolConfig>[Knob] extends number ? Knob : never
 }[keyof ProtocolConfig]
 
 type Bounds = {
@@ -10,6 +11,7 @@ type Bounds = {
   readonly max: number
   readonly whole?: true
   readonly zero?: true
+  readonly optional?: true
 }
 
 const HOUR_MS = 3_600_000
@@ -33,16 +35,21 @@ const BOUNDS: Record<NumericKnob, Bounds> = {
   joinBackoffMs: { min: 1, max: HOUR_MS },
   joinTimeoutMs: { min: 1, max: DAY_MS },
   leaveMs: { min: 0, max: 60_000 },
+  pauseGraceMs: { min: 0, max: DAY_MS, optional: true },
+  witnessCount: { min: 0, max: 16, whole: true, optional: true },
+  isolationMs: { min: 1, max: DAY_MS, optional: true },
 }
 
 /** Validates a configuration. Returns one message per problem, or an empty array. */
 export function configProblems(config: ProtocolConfig): readonly string[] {
   const problems: string[] = []
   for (const [knob, bounds] of Object.entries(BOUNDS) as [NumericKnob, Bounds][]) {
-    const problem = boundsProblem(knob, config[knob], bounds)
+    const value = config[knob]
+    if (value === undefined && bounds.optional) continue
+    const problem = boundsProblem(knob, value as number, bounds)
     if (problem !== undefined) problems.push(problem)
   }
-  return 0 < problems.length ? problems : jointProblems(config)
+  return 0 < problems.length ? problems : [...jointProblems(config), ...evidenceProblems(config)]
 }
 
 function boundsProblem(knob: string, value: number, bounds: Bounds): string | undefined {
@@ -82,6 +89,28 @@ function jointProblems(config: ProtocolConfig): readonly string[] {
   if (config.joinTimeoutMs < config.joinBackoffMs) {
     problems.push(
       `joinTimeoutMs (${config.joinTimeoutMs}) is below joinBackoffMs (${config.joinBackoffMs}): there would be no second attempt`,
+    )
+  }
+  return problems
+}
+
+function evidenceProblems(config: ProtocolConfig): readonly string[] {
+  const { tcpPing, trustClosedPort, pauseGraceMs, witnessCount, isolationMs, reapMs } = config
+  const problems: string[] = []
+  if (!tcpPing && trustClosedPort) problems.push('trustClosedPort needs tcpPing')
+  if (!tcpPing && pauseGraceMs) problems.push('pauseGraceMs needs tcpPing')
+  if (trustClosedPort && !(config.nack && 0 < config.relayCount)) {
+    problems.push('trustClosedPort needs nack, and a relayCount above 0')
+  }
+  if (witnessCount && !config.nack) problems.push('witnessCount needs nack')
+  if (witnessCount && isolationMs !== undefined && isolationMs < config.probeIntervalMs) {
+    problems.push(
+      `isolationMs (${isolationMs}) is below probeIntervalMs (${config.probeIntervalMs}): witnesses would have no time to answer`,
+    )
+  }
+  if ((pauseGraceMs || witnessCount) && reapMs < reapMsMin(config)) {
+    problems.push(
+      `reapMs (${reapMs}) must be at least ${reapMsMin(config)} to outlast pauseGraceMs and isolationMs, or stale updates can revive dead members`,
     )
   }
   return problems

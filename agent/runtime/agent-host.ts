@@ -177,6 +177,12 @@ export class AgentHost {
         case 'exchange-reply':
           this.#transport.reply(effect.stream, this.#state(effect.members))
           break
+        case 'tcp-ping':
+          this.#tcpPing(effect)
+          break
+        case 'tcp-ping-end':
+          this.#transport.endTcpPing(effect.id)
+          break
         case 'stop':
           this.#stop(effect.why)
           void this.#transport.close()
@@ -194,6 +200,21 @@ export class AgentHost {
     if (message.kind === 'ack') this.#answers.answering(to, message.sequence)
     transport.send(sizeBytes, to)
     this.#traffic.sent(message.kind, sizeBytes)
+  }
+
+  #tcpPing({ id, to, members, checksUdpPort }: Effect & { readonly kind: 'tcp-ping' }): void {
+    this.#transport.tcpPing({
+      id,
+      to,
+      checksUdpPort,
+      state: this.#state(members),
+      progressed: (step) => this.#feed({ kind: 'tcp-ping-step', id, step }),
+      answered: (state) => {
+        const decoded = decodeState(state)
+        if (decoded.ok) this.#feed({ kind: 'tcp-ping-answer', id, ...decoded.value })
+        else this.#traffic.malformed(decoded.problem.kind)
+      },
+    })
   }
 
   #sent(atMs: number): void {

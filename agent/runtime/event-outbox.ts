@@ -31,6 +31,7 @@ const TRACE_ONLY: readonly ProtocolEvent['kind'][] = [
   'answered',
   'relayed',
   'late-ack',
+  'suspicion-stage',
   'local-health',
   'skipped',
 ]

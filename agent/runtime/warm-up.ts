@@ -79,7 +79,8 @@ async function probeForAWhile(
       agents: [PLACE, PLACE, PLACE],
       seeds: [],
       cluster: `warm-up ${randomUUID()}`,
-      config: { ...options.config, ...knobs },
+      // At these intervals many probes time out, and each would open a connection.
+      config: { ...options.config, ...knobs, ...(options.config.tcpPing && { tcpPing: false }) },
     },
     {
       driver,

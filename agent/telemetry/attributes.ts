@@ -12,6 +12,12 @@ export const SPAN_NAMES = {
   ping: 'swim.ping',
   /** One relay's attempt as the prober saw it. */
   pingReq: 'swim.ping_req',
+  /** The ping over TCP, from the connection attempt to its result. */
+  tcpPing: 'swim.tcp_ping',
+  /** The extra time for a suspect whose port accepts connections. */
+  pauseGrace: 'swim.pause_grace',
+  /** Asking other members to confirm an expired suspicion. */
+  witnessCheck: 'swim.witness_check',
   /** A ping answered, on the answering side. */
   ack: 'swim.ack',
   /** A ping on behalf of another, on the relay. */
@@ -28,6 +34,8 @@ export const SPAN_EVENTS = {
   accusation: 'swim.accusation',
   /** The datagram reached this host's kernel: the ack in `swim.ping`, the ping in `swim.ack`. */
   kernelReceived: 'swim.kernel_received',
+  /** The connection of a TCP ping was accepted. */
+  connected: 'swim.connected',
   /** The thread that reads the socket was awake. */
   threadAwake: 'swim.thread_awake',
 } as const
@@ -80,6 +88,9 @@ export const ATTRIBUTES = {
   /** `ack`, `nack` or `none`. */
   relayAnswer: 'swim.relay.answer',
   relayRequester: 'swim.relay.requester',
+  /** `ack`, `refused`, `port-closed`, `failed` or `none`. */
+  tcpResult: 'swim.tcp_ping.result',
+  witnessNacks: 'swim.witness_check.nacks',
   incarnation: 'swim.member.incarnation',
   memberState: 'swim.member.state',
   /** In `watch` metrics: whether a member on this host was the source, the target, or neither. */

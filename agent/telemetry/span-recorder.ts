@@ -24,6 +24,8 @@ import type {
   RelayAttempt,
   RelayedEvent,
   SuspicionEvent,
+  SuspicionStageEvent,
+  TcpAttempt,
 } from '../protocol/event.ts'
 import type { Address, TraceContext } from '../protocol/message.ts'
 import { nanoseconds } from '../runtime/clock.ts'
@@ -86,6 +88,9 @@ export class SpanRecorder {
       case 'suspicion':
         this.#suspicion(agent, event)
         return
+      case 'suspicion-stage':
+        this.#suspicionStage(agent, event)
+        return
     }
   }
 
@@ -121,7 +126,7 @@ export class SpanRecorder {
       kind: SpanKind.CLIENT,
       startMs: event.sentMs,
       // A ping without an ack ends when relays were asked instead.
-      endMs: (isDirect ? event.ackMs : event.relays[0]?.sentMs) ?? event.endedMs,
+      endMs: (isDirect ? event.ackMs : (event.relays[0] ?? event.tcp)?.sentMs) ?? event.endedMs,
       parent,
       attributes: this.#base(agent, event.target),
       spanId: context?.spanId,
@@ -129,6 +134,39 @@ export class SpanRecorder {
       error: isDirect ? undefined : 'timeout',
     })
     for (const attempt of event.relays) this.#pingReq(agent, event, attempt, parent)
+    if (event.tcp !== undefined) this.#tcpPing(agent, event, event.tcp, parent)
+  }
+
+  #tcpPing(agent: Address, event: ProbeCycleEvent, attempt: TcpAttempt, parent: Context): void {
+    const { sentMs, connectedMs, endedMs, result } = attempt
+    this.#span(SPAN_NAMES.tcpPing, {
+      kind: SpanKind.CLIENT,
+      startMs: sentMs,
+      endMs: endedMs ?? event.endedMs,
+      parent,
+      attributes: {
+        ...this.#base(agent, event.target),
+        [ATTRIBUTES.transport]: 'tcp',
+        [ATTRIBUTES.tcpResult]: result ?? 'none',
+      },
+      events: connectedMs === undefined ? [] : [{ name: SPAN_EVENTS.connected, atMs: connectedMs }],
+      error: result === 'ack' ? undefined : (result ?? 'timeout'),
+    })
+  }
+
+  #suspicionStage(agent: Address, event: SuspicionStageEvent): void {
+    const cycle = event.cycle === undefined ? undefined : this.#failed.recall(agent, event.cycle)
+    this.#span(event.stage === 'pause-grace' ? SPAN_NAMES.pauseGrace : SPAN_NAMES.witnessCheck, {
+      kind: SpanKind.INTERNAL,
+      startMs: event.startedMs,
+      endMs: event.endedMs,
+      parent: cycle === undefined ? ROOT_CONTEXT : trace.setSpanContext(ROOT_CONTEXT, cycle),
+      attributes: {
+        ...this.#base(agent, event.member),
+        [ATTRIBUTES.suspicionOutcome]: event.outcome,
+        ...(event.nacks !== undefined && { [ATTRIBUTES.witnessNacks]: event.nacks }),
+      },
+    })
   }
 
   #pingReq(agent: Address, event: ProbeCycleEvent, attempt: RelayAttempt, parent: Context): void {

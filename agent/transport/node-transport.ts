@@ -22,6 +22,8 @@ export async function openNodeTransport(options: TransportOptions): Promise<Tran
     // `send` sends at once.
     flush: () => true,
     exchange: (to, state) => streams.exchange(to, state),
+    tcpPing: (ping) => streams.tcpPing(ping),
+    endTcpPing: (id) => streams.endTcpPing(id),
     reply: (stream, state) => streams.reply(stream, state),
     refuse: (stream) => streams.refuse(stream),
     close: async () => {

@@ -10,7 +10,8 @@ import type { AddressBook } from './address-book.ts'
 import { Admission } from './admission.ts'
 import { codeOf } from './datagram-socket.ts'
 import { SealedStream, StreamFailure } from './sealed-stream.ts'
-import type { Receiver } from './transport.ts'
+import type { Receiver, TcpPing } from './transport.ts'
+import { checkUdpPort } from './udp-port-check.ts'
 
 const DEADLINE_MS = 5000
 /**
@@ -21,6 +22,8 @@ const REQUEST_GROWTH_MAX = 4
 const REQUEST_BYTES_MIN = 1024 * 1024
 /** Of an answer, which we have asked for: that is how one learns of a cluster that is much larger. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
+/** An agent that predates TCP pings answers with its member list. This holds that of several thousand members. */
+const PING_ANSWER_BYTES_MAX = 64 * 1024
 
 type StreamReceiver = Pick<Receiver, 'request' | 'answer' | 'exchangeFailed' | 'streamMalformed'>
 export type StreamOptions = {
@@ -37,6 +40,8 @@ export class StreamExchange {
   /** Inbound streams that wait for our reply, by number. */
   readonly #waiting = new Map<number, SealedStream>()
   readonly #open = new Set<SealedStream>()
+  /** What frees the sockets of each TCP ping. */
+  readonly #pings = new Map<number, (() => void)[]>()
   #receiver: StreamReceiver | undefined
   #nextStream = 1
   /** Size of the state that we told last. */
@@ -73,6 +78,38 @@ export class StreamExchange {
     )
   }
 
+  tcpPing(ping: TcpPing): void {
+    const endpoint = this.#options.addresses.endpoint(ping.to)
+    if (endpoint === undefined) return
+    const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true })
+    const stream = this.#stream(socket)
+    const closers = [() => stream.fail('closed')]
+    this.#pings.set(ping.id, closers)
+    const isOpen = (): boolean => this.#pings.has(ping.id)
+    socket.once('connect', () => isOpen() && ping.progressed('connected'))
+    const ask = async (): Promise<Uint8Array> => {
+      await stream.greet()
+      stream.send(ping.state)
+      return stream.receive(await stream.announced(), PING_ANSWER_BYTES_MAX)
+    }
+    ask().then(
+      (answer) => isOpen() && ping.answered(answer),
+      (error) => {
+        const isRefused = reasonOf(error) === 'ECONNREFUSED'
+        if (!isOpen()) return
+        if (isRefused && ping.checksUdpPort) {
+          closers.push(checkUdpPort(endpoint, () => ping.progressed('port-closed')))
+        }
+        ping.progressed(isRefused ? 'refused' : 'failed')
+      },
+    )
+  }
+
+  endTcpPing(id: number): void {
+    for (const close of this.#pings.get(id) ?? []) close()
+    this.#pings.delete(id)
+  }
+
   reply(stream: number, state: Uint8Array): void {
     this.#toldBytes = state.length
     this.#waiting.get(stream)?.finish(state)
@@ -85,6 +122,7 @@ export class StreamExchange {
   }
 
   close(): Promise<void> {
+    for (const id of this.#pings.keys()) this.endTcpPing(id)
     for (const stream of this.#open) stream.fail('closed')
     return new Promise((resolve) => this.#server.close(() => resolve()))
   }

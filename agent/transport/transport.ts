@@ -3,6 +3,7 @@
  * transport knows nothing of messages. There are two: `node-transport.ts` for every platform and the
  * faster `linux/linux-transport.ts`.
  */
+import type { TcpPingStep } from '../protocol/input.ts'
 import type { Address } from '../protocol/message.ts'
 import type { SipHash } from '../wire/siphash.ts'
 
@@ -36,11 +37,25 @@ export interface Transport {
   flush(): boolean
   /** Opens a stream to `to`, sends `state`, and tells the receiver how it went. */
   exchange(to: Address, state: Uint8Array): void
+  /** Like `exchange`, but tells `ping` of each step. Its sockets stay open until `endTcpPing`. */
+  tcpPing(ping: TcpPing): void
+  endTcpPing(id: number): void
   /** Answers an inbound stream and closes it. A stream that is gone is no error. */
   reply(stream: number, state: Uint8Array): void
   /** Closes an inbound stream without an answer. */
   refuse(stream: number): void
   close(): Promise<void>
+}
+
+export type TcpPing = {
+  readonly id: number
+  readonly to: Address
+  readonly state: Uint8Array
+  /** After a refusal, find out whether the UDP port is closed too. */
+  readonly checksUdpPort: boolean
+  /** Both are called from the transport's loop, and never after `endTcpPing`. */
+  progressed(step: TcpPingStep): void
+  answered(state: Uint8Array): void
 }
 
 /** What became of the answer that `answerEarly` may give: there was none, it is held back, or it has been sent. */

@@ -243,8 +243,13 @@ function networkBehind({ network, parallel }: Unwarned): Warning[] {
   )
 }
 
-function malformedMessages({ messages }: Unwarned): Warning[] {
-  const malformed = Object.entries(messages?.malformed ?? {})
+/** How the target of a TCP ping counts it when the sender has given up, as after a pause or packet loss. */
+const ABANDONED_STREAM = /^stream-(?:closed|deadline|ECONNRESET|EPIPE)$/
+
+function malformedMessages({ messages, implementation }: Unwarned): Warning[] {
+  const malformed = Object.entries(messages?.malformed ?? {}).filter(
+    ([reason]) => !(implementation.settings['tcpPing'] === true && ABANDONED_STREAM.test(reason)),
+  )
   const count = malformed.reduce((sum, [, each]) => sum + each, 0)
   const reasons = malformed
     .filter(([, each]) => each > 0)

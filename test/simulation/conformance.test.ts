@@ -15,14 +15,18 @@ import { seedCount } from '../support/seed-count.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const protocol = PRESETS.default
-const guarantees = ownGuarantees(protocol)
-const limits = limitsOf(guarantees, protocol.probeIntervalMs)
 const surroundings = { environment: await readEnvironment(), commit: null }
 
-for (const name of CASE_NAMES) {
-  const expected = name === 'udp-blocked' ? 'not-guaranteed' : 'passed'
-  test(`${name}: ${expected}`, async () => {
+const PRESET_NAMES = ['default', 'resilient'] as const
+
+for (const [preset, name] of PRESET_NAMES.flatMap((one) =>
+  CASE_NAMES.map((name) => [one, name] as const),
+)) {
+  const protocol = PRESETS[preset]
+  const guarantees = ownGuarantees(protocol)
+  const limits = limitsOf(guarantees, protocol.probeIntervalMs)
+  const expected = preset === 'default' && name === 'udp-blocked' ? 'not-guaranteed' : 'passed'
+  test(`${preset}, ${name}: ${expected}`, async () => {
     const exemption = guarantees.notGuaranteed?.[name]
     await using base = await temporaryFolder()
     using scenario = registerScenario(caseScenario(CASES[name], limits, exemption))

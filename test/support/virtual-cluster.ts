@@ -5,7 +5,7 @@
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { SwimOptions } from '../../agent/protocol/core.ts'
 import type { ProtocolEvent } from '../../agent/protocol/event.ts'
-import type { Effect, Input } from '../../agent/protocol/input.ts'
+import type { Effect, Input, TcpPingStep } from '../../agent/protocol/input.ts'
 import type { Address, MemberUpdate, Message, Status } from '../../agent/protocol/message.ts'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { Swim } from '../../agent/protocol/swim.ts'
@@ -21,11 +21,18 @@ export type ClusterOptions = {
   readonly loss?: number
   /** Datagrams that never arrive. */
   readonly cut?: (from: Address, to: Address, nowMs: number) => boolean
+  /**
+   * What meets a TCP ping, in place of `cut`. `rejected`: a firewall refuses TCP; `all-rejected`: and UDP too.
+   * `proxied`: a proxy accepts the connection whether or not the member runs.
+   */
+  readonly tcpPath?: (from: Address, to: Address) => TcpPath
   /** Is told of every datagram: when it arrives, or that it never does. */
   readonly onDatagram?: (sent: Sent, sentMs: number, arrivesMs: number | null) => void
   /** Makes the state machines, for tests that look over their shoulders. */
   readonly newSwim?: (options: SwimOptions) => Swim
 }
+
+export type TcpPath = 'open' | 'dropped' | 'rejected' | 'all-rejected' | 'proxied'
 
 type Happening =
   | { readonly kind: 'wake'; readonly at: Address; readonly life: number }
@@ -37,6 +44,8 @@ type Node = {
   up: boolean
   /** When it will be woken next. */
   wakeMs: number
+  /** What has reached it while it is paused. */
+  held?: Input[] | undefined
 }
 
 export type Seen = { readonly at: Address; readonly event: ProtocolEvent }
@@ -49,7 +58,7 @@ export class VirtualCluster {
   nowMs = 1000
   readonly #nodes = new Map<Address, Node>()
   readonly #happenings = new Timers<Happening>()
-  readonly #streams = new Map<number, { from: Address; life: number }>()
+  readonly #streams = new Map<number, { from: Address; life: number; tcpPing?: number }>()
   readonly #options: ClusterOptions
   readonly #random: () => number
   #stream = 0
@@ -90,6 +99,18 @@ export class VirtualCluster {
   crash(address: Address): void {
     const node = this.#nodes.get(address)
     if (node !== undefined) node.up = false
+  }
+
+  /** Returns the function that resumes it. */
+  pause(address: Address): () => void {
+    const node = this.#nodes.get(address)
+    if (node === undefined) throw new Error(`no agent ${address}`)
+    const held: Input[] = [{ kind: 'wake' }]
+    node.held = held
+    return () => {
+      node.held = undefined
+      for (const input of held) this.#feed(address, input)
+    }
   }
 
   tell(address: Address, input: Input): void {
@@ -167,6 +188,10 @@ export class VirtualCluster {
   #feed(at: Address, input: Input): void {
     const node = this.#nodes.get(at)
     if (node === undefined) return
+    if (node.held !== undefined) {
+      node.held.push(input)
+      return
+    }
     for (const effect of node.swim.handle(input, this.nowMs)) this.#perform(at, node, effect)
     const deadlineMs = node.swim.deadlineMs()
     if (node.wakeMs <= deadlineMs) return
@@ -208,13 +233,42 @@ export class VirtualCluster {
         if (asker === undefined) return
         this.#streams.delete(effect.stream)
         const { members } = effect
-        this.#deliver(asker.from, { kind: 'exchange-answer', from: at, members })
+        const id = asker.tcpPing
+        this.#deliver(
+          asker.from,
+          id === undefined
+            ? { kind: 'exchange-answer', from: at, members }
+            : { kind: 'tcp-ping-answer', id, from: at, members },
+        )
         return
       }
+      case 'tcp-ping':
+        this.#tcpPing(at, node, effect)
+        return
       case 'stop':
         node.up = false
         this.stops.push({ at, why: effect.why })
     }
+  }
+
+  #tcpPing(at: Address, node: Node, effect: Extract<Effect, { kind: 'tcp-ping' }>): void {
+    const { id, to, members, checksUdpPort } = effect
+    const { cut, tcpPath, loss = 0 } = this.#options
+    const isCut = cut?.(at, to, this.nowMs) || cut?.(to, at, this.nowMs)
+    const path = tcpPath?.(at, to) ?? (isCut ? 'dropped' : 'open')
+    const survives = (packets: number) => this.#random() < (1 - loss) ** packets
+    if (path === 'dropped' || !survives(2)) return
+    const isUp = this.#nodes.get(to)?.up === true
+    const step = (step: TcpPingStep) => this.#deliver(at, { kind: 'tcp-ping-step', id, step })
+    if (path === 'proxied' || (path === 'open' && isUp)) {
+      step('connected')
+      if (!isUp || !survives(4)) return
+      this.#streams.set(++this.#stream, { from: at, life: node.life, tcpPing: id })
+      this.#deliver(to, { kind: 'exchange-request', stream: this.#stream, from: at, members })
+      return
+    }
+    const isClosed = checksUdpPort && (!isUp || path === 'all-rejected') && survives(2)
+    step(isClosed ? 'port-closed' : 'refused')
   }
 
   /** Returns when it arrives; null when nobody is there. */

@@ -32,8 +32,10 @@ export function theoryOf({
   config: { nodes },
   implementation,
 }: Pick<RunRecord, 'config' | 'implementation'>): DetectionTheory | undefined {
-  const { probeIntervalS } = implementation.settings
+  const { probeIntervalS, trustClosedPort } = implementation.settings
   if (typeof probeIntervalS !== 'number' || nodes < 2) return undefined
+  // The model has every failed cycle last a whole interval.
+  if (trustClosedPort === true) return undefined
   return detectionTheory({ members: nodes, probeIntervalS })
 }
 

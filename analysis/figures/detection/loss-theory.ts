@@ -25,7 +25,9 @@ export function lossTheory({
   | LossTheory
   | undefined {
   const [loss, ...others] = faults.filter(({ kind }) => !HARMLESS.has(kind))
-  const { relayCount } = implementation.settings
+  const { relayCount, tcpPing } = implementation.settings
+  // The model covers UDP only.
+  if (tcpPing === true) return undefined
   if (loss?.kind !== 'loss' || loss.amount === null || others.length > 0) return undefined
   const isPartial =
     !affectsAllPackets(loss) ||

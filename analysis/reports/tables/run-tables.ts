@@ -73,7 +73,7 @@ function probesOf({ record, probes }: RunData): RunTable {
     ],
     outcome: [
       'text',
-      '`acked`, `acked-indirect` (through a relay) or `timed-out`',
+      '`acked`, `acked-indirect` (through a relay or over TCP) or `timed-out`',
       ({ outcome }) => outcome,
     ],
     cycles: [

@@ -2,7 +2,7 @@
 import { agentEntry } from '../../../agent/entry.ts'
 import { agentNodeFlags } from '../../../agent/process/node-flags.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
+import { EVERY_SETTING, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { swimbenchDecoder } from '../packets/swimbench-decoder.ts'
@@ -12,7 +12,7 @@ import { swimDetection } from './swim-detection.ts'
 import { swimGuarantees } from './swim-guarantees.ts'
 
 const DAY_MS = 86_400_000
-const ALL_SETTINGS = Object.keys(PRESETS.default) as Setting[]
+const ALL_SETTINGS = Object.keys(EVERY_SETTING) as Setting[]
 
 const TRAITS: Traits = {
   notes: [
@@ -26,7 +26,9 @@ export function ownGuarantees(protocol: ProtocolConfig): Guarantees {
   return {
     ...swimGuarantees(protocol),
     notGuaranteed: {
-      'udp-blocked': 'As in the SWIM paper, probes use UDP only. There is no TCP fallback.',
+      ...(!protocol.tcpPing && {
+        'udp-blocked': 'As in the SWIM paper, probes use UDP only. There is no TCP fallback.',
+      }),
       ...(protocol.relayCount === 0 && { 'cut-link': 'Indirect probes are disabled.' }),
       ...(protocol.gossipIntervalMs === 0 && {
         'short-pause': 'Gossip rounds are disabled, so a refutation can arrive too late.',

@@ -28,6 +28,11 @@ export const SETTING_FLAGS = {
   joinTimeoutMs: 'join-timeout',
   leaveMs: 'leave',
   contextOnWire: 'context-on-wire',
+  tcpPing: 'tcp-ping',
+  trustClosedPort: 'trust-closed-port',
+  pauseGraceMs: 'pause-grace',
+  witnessCount: 'witnesses',
+  isolationMs: 'isolation-timeout',
 } as const satisfies Record<Setting, string>
 
 export type SettingsRequest = {

@@ -20,6 +20,7 @@ import { MemberViews } from '../views.ts'
 import { Alarms } from './alarms.ts'
 import { type Deed, PLAIN_BYTES, SimulatedMember } from './simulated-member.ts'
 import { REFUSED, SimulatedNetwork } from './simulated-network.ts'
+import { SimulatedTcpPings } from './simulated-tcp-pings.ts'
 import { TrafficTable } from './traffic-table.ts'
 import { VirtualTime } from './virtual-time.ts'
 
@@ -63,6 +64,7 @@ export class SimulatedCluster implements Cluster {
   readonly #names = new MemberNames()
   readonly #alarms = new Alarms()
   readonly #network: SimulatedNetwork
+  readonly #tcpPings: SimulatedTcpPings
   readonly #traffic = new TrafficTable(PLAIN_BYTES)
   /** How many have something to tell, have not joined yet, or are paused. */
   #restless = 0
@@ -82,6 +84,7 @@ export class SimulatedCluster implements Cluster {
     }
     this.#time = new VirtualTime(world, options.isPaced)
     this.#network = new SimulatedNetwork(options.seed, this.#members)
+    this.#tcpPings = new SimulatedTcpPings(this.#network)
     const addresses = Array.from({ length: options.nodes }, (_, at) => addressOf(at + 1))
     this.views.begin(addresses, 0)
     const roster = new Roster(addresses)
@@ -333,7 +336,11 @@ export class SimulatedCluster implements Cluster {
         this.#stream(member, deed.to, this.#members.get(deed.to), request, nowMs)
         return
       }
+      case 'tcp-ping':
+        this.#tcpPings.send(member, this.#members.get(deed.to), deed, nowMs)
+        return
       case 'exchange-reply': {
+        if (this.#tcpPings.reply(member, deed, nowMs)) return
         const asker = this.#lives[deed.stream]
         if (asker === undefined) return
         const answer = { ...deed, kind: 'exchange-answer', from } as const

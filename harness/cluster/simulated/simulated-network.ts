@@ -108,6 +108,44 @@ export class SimulatedNetwork {
     else this.#add(packet, there.arrives ? there.atMs : nowMs + SENT_AGAIN_MS)
   }
 
+  deliver(to: SimulatedMember, input: Input, atMs: number): void {
+    this.#add({ to, input, sizeBytes: 0 }, atMs)
+  }
+
+  /** When the answer of the kernel at `to` to one packet is back; undefined if either packet is lost. */
+  kernelAnswerMs(
+    from: SimulatedMember,
+    to: SimulatedMember,
+    protocol: Protocol,
+    nowMs: number,
+  ): number | undefined {
+    const there = this.#fate(from, to, 0, nowMs, protocol)
+    if (!there.arrives || this.#stalls(from, to, protocol)) return undefined
+    const back = this.#fate(to, from, 0, there.atMs + this.#inbox(to).starvedMs, protocol)
+    return back.arrives && !this.#stalls(to, from, protocol) ? back.atMs : undefined
+  }
+
+  /**
+   * When the last of a series of TCP segments arrives, each sent by the receiver of the one before, with
+   * retransmissions; undefined if the stream times out first.
+   */
+  segmentsMs(path: readonly SimulatedMember[], nowMs: number): number | undefined {
+    let atMs = nowMs
+    for (const [index, to] of path.slice(1).entries()) {
+      const from = path[index] as SimulatedMember
+      if (this.#stalls(from, to)) return undefined
+      atMs += this.#inbox(from).starvedMs
+      let fate = this.#fate(from, to, 0, atMs, 'tcp')
+      for (let waitMs = SENT_AGAIN_MS; !fate.arrives; waitMs *= 2) {
+        atMs += waitMs
+        if (nowMs + STREAM_DEADLINE_MS < atMs) return undefined
+        fate = this.#fate(from, to, 0, atMs, 'tcp')
+      }
+      atMs = fate.atMs
+    }
+    return atMs
+  }
+
   /**
    * How many times something that is sent now arrives, all within so long; undefined where it takes longer, or has to
    * wait somewhere.
@@ -143,8 +181,8 @@ export class SimulatedNetwork {
   }
 
   /** A TCP connection whose packets are held times out, and nothing of it is delivered later. */
-  #stalls(from: SimulatedMember, to: SimulatedMember): boolean {
-    return this.#conditions.keep(headerOf(from, to, 'tcp'), () => () => {})
+  #stalls(from: SimulatedMember, to: SimulatedMember, protocol: Protocol = 'tcp'): boolean {
+    return this.#conditions.keep(headerOf(from, to, protocol), () => () => {})
   }
 
   #plainArrivalMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {

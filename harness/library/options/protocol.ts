@@ -107,8 +107,28 @@ const settingOptions = {
     'Send trace context with probes so that peers add their spans to the trace. Adds 25 bytes per message.',
     SWITCH,
   ),
+  tcpPing: toggle(
+    'After a probe timeout, also ping over TCP, so that members survive blocked UDP. Adds one connection to each such probe.',
+    SWITCH,
+  ),
+  trustClosedPort: toggle(
+    'Skip the suspicion timeout if the TCP and UDP ports are closed and a relay sends a nack. Even a quick restart then counts as a death.',
+    SWITCH,
+  ),
+  pauseGrace: duration(
+    'Extra suspicion time for a member whose port accepts connections. Higher tolerates longer pauses but detects a hung process later.',
+    PLAIN,
+  ),
+  witnesses: integer(
+    'Nacks from other members needed to declare a suspect dead; 0 disables the check. Higher means fewer false positives but more messages and slower detection.',
+    COUNT,
+  ),
+  isolationTimeout: duration(
+    'Wait for witnesses before declaring a death without gossiping it; 30s unless set. Higher rides out longer isolation but delays a last survivor.',
+    PLAIN,
+  ),
 } satisfies {
-  [Key in Setting as CamelCase<(typeof SETTING_FLAGS)[Key]>]: Option<ProtocolConfig[Key]>
+  [Key in Setting as CamelCase<(typeof SETTING_FLAGS)[Key]>]: Option<Required<ProtocolConfig>[Key]>
 }
 
 export const protocolOptions = {

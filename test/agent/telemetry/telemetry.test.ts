@@ -30,6 +30,50 @@ function moments(span: ReceivedSpan): [name: string, sinceNs: number][] {
 }
 
 describe('a probe cycle', () => {
+  test('that failed is the parent of its TCP ping, the pause grace and the witness check', async (t) => {
+    const { telemetry, receiver } = await telemetryBench(t)
+    const atMs = Math.round(clock.nowMs())
+    const tcp = { sentMs: atMs + 300, connectedMs: atMs + 301 }
+    const cycle = ackedCycle(7, {
+      outcome: 'timed-out',
+      ackMs: undefined,
+      endedMs: atMs + 1000,
+      tcp,
+    })
+    telemetry.record(AGENT, cycle)
+    const common = {
+      kind: 'suspicion-stage',
+      member: cycle.target,
+      cycle: 7,
+      outcome: 'confirmed',
+    } as const
+    telemetry.record(AGENT, {
+      ...common,
+      stage: 'pause-grace',
+      startedMs: atMs + 4000,
+      endedMs: atMs + 9000,
+    })
+    telemetry.record(AGENT, {
+      ...common,
+      stage: 'witness-check',
+      startedMs: atMs + 9000,
+      endedMs: atMs + 9400,
+      nacks: 4,
+    })
+    await telemetry.shutdown(5000)
+    const { spanId } = only(receiver.named(SPAN_NAMES.probe))
+    const ping = only(receiver.named(SPAN_NAMES.tcpPing))
+    const check = only(receiver.named(SPAN_NAMES.witnessCheck))
+    const spans = [ping, only(receiver.named(SPAN_NAMES.pauseGrace)), check]
+    assert.deepEqual(
+      spans.map((span) => [span.parentSpanId, Number(durationNs(span)) / 1e6]),
+      [700, 5000, 400].map((durationMs) => [spanId, durationMs]),
+    )
+    assert.deepEqual(moments(ping), [[SPAN_EVENTS.connected, 1e6]])
+    assert.equal(plain(ping.attributes)[ATTRIBUTES.transport], 'tcp')
+    assert.equal(plain(check.attributes)[ATTRIBUTES.witnessNacks], 4)
+  })
+
   test('is a trace with the ids that travelled and the exact times', async (t) => {
     const { telemetry, receiver } = await telemetryBench(t, { SWIMBENCH_COMMIT: 'abc123' })
     const event = ackedCycle(7, { context: CONTEXT })

@@ -1,8 +1,19 @@
 /** Either transport on loopback: what one side sends the other gets, and nothing throws. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
-import { describe, test } from 'node:test'
-import { DGRAM, FFI, give, KINDS, nowMs, send, side } from '../../support/transport-sides.ts'
+import { once } from 'node:events'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { describe, type TestContext, test } from 'node:test'
+import {
+  DGRAM,
+  FFI,
+  give,
+  KINDS,
+  nowMs,
+  type Side,
+  send,
+  side,
+} from '../../support/transport-sides.ts'
 
 /** What the clocks of two readers may differ by. */
 const CLOCK_ERROR_MS = 0.05
@@ -132,6 +143,79 @@ for (const kind of KINDS) {
       a.transport.exchange(b.address, Uint8Array.of(1))
       const [, , refused] = await a.told.until('exchangeFailed', 3)
       assert.equal(refused?.to, b.address)
+    })
+  })
+
+  describe(`TCP pings beside ${kind.name}`, { skip: kind.skip }, () => {
+    /** Resolves with the steps and the answer, once there are `count` of them. */
+    function ping({ transport }: Side, to: string, count: number): Promise<unknown[]> {
+      const seen: unknown[] = []
+      return new Promise((resolve) => {
+        const add = (one: unknown) => {
+          if (seen.push(one) === count) resolve(seen)
+          kind.letTestRun()
+        }
+        const state = Uint8Array.of(1)
+        const answered = (answer: Uint8Array) => add([...answer])
+        transport.tcpPing({ id: 1, to, state, checksUdpPort: true, progressed: add, answered })
+      })
+    }
+
+    async function listener(t: TestContext, accepted: (socket: Socket) => void): Promise<string> {
+      const server = createServer(accepted).listen(0, '127.0.0.1')
+      t.after(() => server.close())
+      await once(server, 'listening')
+      return `127.0.0.1:${(server.address() as AddressInfo).port}`
+    }
+
+    test('are connected, then answered', async (t) => {
+      const [a, b] = [await side(t, kind), await side(t, kind)]
+      b.told.onRequest = (stream) => b.transport.reply(stream, Uint8Array.of(2))
+      assert.deepEqual(await ping(a, b.address, 2), ['connected', [2]])
+    })
+
+    test('refuse an answer above 64 KiB', async (t) => {
+      const [a, b] = [await side(t, kind), await side(t, kind)]
+      b.told.onRequest = (stream) => b.transport.reply(stream, new Uint8Array(65_537))
+      assert.deepEqual(await ping(a, b.address, 2), ['connected', 'failed'])
+    })
+
+    test('take no answer from a server without the key', async (t) => {
+      const echo = await listener(t, (socket) => socket.on('error', () => {}).pipe(socket))
+      assert.deepEqual(await ping(await side(t, kind), echo, 2), ['connected', 'failed'])
+    })
+
+    test('close their connection when they are ended', async (t) => {
+      const accepted = Promise.withResolvers<Socket>()
+      const a = await side(t, kind)
+      await ping(a, await listener(t, accepted.resolve), 1)
+      const socket = (await accepted.promise).on('error', () => {}).resume()
+      const closed = new Promise((resolve) => socket.on('close', resolve))
+      a.transport.endTcpPing(1)
+      await closed
+      assert.ok(socket.destroyed)
+    })
+
+    for (const host of ['127.0.0.1', '::1']) {
+      test(`find both ports of a closed transport on ${host} closed`, async (t) => {
+        const [a, gone] = [await side(t, kind, host), await side(t, kind, host)]
+        await gone.transport.close()
+        assert.deepEqual(await ping(a, gone.address, 2), ['refused', 'port-closed'])
+      })
+    }
+
+    test('report only a refusal where the UDP port is open', async (t) => {
+      const [a, gone] = [await side(t, kind), await side(t, kind)]
+      await gone.transport.close()
+      const udp = createSocket('udp4').bind(gone.transport.port, '127.0.0.1')
+      t.after(() => udp.close())
+      await once(udp, 'listening')
+      const [steps, [datagram]] = await Promise.all([
+        ping(a, gone.address, 1),
+        once(udp, 'message'),
+      ])
+      assert.equal(datagram.length, 0)
+      assert.deepEqual(steps, ['refused'])
     })
   })
 }

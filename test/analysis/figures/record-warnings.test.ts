@@ -21,6 +21,20 @@ test('a quiet run of sufficient length gives no reason to doubt it', () => {
   assert.deepEqual(recordWarnings(quiet), [])
 })
 
+test('abandoned streams are expected with TCP pings only', () => {
+  const { implementation, messages } = quiet
+  assert.ok(messages !== null)
+  const codes = (tcpPing: boolean, reason: string) =>
+    recordWarnings({
+      ...quiet,
+      implementation: { ...implementation, settings: { ...implementation.settings, tcpPing } },
+      messages: { ...messages, malformed: { [reason]: 3 } },
+    }).map(({ code }) => code)
+  assert.deepEqual(codes(true, 'stream-closed'), [])
+  assert.deepEqual(codes(true, 'stream-wrong-key'), ['malformed-datagrams'])
+  assert.deepEqual(codes(false, 'stream-closed'), ['malformed-datagrams'])
+})
+
 test('what was not measured is no reason to doubt the rest', () => {
   assert.deepEqual(recordWarnings({ ...quiet, bareRtt: null, runtime: null }), [])
 })

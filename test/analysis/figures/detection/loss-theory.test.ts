@@ -35,6 +35,12 @@ describe('the false suspicions that the SWIM paper expects', () => {
     assert.deepEqual(interval, [0, 3])
   })
 
+  test('are not known where probes also use TCP', () => {
+    const settings = { ...implementation.settings, tcpPing: true }
+    const withTcp = { ...record, probes, implementation: { ...implementation, settings } }
+    assert.equal(lossTheory({ ...withTcp, faults: [lossOf()] }), undefined)
+  })
+
   test('are not known where something else was done, or not to everybody all the time', () => {
     assert.equal(theoryOf(), undefined)
     assert.equal(theoryOf(lossOf({ to: ['a'] })), undefined)

@@ -1,0 +1,93 @@
+/**
+ * Pings over TCP. Besides reaching a member whose UDP is blocked, they show what its kernel knows: a paused process
+ * still accepts connections, and the ports of a killed one are closed.
+ *
+ * A TCP ping is a state sync whose only entry is about its receiver. The receiver can therefore refute a suspicion in
+ * its answer, and an agent that predates TCP pings answers too, with its whole member list.
+ */
+import type { Core } from './core.ts'
+import type { Deadline } from './deadline.ts'
+import type { TcpAttempt } from './event.ts'
+import type { Hearsay } from './hearsay.ts'
+import type { TcpPingStep } from './input.ts'
+import { asUpdate, type Member } from './member.ts'
+import type { Address, MemberUpdate } from './message.ts'
+import type { Timer } from './timers.ts'
+
+/** Connections at a time. A probe cycle that finds them all in use goes without. */
+export const TCP_PINGS_MAX = 64
+
+type Pending = {
+  readonly target: Address
+  readonly attempt: { -readonly [Key in keyof TcpAttempt]: TcpAttempt[Key] }
+  readonly changed: (attempt: TcpAttempt, nowMs: number) => void
+  readonly timer: Timer<Deadline>
+}
+
+export class TcpPings {
+  readonly #core: Core
+  readonly #hearsay: Hearsay
+  readonly #pending = new Map<number, Pending>()
+
+  constructor(core: Core, hearsay: Hearsay) {
+    this.#core = core
+    this.#hearsay = hearsay
+  }
+
+  /** Returns the attempt, which is updated until `untilMs`; undefined if TCP pings are off or at their limit. */
+  send(
+    member: Member,
+    nowMs: number,
+    untilMs: number,
+    changed: Pending['changed'],
+  ): TcpAttempt | undefined {
+    const { config, timers } = this.#core
+    if (!config.tcpPing || TCP_PINGS_MAX <= this.#pending.size) return undefined
+    const id = this.#core.nextSequence()
+    const attempt = { sentMs: nowMs }
+    const timer = timers.schedule(untilMs, { kind: 'tcp-ping-deadline', id })
+    this.#pending.set(id, { target: member.address, attempt, changed, timer })
+    this.#core.effect({
+      kind: 'tcp-ping',
+      id,
+      to: member.address,
+      members: [asUpdate(member)],
+      checksUdpPort: config.trustClosedPort === true,
+    })
+    return attempt
+  }
+
+  progressed(id: number, step: TcpPingStep, nowMs: number): void {
+    const pending = this.#pending.get(id)
+    if (pending === undefined) return
+    const { attempt } = pending
+    if (step === 'connected') attempt.connectedMs = nowMs
+    else {
+      attempt.result = step
+      attempt.endedMs = nowMs
+      // After a refusal, the check of the UDP port may still report.
+      if (step !== 'refused') this.end(id)
+    }
+    pending.changed(attempt, nowMs)
+  }
+
+  answered(id: number, from: Address, members: readonly MemberUpdate[], nowMs: number): void {
+    const pending = this.#pending.get(id)
+    if (pending === undefined) return
+    // A load balancer may have passed the connection to another member.
+    const isTarget = from === pending.target
+    pending.attempt.result = isTarget ? 'ack' : 'failed'
+    pending.attempt.endedMs = nowMs
+    this.end(id)
+    if (isTarget) this.#hearsay.answered(from, members, nowMs)
+    pending.changed(pending.attempt, nowMs)
+  }
+
+  end(id: number): void {
+    const pending = this.#pending.get(id)
+    if (pending === undefined) return
+    this.#pending.delete(id)
+    this.#core.timers.cancel(pending.timer)
+    this.#core.effect({ kind: 'tcp-ping-end', id })
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * Asks a host whether a UDP port is closed, with one empty datagram. The answer is an ICMP "port unreachable", which
+ * the kernel reports only to a connected socket. An open or filtered port gives no answer.
+ */
+import { createSocket } from 'node:dgram'
+import type { Endpoint } from './address-book.ts'
+import { codeOf } from './datagram-socket.ts'
+
+/** Returns a function that ends the check and frees its socket. */
+export function checkUdpPort({ host, port, family }: Endpoint, closed: () => void): () => void {
+  const socket = createSocket(family === 6 ? 'udp6' : 'udp4')
+  socket.on('error', (error) => {
+    if (codeOf(error) === 'ECONNREFUSED') closed()
+  })
+  socket.once('connect', () => socket.send(new Uint8Array(0)))
+  socket.connect(port, host)
+  return () => socket.close()
+}
