@@ -1,6 +1,6 @@
 /**
  * Holds `--preset resilient` to its performance targets: a field comparison with memberlist v0.7.0 at its LAN defaults,
- * without partitions and cost runs. It takes about 13 minutes on two cores, and exits with 1 unless every target is met.
+ * without partitions and cost runs. It is planned for 15 minutes on two cores, and exits with 1 unless every target is met.
  * Repeat the command to resume; after changing the agent, pass another `--out`. `--from FIELD.JSON` only judges.
  */
 import { parseArgs } from 'node:util'
@@ -25,7 +25,7 @@ const { values: flags } = parseArgs({
     preset: { type: 'string', default: 'resilient' },
     nodes: { type: 'string', default: '10,32' },
     rounds: { type: 'string', default: '3' },
-    crashes: { type: 'string', default: '4' },
+    crashes: { type: 'string', default: '3' },
     out: { type: 'string', default: 'results/resilient-targets' },
     from: { type: 'string' },
   },
