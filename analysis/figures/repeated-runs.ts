@@ -29,7 +29,7 @@ export const RUNS_FIGURES: Readonly<Record<string, Definition>> = Object.fromEnt
   CATALOGUE.flatMap((metric) => (metric.sweep ? [[metric.sweep.key, metric]] : [])),
 )
 
-export const MEAN_ESTIMATORS = { mean: estimateMean, 'positive-mean': estimateMeanDuration }
+const MEAN_ESTIMATORS = { mean: estimateMean, 'positive-mean': estimateMeanDuration }
 
 /** The sweep metrics that at least one of the runs has. */
 export function runsFigures(
