@@ -2,7 +2,6 @@
 
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
-import { PRESETS } from '../../../agent/protocol/presets.ts'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
 import type { FieldOptions } from '../../compare/field/measure-field.ts'
 import { DESIGN, SIZES, USUAL_KINDS } from '../../compare/field/scenarios.ts'
@@ -25,7 +24,7 @@ import { terminalOptions } from '../flags/terminal-options.ts'
 
 const FIELD = [
   'swimbench',
-  ...('resilient' in PRESETS ? ['swimbench:resilient'] : []),
+  'swimbench:resilient',
   'memberlist@v0.7.0',
   'serf@v0.11.0',
   'foca',
