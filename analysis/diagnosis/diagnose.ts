@@ -2,7 +2,7 @@
 import { findCauses } from './find-causes.ts'
 import { type Harmless, harmlessIn } from './harmless.ts'
 import type { Episode } from './history/episodes.ts'
-import { hasPurpose } from './history/events.ts'
+import { burstsOf, hasPurpose, only } from './history/events.ts'
 import { History } from './history/history.ts'
 import { incidentsOf } from './incidents.ts'
 import { Investigation } from './locate/investigation.ts'
@@ -15,6 +15,8 @@ import { type Suspicion, suspicionsOf } from './suspicions.ts'
 
 /** The last one may have been cut off by the end of the log. */
 const SYNCS_MIN = 3
+/** A join syncs with all its seeds within this time of each other. */
+const JOIN_S = 10
 
 /** A reason why the absence of findings does not prove health. */
 export type Gap =
@@ -112,9 +114,9 @@ function showsContact({ signal, observer, subject, traits }: Event): boolean {
 
 /** A sync that fails is logged as an error, so several without one have worked. */
 function keepsSyncing({ events }: History): boolean {
-  const syncs = events.filter(({ traits }) => traits.kind === 'identity' && traits.isSync)
+  const syncs = events.filter(({ traits }) => 'isSync' in traits && traits.isSync)
   return [...Map.groupBy(syncs, ({ observer }) => observer).values()].some(
-    ({ length }) => length >= SYNCS_MIN,
+    (own) => only(own, 'identity').length >= SYNCS_MIN || burstsOf(own, JOIN_S).length >= SYNCS_MIN,
   )
 }
 
@@ -125,6 +127,11 @@ function isQuietSingle({ events, members, isAlone }: History): boolean {
       ? traits.size === 1 && traits.isUnintended !== true
       : ['self', 'started', 'stopping', 'stream:ok'].includes(signal) ||
         (traits.kind === 'membership' && observer === subject)
-  const isListed = isAlone || events.some(({ signal }) => signal === 'cluster-size')
+  // dskit lists no members, but would log a join between its start and being ready.
+  const hasNoSeeds =
+    only(events, 'started').length > 0 &&
+    events.some(({ traits }) => traits.kind === 'self' && traits.isReady) &&
+    !events.some(({ traits }) => traits.kind === 'self' && traits.seeds)
+  const isListed = isAlone || hasNoSeeds || events.some(({ signal }) => signal === 'cluster-size')
   return members.size === 1 && isListed && events.every(isRoutine)
 }

@@ -3,6 +3,7 @@ import { byTime, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
 import type { Cause, Draft } from '../model/finding.ts'
+import { hasLocalAddress } from '../rules/wrong-address.ts'
 
 /** To its peers, a member whose container exited looks like any of these. */
 const SILENCES: readonly Cause[] = ['down', 'unreachable', 'stalled', 'flapping', 'unknown']
@@ -20,10 +21,11 @@ export function withListings(drafts: readonly Draft[], history: History): readon
   const grouped = new Set(drafts.flatMap(({ group = [] }) => group))
   for (const [member, evidence] of Map.groupBy(failed, ({ subject }) => subject)) {
     if (byMember.has(member) || grouped.has(member)) continue
+    const isMisaddressed = hasLocalAddress(member, history)
     byMember.set(member, [
       {
-        cause: 'unreachable',
-        variant: 'listed',
+        cause: isMisaddressed ? 'wrong-address' : 'unreachable',
+        variant: isMisaddressed ? undefined : 'listed',
         member,
         isCertain: false,
         evidence,

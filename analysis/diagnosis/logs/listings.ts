@@ -131,8 +131,8 @@ export class Listings {
     }
     const suspects = list.filter(({ row }) => row.state === 'suspect')
     suspects[0]?.warn({
-      message: `${suspects[0].source} lists ${namesOf(suspects)} as suspect or in an unknown state`,
-      advice: 'Load the page again, and add the logs of these members.',
+      message: `${suspects[0].source} lists ${namesOf(suspects)} as suspect, leaving or in an unknown state`,
+      advice: 'List the members again, and add the logs of these members.',
       isBlindSpot: true,
     })
   }

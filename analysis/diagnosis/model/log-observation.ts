@@ -15,6 +15,8 @@ export type LogObservation = ObservationBase &
         readonly wanPort?: string | undefined
         /** What it joins through: addresses or names, as configured. */
         readonly seeds?: readonly string[] | undefined
+        /** It began a state sync with the seed. Old versions log regular syncs in the same way. */
+        readonly isSync?: boolean | undefined
         /** All its components have just started. */
         readonly isReady?: boolean | undefined
         /** It sends its probes over TLS connections instead of UDP. */

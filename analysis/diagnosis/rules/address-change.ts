@@ -8,6 +8,9 @@ import type { Rule } from './rule.ts'
 /** In probe intervals: a suspicion that no peer confirms lasts up to this long in a small cluster. */
 const DETECTION = 30
 
+/** Two live members with one name conflict again at every state sync, of which this time holds several. */
+const SETTLED_S = 120
+
 export const addressChange: Rule = {
   cause: 'address-change',
   detect(investigation) {
@@ -22,7 +25,12 @@ export const addressChange: Rule = {
         DETECTION * history.probeIntervalS(evidence[0] as Event),
       )
       const around = history.of(member, span).filter(({ subject }) => subject === member)
-      if (!hasMoved(member, evidence, around, history)) return []
+      if (!hasMoved(member, evidence, around, history)) {
+        const endedAtS = spanOf(evidence).toS
+        return hasSettled(member, evidence, history)
+          ? [{ member, evidence, isCertain: false, endedAtS }]
+          : []
+      }
       const accepted = history
         .of(member)
         .findLast(({ signal, subject }) => signal === 'membership:alive' && subject === member)
@@ -76,4 +84,25 @@ function hasMoved(
     .of(member, spanOf(conflicts))
     .some(({ signal, observer }) => signal === 'refutation' && observer === member)
   return claims.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
+}
+
+/** In the only log, the conflict ceases: after its writer's own start, or after the writer has given up a peer. */
+function hasSettled(member: string, conflicts: readonly Event[], history: History): boolean {
+  const { fromS, toS } = spanOf(conflicts)
+  const hasAddresses = conflicts.some(
+    ({ traits }) => 'addresses' in traits && traits.addresses.length > 1,
+  )
+  if (history.writers.size !== 1 || !history.isTimed || !hasAddresses) return false
+  if (toS - fromS > SETTLED_S || history.span.toS - toS < SETTLED_S) return false
+  if (history.writers.has(member)) {
+    const changes = only(history.of(member), 'started', 'stopping')
+    const last = changes.at(-1)
+    return last?.signal === 'started' && last.atS <= fromS && fromS - last.atS < SETTLED_S
+  }
+  const sizes = only(history.events, 'cluster-size').map(({ traits, atS }) => ({
+    atS,
+    size: 'size' in traits ? traits.size : 0,
+  }))
+  const before = sizes.findLast(({ atS }) => atS < fromS)?.size ?? 0
+  return sizes.some(({ atS, size }) => atS >= fromS && atS <= toS + SETTLED_S && size < before)
 }

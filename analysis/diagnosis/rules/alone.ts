@@ -39,7 +39,12 @@ export const alone: Rule = {
   },
   detectLast(investigation, drafts) {
     const { history } = investigation
-    const open = investigation.open('ring:empty', 'ring:few-replicas', 'cluster-size')
+    const open = investigation.open(
+      'ring:empty',
+      'ring:few-replicas',
+      'ring:unhealthy',
+      'cluster-size',
+    )
     investigation.explain(open)
     // A failed join, or a lost member, says why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
@@ -49,7 +54,7 @@ export const alone: Rule = {
     )
     const lonely = [...byMember].flatMap(([member, evidence]): Detection[] => {
       const variant =
-        only(evidence, 'ring:few-replicas').length > 0
+        only(evidence, 'ring:few-replicas', 'ring:unhealthy').length > 0
           ? 'few-replicas'
           : only(evidence, 'ring:empty').length > 0
             ? 'empty-ring'
@@ -109,6 +114,17 @@ function outsiders(history: History): Event[] {
       .some((seed) => parseAddress(seed) && !own.includes(seed) && !own.includes(hostOf(seed)))
     return own.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
   })
+}
+
+/** The ring has failed ever since a join that reached one member, and no peer shows: no instance can have gone stale. */
+export function isTooSmall(errors: readonly Event[], history: History): boolean {
+  const joins = only(history.events, 'stream:ok')
+  return (
+    joins.length > 0 &&
+    joins.every(({ traits }) => traits.kind === 'stream' && traits.mayBeSelf) &&
+    spanOf(errors).fromS - spanOf(joins).fromS <= JOINING_S &&
+    ![...history.writers].some((member) => hasPeers(member, history))
+  )
 }
 
 function hasPeers(member: string, history: History): boolean {

@@ -4,6 +4,7 @@ import type { History } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import type { Draft } from '../model/finding.ts'
+import { isTooSmall } from './alone.ts'
 import type { Detection, Rule } from './rule.ts'
 
 /** With these causes the member may well be gone. Any other explains why its heartbeats do not arrive. */
@@ -38,6 +39,7 @@ export const staleMember: Rule = {
         },
       ]
     })
+    if (errors.length > 0 && named.length === 0 && isTooSmall(errors, history)) return []
     if (errors.length === 0 || named.length > 0 || living.length > 0) {
       investigation.explain(errors)
       return detections

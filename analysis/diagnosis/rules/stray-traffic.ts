@@ -1,5 +1,5 @@
 /** Something that is not a member, such as a scraper or a health check, connects to the gossip port. */
-import { byTime, gapsOf, hasPurpose, only, spanOf } from '../history/events.ts'
+import { byTime, during, gapsOf, hasPurpose, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
@@ -53,10 +53,11 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   const isSilent = ({ traits }: Event): boolean => traits.kind === 'stream'
   const isPlaintext = ({ traits }: Event): boolean =>
     traits.kind === 'rejection' && (traits.isPlaintext === true || traits.reason === 'garbage')
-  const isOutsider = source !== '' && !history.members.has(source)
-  if (isOutsider && events.every(isPlaintext) && isScheduled(events, history)) return true
+  const isMember = history.members.has(source) || syncsWith(source, history).length > 0
+  if (source !== '' && !isMember && events.every(isPlaintext) && isScheduled(events, history))
+    return true
   // A host that no member list has may be a member with another key, unless it never says anything.
-  if (!history.members.has(source))
+  if (!isMember)
     return (
       events.every(isSilent) &&
       ((source !== '' && history.hasRoster) ||
@@ -65,7 +66,9 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   // A member's datagrams would be rejected too.
   const isStream = ({ traits }: Event): boolean =>
     traits.kind === 'rejection' && traits.isOutbound === false
-  return events.every(isStream) && isInGoodStanding(source, events, history)
+  const isProbe =
+    only(events, 'stream:closed').length === events.length && periodOf(events) !== undefined
+  return (isProbe || events.every(isStream)) && isInGoodStanding(source, events, history)
 }
 
 /** A member without encryption connects at even intervals too, when it retries its join. */
@@ -99,10 +102,19 @@ function isInGoodStanding(member: string, rejections: readonly Event[], history:
     ['suspicion', 'membership:dead', 'membership:gone'].includes(signal) ||
     traits.kind === 'probe' ||
     (traits.kind === 'rejection' && traits.isOutbound === true)
-  return (
+  const isListed =
+    during(syncsWith(member, history), { fromS, toS }).length > 1 ||
     about.some(
       ({ signal, observer, atS }) =>
         signal === 'membership:alive' && observer !== member && atS < fromS,
-    ) && !about.some((event) => event.atS >= fromS && isFailure(event))
-  )
+    )
+  return isListed && !about.some((event) => event.atS >= fromS && isFailure(event))
+}
+
+function syncsWith(member: string, history: History): Event[] {
+  return history
+    .of(member)
+    .filter(
+      ({ traits, subject }) => subject === member && traits.kind === 'identity' && traits.isSync,
+    )
 }

@@ -240,3 +240,12 @@ function hostLocal(investigation: Investigation): Detection[] {
     },
   ]
 }
+
+/** It alone has a loopback address, or one of a network that exists only within its host. */
+export function hasLocalAddress(member: string, history: History): boolean {
+  const isLocal = (host: string): boolean => isLoopback(host) || HOST_LOCAL.test(host)
+  const others = [...history.members].flatMap((one) =>
+    one === member ? [] : hostsOf(one, history),
+  )
+  return hostsOf(member, history).some(isLocal) && others.length > 0 && !others.some(isLocal)
+}

@@ -176,7 +176,7 @@ function addressCheck({ advertise, isWan }: AdviceContext): string {
 }
 
 export function seedCheck({ seeds }: AdviceContext): string {
-  return `check ${seeds} for an outdated address, or a port that differs from the seed's gossip port`
+  return `check ${seeds} for an outdated address, or a port that differs from the seed's gossip port. A seed that is bound to a loopback or another interface refuses too`
 }
 
 export function connectionTest({ host, port, fromPeer }: AdviceContext): string {

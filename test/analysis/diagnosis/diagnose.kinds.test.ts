@@ -71,7 +71,48 @@ const overBridge = (seed) => [
   ),
 ]
 
+const UNHEALTHY = app(20, 'query failed', 'err="too many unhealthy instances in the ring"')
+const syncs = (peer) =>
+  every(30, 0, 120, (atS) =>
+    consul(atS, `memberlist.lan: memberlist: Initiating push/pull sync with: ${peer}10.9.0.1:8301`),
+  )
+const ownConflict = (untilS) => [
+  '==> Starting Consul agent...',
+  join(0, 'oak', 5),
+  ...every(30, 1, untilS, (atS) =>
+    consul(
+      atS,
+      'memberlist.lan: memberlist: Conflicting address for oak. Mine: 10.0.0.5:8301 Theirs: 10.0.0.1:8301',
+    ),
+  ),
+  join(300, 'fig', 2),
+]
+const listed = (row) => ['oak 10.0.0.1:7946 alive', 'fig 10.0.0.2:7946 alive', row]
+
 const CASES = {
+  'an old version logs syncs without a name': [syncs(''), 'healthy'],
+  'it logs one join': [syncs('').slice(0, 1), 'inconclusive'],
+  'a Loki without seeds becomes ready': [[STARTED, app(1, 'Loki started')], 'healthy'],
+  'the ring fails after a join that reached one member': [
+    [STARTED, joined(1).replace('nodes=3', 'nodes=1'), UNHEALTHY],
+    'alone?',
+  ],
+  'it fails after one that reached three': [[...LOKI, UNHEALTHY], 'stale-member?'],
+  'syncs work with a host that also sends plain text': [
+    [...syncs('elm '), ...inbound(30, 4, PLAINTEXT).slice(3)],
+    'stray-traffic?',
+  ],
+  "a member's host is probed at even intervals": [
+    [join(0, 'elm', 1).replace('10.0.0', '10.9.0'), ...inbound(10, 6, 'failed to receive: EOF')],
+    'stray-traffic?',
+  ],
+  'a conflict ceases after the start': [ownConflict(1), 'address-change?'],
+  'a conflict goes on after the start': [ownConflict(280), 'name-conflict'],
+  'a failed member is listed at a loopback address': [
+    listed('yew 127.0.0.1:7946 failed'),
+    'wrong-address?',
+  ],
+  'a member is listed as leaving': [listed('yew 10.0.0.3:7946 leaving'), 'inconclusive'],
   'Raft dials a server long after its leave': [
     [...JOINS, join(60, 'yew', 3, 'Leave'), ...heartbeats(100)],
     'stale-member?',

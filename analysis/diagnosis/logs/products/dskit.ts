@@ -8,6 +8,7 @@ import {
   streamFailure,
 } from './go-errors.ts'
 import {
+  FOUND_NO_PEERS,
   harmless,
   joined,
   type MessageTable,
@@ -54,7 +55,7 @@ export const dskit: MessageTable = {
       ],
     ],
     [
-      /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher|high latency beacon/,
+      /WriteTo failed to acquire a writer|notify queue full|notification to prefix watcher|high latency beacon|^value too long/,
       own('overload'),
     ],
     [
@@ -74,6 +75,10 @@ export const dskit: MessageTable = {
     [
       /joined memberlist cluster|joining memberlist cluster succeeded|memberlist fast-join finished/,
       joined,
+    ],
+    [
+      /failed to join memberlist cluster on startup/,
+      (groups, message) => [FOUND_NO_PEERS, ...joinFailures(groups, message)],
     ],
     [
       /fast-join(?:ing node)? failed|failed to (?:fast-join|resolve members|(?:re-)?join memberlist cluster)|joining memberlist cluster(?::| failed)/,

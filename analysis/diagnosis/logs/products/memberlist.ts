@@ -117,7 +117,7 @@ export const memberlist: MessageTable = {
       // A join has no name yet.
       ([subject, address]) =>
         subject === ''
-          ? { kind: 'self', subject, seeds: [address] }
+          ? { kind: 'self', subject, seeds: [address], isSync: true }
           : { kind: 'identity', subject, address, isSync: true },
     ],
     [

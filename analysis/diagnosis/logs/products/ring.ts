@@ -27,9 +27,9 @@ const tooFew: Reading = (_, { text }) => {
 
 export const ring: MessageTable = {
   product: 'dskit',
-  hint: /unhealthy instances|in the ring|empty ring|replicas? required|heartbeat timeout|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
+  hint: /unhealthy instances|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
   rows: [
-    [/instance (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
+    [/(?:instance|ingester) (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
     [
       /problem in the ring.{0,300}instance (\S+) in state (?:LEAVING|LEFT)/,
       ([address]) => unhealthy(address),
@@ -57,9 +57,9 @@ export const ring: MessageTable = {
       /(?:localhost|127\.0\.0\.1):8500\/v1\/kv\/(?:collectors|rulers|alertmanagers|\w{0,20}ring)\b.{0,300}(?:refused|cannot assign)/,
       () => ({ kind: 'ring', reason: 'store', subject: '' }),
     ],
-    [/(?:live|healthy) replicas? required/, tooFew],
+    [/(?:live|healthy) (?:replicas?|ingesters) required/, tooFew],
     [
-      /too many (?:unhealthy instances in the ring|failed ingesters)|instance\(s\) with a problem in the ring/,
+      /too many (?:unhealthy instances in the ring|failed ingesters)|(?:instance|ingester)\(s\) with a problem in the ring/,
       () => unhealthy(''),
     ],
     [

@@ -56,7 +56,9 @@ const SERF_STATES = ['none', 'alive', 'leaving', 'left', 'failed']
 /** From a word, or from the number that memberlist or Serf uses for it. */
 export function stateOf(text: string, kind: MemberRow['kind']): MemberRow['state'] | undefined {
   const numbered = kind === 'memberlist' ? MEMBERLIST_STATES : SERF_STATES
-  return STATES.get(/^\d$/.test(text) ? `${numbered[Number(text)]}` : text.toLowerCase())
+  const word = /^\d$/.test(text) ? `${numbered[Number(text)]}` : text.toLowerCase()
+  // Serf leaves within seconds, so a member that is listed as leaving may be stuck.
+  return word === 'leaving' && kind !== 'ring' ? 'suspect' : STATES.get(word)
 }
 
 export function withPort(host: string, port: string): string {
