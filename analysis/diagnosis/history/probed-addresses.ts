@@ -44,10 +44,15 @@ export function probedAddresses(events: readonly Event[]): Event[] {
     Map.groupBy(pairs, ({ pod }) => pod),
     Map.groupBy(pairs, ({ address }) => address),
   ]
+  const isOnlyFault =
+    byPod.size === 1 &&
+    failures.length >= SUSPICIONS_MIN &&
+    failures.every(({ subject }) => subject === failures[0]?.subject)
+  const needed = isOnlyFault ? 1 : SUSPICIONS_MIN
   return pairs.flatMap((pair) => {
     const { pod, address, suspicions: own } = pair
     const isClear =
-      own.length >= Math.max(SUSPICIONS_MIN, SHARE_MIN * (byPod.get(pod)?.length ?? 0)) &&
+      own.length >= Math.max(needed, SHARE_MIN * (byPod.get(pod)?.length ?? 0)) &&
       rivals.every((by) =>
         (by.get(pod) ?? by.get(address) ?? []).every(
           (rival) => rival === pair || rival.suspicions.length * LEAD_MIN <= own.length,

@@ -21,7 +21,9 @@ export function withListings(drafts: readonly Draft[], history: History): readon
   const grouped = new Set(drafts.flatMap(({ group = [] }) => group))
   for (const [member, evidence] of Map.groupBy(failed, ({ subject }) => subject)) {
     if (byMember.has(member) || grouped.has(member)) continue
-    const isMisaddressed = hasLocalAddress(member, history)
+    const isMisaddressed =
+      hasLocalAddress(member, history) ||
+      evidence.some(({ traits }) => traits.kind === 'listed' && traits.isMisaddressed)
     byMember.set(member, [
       {
         cause: isMisaddressed ? 'wrong-address' : 'unreachable',

@@ -6,7 +6,13 @@ import { plural } from '../../figures/format.ts'
 import type { MemberRow, PodRow, Row } from '../../readers/logs/listings/row.ts'
 
 import { append } from '../history/events.ts'
-import { hostOf, isGeneratedId, parseAddress, withoutRandomSuffix } from '../history/labels.ts'
+import {
+  hostOf,
+  isGeneratedId,
+  isLoopback,
+  parseAddress,
+  withoutRandomSuffix,
+} from '../history/labels.ts'
 import type { CoverageWarning } from '../model/coverage.ts'
 import type { Observation, ObservationSink } from '../model/observation.ts'
 import type { Fact } from './products/message-table.ts'
@@ -101,6 +107,7 @@ export class Listings {
     // dskit's page omits dead members, and shows suspects as alive.
     const isMemberlist = list[0]?.row.kind === 'memberlist'
     const hasPeers = alive.size > 1 && !isMemberlist
+    const byAddress = Map.groupBy(list, ({ row }) => row.address)
     for (const listed of list) {
       const { kind, name, state, zone, datacenter, atS = endS } = listed.row
       const subject = nameOf(listed.row)
@@ -112,6 +119,8 @@ export class Listings {
           kind: 'listed',
           state: state === 'unhealthy' ? 'suspect' : state,
           hasPeers,
+          isMisaddressed:
+            (isLoopback(hostOf(address)) && (byAddress.get(address)?.length ?? 0) > 2) || undefined,
           subject,
           isWan,
         },

@@ -120,6 +120,8 @@ type Listed = {
   readonly state: 'alive' | 'suspect' | 'dead' | 'left'
   /** The list has another member that is alive. */
   readonly hasPeers: boolean
+  /** Several other members of the list have the same loopback address and port. */
+  readonly isMisaddressed?: boolean | undefined
 }
 
 /** Kubernetes reports that the container of `subject` was killed or failed. The observer is empty. */

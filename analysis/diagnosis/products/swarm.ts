@@ -9,6 +9,9 @@ export const swarm: Profile = profileLike(GENERIC, {
   hasTls: false,
   port: '7946',
   joinRetriesS: [],
+  pitfalls: {
+    unknown: `On a host with several addresses, check --advertise-addr; to change it, run ${REJOIN}`,
+  },
   settings: {
     advertise: `--advertise-addr (${REJOIN})`,
     bind: '--listen-addr (the port is always 7946)',

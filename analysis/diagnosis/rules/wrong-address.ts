@@ -35,6 +35,7 @@ export const wrongAddress: Rule = {
     ...reused(investigation),
     ...hostLocal(investigation),
     ...unroutable(investigation),
+    ...behindOneNat(investigation),
   ],
   classify(trouble) {
     const { member, history, inbound, symptoms } = trouble
@@ -164,6 +165,21 @@ function isOnlyOneOnBridge({ member, history }: Trouble): boolean {
     !others.some((host) => HOST_LOCAL.test(host) || host.startsWith('172.')) &&
     hasRejoined(member, history)
   )
+}
+
+/** Every VirtualBox guest has this address. Unlike a container's, it does not pass from one member to the next. */
+const GUEST_ADDRESS = '10.0.2.15'
+
+function behindOneNat({ history }: Investigation): Detection[] {
+  const joins = only(history.events, 'membership:alive').filter(
+    ({ traits }) => 'address' in traits && hostOf(traits.address ?? '') === GUEST_ADDRESS,
+  )
+  // A Consul server joins its WAN pool too, with a suffix.
+  const names = new Set(joins.map((join) => history.original(join).subject.replace(/\..*/, '')))
+  const isStable = history.profile.product === 'serf' || history.profile.embeds === 'serf'
+  return isStable && names.size > 1
+    ? [{ member: undefined, evidence: joins, variant: 'local-network', isCertain: false }]
+    : []
 }
 
 /** Gossip keeps failing at an address that never leads to another host. */

@@ -88,7 +88,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
       `set ${advertise} to an IP address at which peers reach it; a host name does not work`,
   }),
   'local-network': ({ targets, advertise, here }) => ({
-    summary: `members advertise addresses of a host-local network (${targets}); joining works, but nothing reaches them there`,
+    summary: `members advertise addresses of a host-local network (${targets}), where nothing from another host reaches them`,
     confirm: `${here('ip addr')}, and compare with the addresses in the member list`,
     fix: `on every member, set ${advertise} to the host's address and publish the gossip port, or use host networking`,
   }),
@@ -189,7 +189,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
     summary:
       'the ring has too few healthy instances: one stopped without leaving it, or there are fewer than the replication factor needs',
     confirm: 'on the ring page, count the instances and look for Unhealthy',
-    fix: `if one is unhealthy, ${forget}. If there are too few, start more, or for a single instance set ${replicas}: 1; with one copy, a crash can lose data`,
+    fix: `if one is unhealthy, ${forget}. If there are too few, start more of the component whose ring it is, or for a single instance set ${replicas}: 1; with one copy, a crash can lose data`,
   }),
   gateway: ({ here }) => ({
     summary:
@@ -212,6 +212,6 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
   'few-replicas': (context) => ({
     summary: 'its ring has fewer instances than the replication factor needs',
     confirm: steps('count the instances on the ring page', context.configCheck),
-    fix: `start more ingesters, or correct ${context.seeds} if they run. For a single instance set ${context.replicas}: 1; with one copy, a crash can lose data. ${REJOIN}`,
+    fix: `start more ingesters, or correct ${context.seeds} if they run. For a single instance set ${context.replicas}: 1; with one copy, a crash can lose data. Older versions log this for an unhealthy instance too: if the ring page has one, ${context.forget}. ${REJOIN}`,
   }),
 }

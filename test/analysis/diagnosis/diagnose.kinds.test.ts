@@ -90,6 +90,22 @@ const ownConflict = (untilS) => [
 const listed = (row) => ['oak 10.0.0.1:7946 alive', 'fig 10.0.0.2:7946 alive', row]
 
 const CASES = {
+  'the quorum of an old version has grown': [
+    [app(0, 'at least 3 live replicas required, could only find 2')],
+    'stale-member?',
+  ],
+  'three members are listed at one loopback port': [
+    ['a 127.0.0.1:7946 alive', 'b 127.0.0.1:7946 failed', 'c 127.0.0.1:7946 failed'],
+    'wrong-address? wrong-address?',
+  ],
+  'two VirtualBox guests have its NAT address': [
+    ['oak', 'fig'].map((name) => join(0, name, 15).replace('10.0.0', '10.0.2')),
+    'wrong-address?',
+  ],
+  'the only suspect follows failures of the only address': [
+    [...LOKI, ...overBridge('172.20.4.2').slice(2), kit(42, 'Suspect fig-0a1b2c3d has failed')],
+    'unreachable?',
+  ],
   'an old version logs syncs without a name': [syncs(''), 'healthy'],
   'it logs one join': [syncs('').slice(0, 1), 'inconclusive'],
   'a Loki without seeds becomes ready': [[STARTED, app(1, 'Loki started')], 'healthy'],
