@@ -17,7 +17,12 @@ import {
 import { diffBlocks } from '../syscalls/syscall-diff.ts'
 import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonFindings } from './comparison-findings.ts'
-import { headline, VERDICT_TONES, VERDICT_WORDS } from './comparison-verdict.ts'
+import {
+  hasOtherRegressions,
+  headline,
+  VERDICT_TONES,
+  VERDICT_WORDS,
+} from './comparison-verdict.ts'
 import { metricTable } from './metric-table.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 
@@ -28,7 +33,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
-      tone: VERDICT_TONES[comparison.verdict],
+      tone: hasOtherRegressions(comparison) ? 'attention' : VERDICT_TONES[comparison.verdict],
       word: VERDICT_WORDS[comparison.verdict],
       text: headline(comparison),
       isLabelled: true,

@@ -3,7 +3,7 @@
 import { plural } from '../../figures/format.ts'
 import { changeIntervalText, changeText, isTooWide, sizeText } from '../../figures/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
-import type { Tone } from '../document.ts'
+import { asSentence, type Tone } from '../document.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
   regression: 'Regression',
@@ -31,37 +31,53 @@ export function verdictSentences({ metrics, verdict, reason }: Comparison): stri
 
 /** The text that follows the verdict's word. What is established comes before what is only bounded. */
 export function headline(comparison: Comparison): string {
-  const { metrics, verdict, reason, options, changes = [] } = comparison
+  const { metrics, verdict, reason, options } = comparison
   const primary = metrics.filter(({ role }) => role === 'primary')
   if (reason !== undefined || primary.length === 0) return verdictSentences(comparison).join(' ')
   const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']
   const clauses = order.flatMap((one) =>
-    primary
-      .filter((metric) => metric.verdict === one)
-      .map((metric) =>
-        clause(metric, verdict === 'inconclusive' && !options.bounded?.includes(metric.metric)),
-      ),
+    primary.filter((metric) => metric.verdict === one).map(clause),
   )
-  const hasOthers = verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
-  return [...clauses, ...(hasOthers ? ['Other measurements got worse:'] : [])].join('. ')
+  const open = primary.filter(
+    (metric) => metric.verdict === 'inconclusive' && !options.bounded?.includes(metric.metric),
+  )
+  return [
+    ...clauses,
+    ...(verdict === 'inconclusive' ? advice(open, options) : []),
+    ...(hasOtherRegressions(comparison) ? ['Other measurements got worse:'] : []),
+  ].join('. ')
 }
 
-/** `isBlocking`: the verdict needs this metric, so the reader needs to know why it is open. */
-function clause(metric: MetricComparison, isBlocking: boolean): string {
-  const { title, verdict, change, interval, reason, blocksToDecide } = metric
+/** Whether something got worse although the verdict does not say so. */
+export function hasOtherRegressions({ verdict, changes = [] }: Comparison): boolean {
+  return verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
+}
+
+function clause(metric: MetricComparison): string {
+  const { title, verdict, change, interval, reason } = metric
   if (change === null) return `${title} is unknown: ${reason}`
   const range = interval === null ? '' : ` (${changeIntervalText(metric, interval)})`
   const figure = `${changeText(metric, change)}${range}`
   if (verdict === 'equivalent') return `${title} ${figure}, within ${marginText(metric)}`
   if (verdict !== 'inconclusive') return `${title} ${figure}`
-  const bounded =
-    interval === null || (metric.scale === 'ratio' && isTooWide(interval))
-      ? `${title} ${changeText(metric, change)} is not settled`
-      : `${title} is only bounded: ${changeIntervalText(metric, interval)}`
-  if (!isBlocking) return bounded
-  const more =
-    blocksToDecide === null ? '' : `; about ${plural(blocksToDecide, 'block')} would decide`
-  return reason === null ? bounded : `${bounded} (${reason}${more})`
+  return interval === null || (metric.scale === 'ratio' && isTooWide(interval))
+    ? `${title} ${changeText(metric, change)} is not settled`
+    : `${title} is only bounded: ${changeIntervalText(metric, interval)}`
+}
+
+/** Why the first open metric is open, and how to settle them all. */
+function advice(open: readonly MetricComparison[], options: Comparison['options']): string[] {
+  const measured = open.filter(({ change }) => change !== null)
+  const reason = measured[0]?.reason
+  if (!reason) return []
+  const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
+  if (needed.length < measured.length) return [asSentence(reason)]
+  const blocks = Math.max(...needed)
+  const how =
+    options.design === 'interleaved'
+      ? `--measure --blocks ${blocks}${options.sequential ? ', or a larger --budget,' : ''}`
+      : `about ${plural(blocks, 'run')} per side`
+  return [`${asSentence(reason)}; ${how} should decide`]
 }
 
 function sentence(metric: MetricComparison): string {

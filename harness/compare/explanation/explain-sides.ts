@@ -13,18 +13,21 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
+import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { CpuMeter } from '../../inspect/profiling/sampling-plan.ts'
+import type { AgentLaunch } from '../../inspect/target/started-member.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { writeStored } from '../../records/store/json-files.ts'
-import { SIDES } from '../blocks/block-set.ts'
+import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
 import {
   allEnded,
   countInstructions,
   countSyscalls,
+  mainPid,
   profile,
   type Reading,
   sampleMemory,
@@ -33,7 +36,12 @@ import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 /** A change counts only if it repeats in independent clusters. */
-const CLUSTERS_PER_SIDE = 2
+const ROUNDS = [0, 1] as const
+/**
+ * Go fills 4 MiB before its first collection, which hides a leak. Frequent collections would distort the profile, so
+ * the memory of Go members is sampled in further clusters.
+ */
+const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
 /** Fewer members give too few values, and more would crowd the machine. Subjects with a warm-up, such as JVMs, are large. */
 const NODES = { min: 4, max: 8 } as const
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
@@ -91,30 +99,42 @@ function missing(what: string, reason: string, advice: string | null): Warning {
   return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
 }
 
-async function runTrials(
+type Started = { readonly side: SideName; readonly cluster: TrialCluster }
+
+/** The clusters are in the same order in every call, and end with `opened`. */
+function startClusters(
   { builds, runOptions, set }: Sides,
-  { tracingMs, profilingMs }: typeof PHASES,
+  launch: AgentLaunch,
+  opened: AsyncDisposableStack,
   signal: AbortSignal,
-): Promise<Explanation> {
-  await using scratch = await temporaryFolder()
-  await using opened = new AsyncDisposableStack()
+): Promise<Started[]> {
   const programs = SIDES.map((side) => builds[side].program)
   const nodesMax = programs.some(({ warmupMs }) => warmupMs) ? NODES.min : NODES.max
-  const starting = Array.from({ length: CLUSTERS_PER_SIDE }).flatMap((_, round) =>
+  const starting = ROUNDS.flatMap((round) =>
     (round === 0 ? SIDES : SIDES.toReversed()).map(async (side) => {
       const { program, settings } = builds[side]
       const cluster = await startTrialCluster({
-        ...{ program, signal, transport: runOptions.transport, seed: seedOf(set.seed, round) },
-        phasePosition: round === 0 ? 0 : 1,
+        ...{ program, launch, signal, transport: runOptions.transport },
+        ...{ seed: seedOf(set.seed, round), phasePosition: round },
         protocol: settings?.protocol ?? runOptions.protocol,
         nodes: Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes)),
         isVirtual: programs.some(({ isOurs }) => !isOurs),
-        launch: perf.launch(scratch.path),
       })
       return { side, cluster: opened.use(cluster) }
     }),
   )
-  const started = await allEnded(starting)
+  return allEnded(starting)
+}
+
+async function runTrials(
+  sides: Sides,
+  { tracingMs, profilingMs }: typeof PHASES,
+  signal: AbortSignal,
+): Promise<Explanation> {
+  const { builds, runOptions } = sides
+  await using scratch = await temporaryFolder()
+  await using opened = new AsyncDisposableStack()
+  const started = await startClusters(sides, perf.launch(scratch.path), opened, signal)
   const clusters = started.map(({ cluster }) => cluster)
   const members = clusters.flatMap((cluster) => cluster.members)
   const into: Pick<Explanation, 'frames' | 'stacks' | 'warnings'> = {
@@ -128,8 +148,11 @@ async function runTrials(
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
   const meter = new CpuMeter(members.flatMap((member) => member.pids()))
+  const hasGo = members.some((member) => runtimeOf(mainPid(member)) === 'go')
+  const twins = hasGo ? await startClusters(sides, SMALL_GO_HEAP, opened, signal) : []
   await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, runOptions.warmupMs)), signal)
-  const profiling = { cores: meter.cores ?? 0, subjects: programs.map(({ name }) => name), into }
+  const subjects = SIDES.map((side) => builds[side].program.name)
+  const profiling = { cores: meter.cores ?? 0, subjects, into }
   const inTurn = async (): Promise<Reading[]> => {
     // The wait keeps the schedule when there is no tracer.
     const [syscalls] = await Promise.all([
@@ -143,10 +166,13 @@ async function runTrials(
     ])
     return [syscalls, ...others]
   }
-  const memory = sampleMemory(during(tracingMs + profilingMs)).then((reading) => [reading])
+  const sampled = hasGo ? twins.flatMap(({ cluster }) => cluster.members) : members
+  const memory = sampleMemory({ ...during(tracingMs + profilingMs), members: sampled }).then(
+    (of): Reading[] => [(member) => of(sampled[members.indexOf(member)] ?? member)],
+  )
   const readings = (await allEnded([memory, inTurn()])).flat()
-  await allEnded(clusters.map((cluster) => cluster.finish()))
-  const trialsOf = (name: (typeof SIDES)[number]): MemberTrial[][] =>
+  await allEnded([...started, ...twins].map(({ cluster }) => cluster.finish()))
+  const trialsOf = (name: SideName): MemberTrial[][] =>
     started
       .filter(({ side }) => side === name)
       .map(({ cluster }) =>

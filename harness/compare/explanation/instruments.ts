@@ -173,7 +173,7 @@ export async function profile(watching: Watching, profiling: Profiling): Promise
 }
 
 /** A wrapper script is the parent of the member itself. */
-function mainPid(member: TrialMember): number {
+export function mainPid(member: TrialMember): number {
   const pids = member.pids()
   return pids.find((pid) => runtimeOf(pid) !== 'native') ?? pids.at(-1) ?? 0
 }

@@ -57,6 +57,16 @@ describe('untimed trials', () => {
     assert.ok(seeds.filter((seed) => found({}, { seed }).length > 0).length <= 3)
   })
 
+  test('find a function although it is far slower in a few members', () => {
+    const explanation = sampleExplanation({ cpu: PLANTED.cpu })
+    for (const [member] of explanation.candidate) {
+      const planted = member?.cpu?.samples.at(-1) ?? [0, 0, 0]
+      planted[1] *= 5
+      planted[2] *= 5
+    }
+    assert.deepEqual(namesOf(trialChanges(explanation)), ['function mix'])
+  })
+
   test('charge kernel time to the own function that caused it', () => {
     const cpu = { ...USUAL.cpu, 'main;send;[sendto]': 400 }
     assert.deepEqual(namesOf(found({ cpu })), ['function send'])
@@ -177,6 +187,7 @@ describe('the changes of a comparison', () => {
     ]
     assert.equal(lines.length, wanted.length)
     for (const [at, line] of lines.entries()) assert.match(line.join(' '), wanted[at])
+    assert.equal(document.verdict?.tone, 'attention')
     assert.match(renderMarkdown(document), /\| Syscalls \| getsockname/)
     assert.match(document.verdict?.text ?? '', /^RTT p50 .*within ±5 %\. RTT p99 is only bounded/)
   })

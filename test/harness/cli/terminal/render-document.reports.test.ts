@@ -197,8 +197,7 @@ test('a comparison gives the verdict first, and then the figures', () => {
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
     `main (aaaaaaaa) → HEAD (bbbbbbbb)
-Regression. RTT p50 is 18.7 % higher (95 % interval: +14.0 … +23.7 %; margin
-  ±5 %).
+✗ Regression: RTT p50 +18.7 % (+14.0 … +23.7 %)
 base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
 
              base  candidate   change  95 % interval    verdict     p or q
@@ -211,7 +210,8 @@ Exploratory metrics
              base  candidate   change  95 % interval    verdict     p or q
   RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %  regression  q 0.002
   Base and candidate are means over runs. p is Holm-adjusted across the primary
-  metrics; q is the false discovery rate across the others.
+  metrics; q is the false discovery rate across the others, whose verdicts need
+  a stricter test.
 
 RTT breakdown
   The largest change is in “peer handling”: +16.0 µs (mean of each run’s p50).
