@@ -10,18 +10,21 @@ import type { Column } from '../../harness/cli/terminal/table.ts'
 import { SimulatedCluster } from '../../harness/cluster/simulated/simulated-cluster.ts'
 import { ratioOfRounds, shuffled } from './rtt/spread.ts'
 import { printTable } from './rtt/targets.ts'
+import { measureLibraries } from './simulated-libraries.ts'
 
-const HELP = `npm run bench:simulation -- [--sizes N,N] [--rounds N] [--seconds N]
+const HELP = `npm run bench:simulation -- [--sizes N,N] [--rounds N] [--seconds N] [--libraries]
 
   --sizes N,N   members of each cluster, 100,1000,10000 by default; 100000 take three minutes a round
   --rounds N    how often each size is measured, in turns; 5 by default
-  --seconds N   how long each is simulated, first quiet and then with a crash, 60 by default`
+  --seconds N   how long each is simulated, first quiet and then with a crash, 60 by default
+  --libraries   measure the memberlist and foca simulators against their targets instead (Linux)`
 
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '100,1000,10000' },
     rounds: { type: 'string', default: '5' },
     seconds: { type: 'string', default: '60' },
+    libraries: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 })
@@ -109,7 +112,8 @@ if (values.help) console.log(HELP)
 else if (!sizes.every((size) => size >= 2) || !(rounds >= 1 && seconds > 0)) {
   console.error(HELP)
   process.exitCode = 2
-} else
+} else if (values.libraries) await measureLibraries(rounds, seconds)
+else
   await compareSizes(
     sizes.toSorted((one, other) => one - other),
     rounds,

@@ -1,7 +1,9 @@
 /** Runs as many real clusters at once as the machine carries, and keeps the runs that were not short of CPU. */
 import { randomInt } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
-import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
+import { type RunProblem, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { planRun } from '../../../harness/library/run.ts'
 import { messageOf } from '../../../harness/machine/errors.ts'
 import { RunMonitor } from '../../../harness/run/pool/run-monitor.ts'
@@ -22,6 +24,7 @@ type Budget = { readonly minutes: number; readonly clustersMax: number }
 
 /** With start-up, and a last crash that outlasts the duration. */
 const RUN_MS = WARMUP_MS + DURATION_MS + 20_000
+const HARNESS_STALL_S_MAX = 3
 const SILENT = { progress() {}, note() {} }
 
 export async function measureReal(
@@ -62,7 +65,7 @@ export async function measureReal(
       using _place = place
       using _monitor = monitor
       const record = await recordRun(options, SILENT, monitor)
-      const problem = runProblem(record)
+      const problem = problemOf(record)
       if (problem !== undefined) throw new Error(problem.message)
       results.add(workload, record)
       console.error(`${name}: kept`)
@@ -76,6 +79,17 @@ export async function measureReal(
     )
   }
   await Promise.all(running)
+}
+
+/**
+ * Writing one large record stalls the harness for all clusters. That delays no member, only timestamps: a stall of 3 s
+ * adds 0.03 s to a run's mean detection time, on average. The limits for members and the switch are the usual ones.
+ */
+export function problemOf(record: RunRecord): RunProblem | undefined {
+  if (record.cpuDelay === undefined) return runProblem(record)
+  const { delays, limits } = record.cpuDelay
+  const cpuDelay = judgeCpuDelay(delays, { ...limits, harnessPeakS: HARNESS_STALL_S_MAX })
+  return runProblem({ ...record, cpuDelay })
 }
 
 /** A workload's share of the runs. Idle traffic hardly varies; detection under loss and rare false deaths do. */

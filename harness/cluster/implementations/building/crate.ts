@@ -12,6 +12,8 @@ type Crate = Pick<Library, 'name' | 'pinned' | 'toolchainMin'> & {
   /** The oldest supported release. Releases after the pinned one are tried. */
   readonly oldest: string
   readonly sources: readonly string[]
+  /** The binary target, if the manifest has several. */
+  readonly binary?: string
   /** The member's Cargo features for older APIs, each with the first release that no longer needs it. */
   readonly legacyFeatures: Readonly<Record<string, string>>
   /** Crates whose types appear in the library's API, so the member must use the same versions. */
@@ -57,6 +59,7 @@ async function compile(crate: Crate, { source, output, run }: Build): Promise<vo
     await runCargo('add', `${name}@=${source.version}`)
   }
   const flags = isPinned ? ['--locked'] : await adaptMember(crate, runCargo)
+  if (crate.binary !== undefined) flags.push(`--bin=${crate.binary}`)
   // Linking straight to `output` keeps concurrent builds from taking each other's executable out of the shared target.
   const link = `--emit=link=${join(output, name)}`
   await runCargo('rustc', '--release', '--quiet', '--message-format=short', ...flags, '--', link)

@@ -1,4 +1,4 @@
-/** foca: a Rust SWIM library without Lifeguard. The member program is `main.rs`. */
+/** foca: a Rust SWIM library without Lifeguard. The member program is `main.rs`, and the simulator `simulator.rs`. */
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import { configFrom, PRESETS, type PresetName } from '../../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../../analysis/conformance/guarantees.ts'
@@ -7,6 +7,7 @@ import type { Member, Setting } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
+import type { LibrarySimulator } from '../simulator.ts'
 import { swimDetection } from '../swim-detection.ts'
 import { swimGuarantees } from '../swim-guarantees.ts'
 
@@ -34,19 +35,42 @@ const SETTINGS: readonly Setting[] = [
   'datagramBytesMax',
 ]
 
-export const focaCrate = crateLibrary({
+const CRATE = {
   name: 'foca',
   pinned: '2.0.0',
   oldest: '0.11.0',
   toolchainMin: '1.88',
-  sources: ['main.rs', 'identity.rs', 'runtime.rs', 'settings.rs', 'view.rs'],
-  legacyFeatures: { 'before-0-17': '0.17.0' },
+  legacyFeatures: { 'before-0-17': '0.17.0', 'before-0-18': '0.18.0' },
   publicDependencies: ['rand'],
+}
+const SHARED_SOURCES = ['fields.rs', 'identity.rs', 'member.rs', 'settings.rs', 'view.rs']
+
+export const focaCrate = crateLibrary({
+  ...CRATE,
+  binary: 'foca-member',
+  sources: ['main.rs', 'runtime.rs', ...SHARED_SOURCES],
 })
+
+const simulator: LibrarySimulator = {
+  library: crateLibrary({
+    ...CRATE,
+    binary: 'foca-simulator',
+    sources: ['simulator.rs', 'cluster.rs', 'network.rs', ...SHARED_SOURCES],
+  }),
+  settings: memberSettings,
+  isRepeatable: true,
+  notes: [
+    'Simulated members take no CPU time, and their timers fire 0.1 ms late.',
+    'A paused member buffers 256 datagrams. Datagrams are never fragmented.',
+  ],
+  // Each member has two lists of all the others, and under loss or delay an update and a link for each.
+  memoryBytes: (nodes) => 16 * 2 ** 20 + 100_000 * nodes + 400 * nodes ** 2,
+  warnings: () => [],
+}
 
 export const foca = builtIn({
   ...libraryAdapter(focaCrate),
-  command: (member) => crateCommand(member, { preset: member.preset, ...changedSettings(member) }),
+  command: (member) => crateCommand(member, memberSettings(member)),
   overridable: ['advertise'],
   presets: ['lan', 'wan'],
   settings: SETTINGS,
@@ -62,6 +86,7 @@ export const foca = builtIn({
   ],
   predictDetection: swimDetection,
   guarantees,
+  simulator,
 })
 
 /** As in foca's presets, the suspicion timeout follows the probe interval unless it is set too. */
@@ -78,6 +103,11 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
     suspicionMs: intervals * (changed.probeIntervalMs ?? probeIntervalMs),
     ...changed,
   })
+}
+
+/** What `settings.rs` reads. */
+function memberSettings(member: Pick<Member, 'preset' | 'protocol' | 'changed'>): object {
+  return { preset: member.preset, ...changedSettings(member) }
 }
 
 /** The settings that the user changed, and those that follow from them. */

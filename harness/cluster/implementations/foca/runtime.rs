@@ -1,18 +1,13 @@
 //! foca does no I/O of its own. This gives it a socket and timers.
 
-use crate::{identity::Id, view::View};
-use foca::{Notification, Timer};
+use crate::contract;
+use crate::member::{Host, Task};
+use serde_json::Value;
 use std::collections::VecDeque;
-use std::net::UdpSocket;
+use std::net::{SocketAddr, UdpSocket};
 use std::time::{Duration, Instant};
 
-pub enum Task {
-    Join,
-    Foca(Timer<Id>),
-}
-
 pub struct Runtime {
-    pub view: View,
     socket: UdpSocket,
     /// Sorted by deadline: foca needs its timers in order, also when they are late.
     tasks: VecDeque<(Instant, Task)>,
@@ -21,16 +16,9 @@ pub struct Runtime {
 impl Runtime {
     pub fn new(socket: UdpSocket) -> Self {
         Self {
-            view: View::default(),
             socket,
             tasks: VecDeque::new(),
         }
-    }
-
-    pub fn schedule(&mut self, task: Task, delay: Duration) {
-        let deadline = Instant::now() + delay;
-        let index = self.tasks.partition_point(|(other, _)| *other <= deadline);
-        self.tasks.insert(index, (deadline, task));
     }
 
     pub fn until_next_task(&self) -> Duration {
@@ -48,19 +36,21 @@ impl Runtime {
     }
 }
 
-impl foca::Runtime<Id> for Runtime {
-    fn notify(&mut self, notification: Notification<Id>) {
-        self.view.notify(notification);
-    }
-
-    fn send_to(&mut self, to: Id, data: &[u8]) {
+impl Host for Runtime {
+    fn send(&mut self, to: SocketAddr, data: &[u8]) {
         // foca has no way to learn of a failed send, so it counts as a lost packet.
-        if let Err(error) = self.socket.send_to(data, to.address) {
-            eprintln!("cannot send to {}: {error}", to.address);
+        if let Err(error) = self.socket.send_to(data, to) {
+            eprintln!("cannot send to {to}: {error}");
         }
     }
 
-    fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {
-        self.schedule(Task::Foca(timer), delay);
+    fn schedule(&mut self, task: Task, delay: Duration) {
+        let deadline = Instant::now() + delay;
+        let index = self.tasks.partition_point(|(other, _)| *other <= deadline);
+        self.tasks.insert(index, (deadline, task));
+    }
+
+    fn emit(&mut self, event: Value) {
+        contract::emit(event);
     }
 }

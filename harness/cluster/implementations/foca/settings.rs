@@ -1,16 +1,17 @@
 //! Translates between swimbench's protocol settings and `foca::Config`.
 
-use crate::contract::{from_ms, to_ms};
-use foca::{Config, PeriodicParams};
+use crate::contract::{from_ms, to_ms, Result};
+use crate::fields;
+use foca::Config;
 use serde::Deserialize;
-use serde_json::{json, Value};
+use serde_json::{json, Map, Value};
 use std::num::{NonZeroU32, NonZeroUsize};
 
 /// foca's presets take an expected cluster size. Its example agent passes this one.
 pub const CLUSTER_SIZE_MIN: u32 = 10;
 
 /// Only changed settings are given, so that each release and checkout keeps its own defaults.
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
     preset: Preset,
@@ -23,9 +24,12 @@ pub struct Settings {
     anti_entropy_ms: Option<f64>,
     reap_ms: Option<f64>,
     datagram_bytes_max: Option<NonZeroUsize>,
+    /// By foca's own names. These override the others.
+    #[serde(default)]
+    pub own: Map<String, Value>,
 }
 
-#[derive(Deserialize)]
+#[derive(Clone, Deserialize)]
 #[serde(rename_all = "lowercase")]
 enum Preset {
     Lan,
@@ -33,14 +37,24 @@ enum Preset {
 }
 
 impl Settings {
-    pub fn config(&self, cluster_size: u32) -> Config {
-        let size = NonZeroU32::new(cluster_size).expect("a cluster has a member");
+    pub fn config(&self, cluster_size: u32) -> Result<Config> {
+        let mut config = self.with_all_tasks(cluster_size)?;
+        for (_, task) in fields::tasks(&mut config) {
+            task.take_if(|task| task.frequency.is_zero());
+        }
+        Ok(config)
+    }
+
+    /// A periodic task that is disabled has a frequency of 0.
+    pub fn with_all_tasks(&self, cluster_size: u32) -> Result<Config> {
+        let size = NonZeroU32::new(cluster_size).ok_or("a cluster needs a member")?;
         let mut config = match self.preset {
             Preset::Lan => Config::new_lan(size),
             Preset::Wan => Config::new_wan(size),
         };
-        let growth = f64::from(cluster_size).log10().max(1.0);
-        let suspicion = self.suspicion_ms.map(|ms| from_ms(ms * growth));
+        let suspicion = self
+            .suspicion_ms
+            .map(|ms| from_ms(ms * growth(cluster_size)));
         set(
             &mut config.probe_period,
             self.probe_interval_ms.map(from_ms),
@@ -50,13 +64,21 @@ impl Settings {
         set(&mut config.suspect_to_down_after, suspicion);
         set(&mut config.remove_down_after, self.reap_ms.map(from_ms));
         set(&mut config.max_packet_size, self.datagram_bytes_max);
-        set_period(&mut config.periodic_announce, self.anti_entropy_ms);
-        set_period(&mut config.periodic_gossip, self.gossip_interval_ms);
+        if let Some(announce) = &mut config.periodic_announce {
+            set(&mut announce.frequency, self.anti_entropy_ms.map(from_ms));
+        }
         if let Some(gossip) = &mut config.periodic_gossip {
+            set(&mut gossip.frequency, self.gossip_interval_ms.map(from_ms));
             set(&mut gossip.num_members, self.gossip_fanout);
         }
-        config
+        fields::assign(&mut config, &self.own)?;
+        Ok(config)
     }
+}
+
+/// The factor by which foca's presets lengthen the suspicion timeout.
+fn growth(cluster_size: u32) -> f64 {
+    f64::from(cluster_size).log10().max(1.0)
 }
 
 fn set<T>(field: &mut T, value: Option<impl Into<T>>) {
@@ -65,24 +87,15 @@ fn set<T>(field: &mut T, value: Option<impl Into<T>>) {
     }
 }
 
-/// A period of 0 disables the task.
-fn set_period(task: &mut Option<PeriodicParams>, period_ms: Option<f64>) {
-    if period_ms == Some(0.0) {
-        *task = None;
-    } else if let Some(task) = task {
-        set(&mut task.frequency, period_ms.map(from_ms));
-    }
-}
-
-/// The settings in effect, for the `ready` event.
-pub fn describe(config: &Config) -> Value {
+/// The settings in effect, for the `ready` event. `suspicionMs` is the timeout before it grows with the cluster.
+pub fn describe(config: &Config, cluster_size: u32) -> Value {
     let gossip = config.periodic_gossip.as_ref();
     let announce = config.periodic_announce.as_ref();
     json!({
         "probeIntervalMs": to_ms(config.probe_period),
         "probeTimeoutMs": to_ms(config.probe_rtt),
         "relayCount": config.num_indirect_probes,
-        "suspicionMs": to_ms(config.suspect_to_down_after),
+        "suspicionMs": (to_ms(config.suspect_to_down_after) / growth(cluster_size)).round(),
         "gossipIntervalMs": gossip.map_or(0.0, |task| to_ms(task.frequency)),
         "gossipFanout": gossip.map_or(0, |task| task.num_members.get()),
         "antiEntropyMs": announce.map_or(0.0, |task| to_ms(task.frequency)),

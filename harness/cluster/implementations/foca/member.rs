@@ -1,0 +1,110 @@
+//! One foca member, the same in a real process and in the simulator.
+
+use crate::settings::{self, Settings, CLUSTER_SIZE_MIN};
+use crate::{contract::Result, identity::Id, view::View};
+use foca::{Foca, NoCustomBroadcast, Notification, PostcardCodec, Timer};
+use rand::{rngs::StdRng, SeedableRng};
+use serde_json::{json, Value};
+use std::{net::SocketAddr, time::Duration};
+
+const JOIN_RETRY: Duration = Duration::from_secs(1);
+
+pub enum Task {
+    Join,
+    Foca(Timer<Id>),
+}
+
+/// A member's socket, timers and output.
+pub trait Host {
+    fn send(&mut self, to: SocketAddr, data: &[u8]);
+    fn schedule(&mut self, task: Task, delay: Duration);
+    fn emit(&mut self, event: Value);
+}
+
+pub struct Member {
+    pub foca: Foca<Id, PostcardCodec, StdRng, NoCustomBroadcast>,
+    pub view: View,
+    settings: Settings,
+    seeds: Vec<SocketAddr>,
+    cluster_size: u32,
+}
+
+impl Member {
+    pub fn start(
+        id: Id,
+        settings: Settings,
+        seeds: Vec<SocketAddr>,
+        random_seed: u64,
+        host: &mut impl Host,
+    ) -> Result<Self> {
+        let config = settings.config(CLUSTER_SIZE_MIN)?;
+        let described = settings::describe(&config, CLUSTER_SIZE_MIN);
+        host.emit(json!({ "event": "ready", "id": id.to_string(), "settings": described }));
+        let mut view = View::default();
+        if seeds.is_empty() {
+            view.joined(host);
+        }
+        host.schedule(Task::Join, Duration::ZERO);
+        let random = StdRng::seed_from_u64(random_seed);
+        Ok(Self {
+            foca: Foca::new(id, config, random, PostcardCodec),
+            view,
+            settings,
+            seeds,
+            cluster_size: CLUSTER_SIZE_MIN,
+        })
+    }
+
+    pub fn run(&mut self, task: Task, host: &mut impl Host) -> Result<()> {
+        match task {
+            // Announcing again after the first join would hide whether foca heals partitions.
+            Task::Join if self.view.has_joined => {}
+            Task::Join => {
+                host.schedule(Task::Join, JOIN_RETRY);
+                for &seed in &self.seeds {
+                    // foca accepts an announce for any identity at its address.
+                    let anyone = Id::new(seed, 0);
+                    self.foca.announce(anyone, Glue(&mut self.view, host))?;
+                }
+            }
+            Task::Foca(timer) => self.foca.handle_timer(timer, Glue(&mut self.view, host))?,
+        }
+        Ok(())
+    }
+
+    pub fn receive(&mut self, data: &[u8], host: &mut impl Host) -> Result<()> {
+        Ok(self.foca.handle_data(data, Glue(&mut self.view, host))?)
+    }
+
+    pub fn leave(mut self, host: &mut impl Host) -> Result<()> {
+        Ok(self.foca.leave_cluster(Glue(&mut self.view, host))?)
+    }
+
+    /// Call it when the member list may have changed. It reports suspicions, and sizes the preset for the cluster.
+    pub fn refresh(&mut self, host: &mut impl Host) -> Result<()> {
+        self.view.refresh(self.foca.iter_members(), host);
+        let members = u32::try_from(self.foca.num_members() + 1)?;
+        if members > self.cluster_size {
+            self.cluster_size = members;
+            self.foca.set_config(self.settings.config(members)?)?;
+        }
+        Ok(())
+    }
+}
+
+/// Passes foca's effects to the view and the host.
+pub struct Glue<'a, H>(pub &'a mut View, pub &'a mut H);
+
+impl<H: Host> foca::Runtime<Id> for Glue<'_, H> {
+    fn notify(&mut self, notification: Notification<Id>) {
+        self.0.notify(notification, self.1);
+    }
+
+    fn send_to(&mut self, to: Id, data: &[u8]) {
+        self.1.send(to.address, data);
+    }
+
+    fn submit_after(&mut self, timer: Timer<Id>, delay: Duration) {
+        self.1.schedule(Task::Foca(timer), delay);
+    }
+}
