@@ -10,6 +10,8 @@ import type { Results, Workload } from './workloads.ts'
 const DETECTION_MARGIN = 0.1
 const BYTES_MARGIN = 0.15
 const DEATHS_FACTOR = 2
+/** From this share on, the table shows how many crashes some survivor never detected. */
+const MISSED_SHARE_MIN = 0.02
 const HEADER = [
   'Library',
   'Members',
@@ -26,16 +28,23 @@ export function agreementTable(workloads: readonly Workload[], real: Results, si
     .filter(({ scenario }) => scenario !== 'crashes')
     .map((workload) => {
       const { library, nodes, loss, scenario } = workload
-      const timed: Workload = scenario === 'pauses' ? workload : { ...workload, scenario: 'crashes' }
+      const timed: Workload =
+        scenario === 'pauses' ? workload : { ...workload, scenario: 'crashes' }
       const records = [real, simulated].map((half) => half.read(workload))
       const times = [real, simulated].map((half) => half.read(timed).flatMap(detectionTimes))
+      const missed = times.map((all) => all.filter((time) => time === null).length / all.length)
+      const detected = times.map((all) => all.filter((time) => time !== null))
+      const note = missed.some((share) => share >= MISSED_SHARE_MIN)
+        ? ` (${missed.map((share) => (Number.isNaN(share) ? '–' : Math.round(100 * share))).join(' / ')} % missed)`
+        : ''
+      const [means, ratio] = meanCells(detected.map(estimateMean), DETECTION_MARGIN)
       const bytes = records.map((runs) =>
         runs.flatMap(({ traffic }) => traffic?.bytesPerMemberPerSecond ?? []),
       )
       const fault = loss > 0 ? `${100 * loss} % loss` : scenario === 'pauses' ? 'pauses' : 'none'
       return [
         ...[library, String(nodes), fault],
-        ...meanCells(times.map(estimateMean), DETECTION_MARGIN),
+        ...[means + note, ratio],
         ...meanCells(bytes.map(estimateMean), BYTES_MARGIN),
         rateCell(records.map((runs) => estimateRate(runs.map(falseDeaths)))),
       ]
@@ -56,8 +65,8 @@ function faultsToDetect({ detection, interruptions }: RunRecord) {
   return [...detection, ...interruptions.filter(isLong)]
 }
 
-function detectionTimes(record: RunRecord): number[] {
-  return faultsToDetect(record).flatMap(({ allDeadS }) => allDeadS ?? [])
+function detectionTimes(record: RunRecord): (number | null)[] {
+  return faultsToDetect(record).map(({ allDeadS }) => allDeadS)
 }
 
 /** Allows for a real pause that ends a little early. */
@@ -73,11 +82,16 @@ function falseDeaths({ falsePositives, interruptions, config, durationS }: RunRe
 }
 
 /** Both means, and their ratio with its 95 % interval. A ratio outside the margin is bold. */
-function meanCells([real, simulated]: (MeanEstimate | undefined)[], margin: number): string[] {
+function meanCells(
+  [real, simulated]: (MeanEstimate | undefined)[],
+  margin: number,
+): [string, string] {
   const means = [real, simulated].map((one) => (one ? formatNumber(one.mean) : '–')).join(' / ')
   if (real === undefined || simulated === undefined) return [means, '–']
   const ratio = simulated.mean / real.mean
-  const errors = [real, simulated].map(({ mean, interval }) => (interval?.[1] ?? Number.NaN) / mean - 1)
+  const errors = [real, simulated].map(
+    ({ mean, interval }) => (interval?.[1] ?? Number.NaN) / mean - 1,
+  )
   const half = ratio * Math.hypot(...errors)
   const text = ratio.toFixed(2) + (Number.isNaN(half) ? '' : ` ± ${half.toFixed(2)}`)
   return [means, Math.abs(ratio - 1) <= margin ? text : `**${text}**`]

@@ -1,5 +1,12 @@
 /** The runs behind the table. Real and simulated runs get the same options. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs'
 import { extname, join } from 'node:path'
 import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
 
