@@ -106,8 +106,9 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
 }
 
 /** What `settings.rs` reads. */
-function memberSettings(member: Pick<Member, 'preset' | 'protocol' | 'changed'>): object {
-  return { preset: member.preset, ...changedSettings(member) }
+function memberSettings(member: Pick<Member, 'preset' | 'protocol' | 'changed' | 'own'>): object {
+  const own = Object.entries(member.own ?? {}).map(([name, { value }]) => [name, value])
+  return { preset: member.preset, ...changedSettings(member), own: Object.fromEntries(own) }
 }
 
 /** The settings that the user changed, and those that follow from them. */
