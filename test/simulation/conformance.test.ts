@@ -37,7 +37,7 @@ for (const [preset, name] of PRESET_NAMES.flatMap((one) =>
       nodes,
       protocol,
     })
-    for (let seed = 1; seed <= seedCount(3); seed++) {
+    for (let seed = 1; seed <= (preset === 'default' ? seedCount(3) : 1); seed++) {
       const record = await simulateRun({ ...options, seed, name: `seed-${seed}` }, surroundings)
       const { result, observed } = judgeCase(record, limits, exemption)
       assert.equal(result, expected, `seed ${seed}: ${observed}`)

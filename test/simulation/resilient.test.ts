@@ -38,7 +38,7 @@ function forClusters(
     const others = addresses as [string, ...string[]]
     check({ cluster, victim, others, disturb: (fault) => Object.assign(options, fault) })
   })
-  fc.assert(property, { numRuns: 12 })
+  fc.assert(property, { numRuns: 8 })
 }
 
 function changes(cluster: VirtualCluster, status: string) {

@@ -63,7 +63,10 @@ describe('the command line', () => {
     [['run', '--duraton', '3s'], /unknown flag --duraton\n {2}Did you mean --duration\?/],
     [['run', '--duration', '5'], /--duration: 5 has no unit: write 5s or 5ms/],
     [['run', '--scenario', 'crush'], /no scenario crush\n {2}Did you mean crash\?/],
-    [['run', '--preset', 'lann'], /Known: default, lan, wan, local, swim\. Did you mean lan\?/],
+    [
+      ['run', '--preset', 'lann'],
+      /Known: default, lan, wan, local, swim, resilient\. Did you mean lan\?/,
+    ],
     [['run', '--probe-timeout', '2s'], /--probe-timeout \(2s\) must be below --probe-interval/],
     [['run', 'everything'], /unknown implementation everything\n {2}Use swimbench, serf/],
     [['bisect', 'HEAD'], /Missing 1 required arg/],
