@@ -13,6 +13,7 @@ import { byMember, compareText, during, overlaps, spanOf } from './events.ts'
 import { Identities } from './identities.ts'
 import { placesOf } from './places.ts'
 import { probedAddresses } from './probed-addresses.ts'
+import { socketAddresses } from './socket-addresses.ts'
 
 type Draft = { -readonly [Key in keyof Event]: Event[Key] }
 
@@ -67,7 +68,8 @@ export class History {
   readonly #sources: readonly SourceCoverage[]
   readonly #byMember: ReadonlyMap<string, readonly Event[]>
 
-  constructor({ events, original, successWeight }: Snapshot, sources: readonly SourceCoverage[]) {
+  constructor(snapshot: Snapshot, sources: readonly SourceCoverage[]) {
+    const { events, original, successWeight } = snapshot
     this.#sources = sources
     this.original = original
     this.successWeight = successWeight
@@ -75,7 +77,10 @@ export class History {
     const profile = profileOf(this.products, ownNames(events))
     const isTcpOnly = events.some(({ traits }) => traits.kind === 'self' && traits.isTcpOnly)
     this.profile = isTcpOnly ? { ...profile, transport: 'tcp' } : profile
-    const inferred = this.profile.transport === 'tcp' ? probedAddresses(events) : []
+    const inferred =
+      this.profile.transport === 'tcp'
+        ? [...probedAddresses(events), ...socketAddresses(snapshot)]
+        : []
     const labelled = inferred.length === 0 ? events : [...events, ...inferred]
     this.identities = new Identities(labelled, this.profile.hasRandomSuffix)
     this.isTimed = events.some(({ atS }) => !Number.isNaN(atS))

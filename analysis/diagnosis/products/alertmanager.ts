@@ -17,6 +17,7 @@ export const alertmanager: Profile = profileLike(GENERIC, {
   settings: {
     advertise: '--cluster.advertise-address',
     bind: '--cluster.listen-address',
+    name: '--cluster.peer-name',
     key: '--cluster.tls-config',
     tls: '--cluster.tls-config',
     seeds: '--cluster.peer',

@@ -13,6 +13,7 @@ export const grafana: Profile = profileLike(alertmanager, {
   settings: {
     advertise: '[unified_alerting] ha_advertise_address',
     bind: '[unified_alerting] ha_listen_address',
+    name: 'the node name',
     seeds: '[unified_alerting] ha_peers',
     cluster: '[unified_alerting] ha_label and the database',
     runAlone: 'leave [unified_alerting] ha_peers empty',

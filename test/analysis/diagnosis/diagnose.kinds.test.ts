@@ -235,3 +235,31 @@ test('a fix ends with the pitfalls of the product only', () => {
   assert.match(fixOf('loki'), /readiness_check_ring_health/)
   assert.doesNotMatch(fixOf('mimir'), /readiness_check_ring_health/)
 })
+
+test("a dskit member's socket errors tie its log to the address that its peers complain about", () => {
+  const started = (name) => kit(0, 'Using memberlist cluster node name', `name=${name}-0a1b2c3d`)
+  const stalled = (afterS, own, from) =>
+    kit(
+      afterS,
+      `memberlist: failed to receive: read tcp 10.0.0.${own}:7946->10.0.0.${from}:4000: i/o timeout`,
+    )
+  const { findings } = explained({
+    a: [started('oak'), stalled(10, 1, 2), stalled(70, 1, 2)],
+    b: [started('fig'), stalled(20, 2, 1), stalled(50, 2, 3)],
+    c: [started('yew'), stalled(40, 3, 2), stalled(90, 3, 2)],
+  })
+  assert.deepEqual(
+    findings.map(({ cause, member }) => [cause, member]),
+    [['mtu', 'fig-0a1b2c3d']],
+  )
+})
+
+test('two Alertmanagers with one name are told its flag', () => {
+  const conflict = kit(
+    0,
+    'Found conflicting peer IDs',
+    'component=cluster peer=am',
+    'delegate.go:1',
+  )
+  assert.match(explained([conflict]).findings[0].advice.fix, /--cluster\.peer-name/)
+})

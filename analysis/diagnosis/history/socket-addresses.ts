@@ -1,0 +1,31 @@
+/** At info level, dskit logs its own name but not its address. Its socket errors show that, as `LOCAL->REMOTE`. */
+import type { Event } from '../model/event.ts'
+import type { Snapshot } from '../observation-store.ts'
+import { only } from './events.ts'
+import { hostOf, isLoopback, withoutRandomSuffix } from './labels.ts'
+
+const LOCAL_ADDRESS = /(?:read|write) tcp ([\da-f.:[\]]{1,60})->/
+
+/** Identity events for the writers whose errors all have one local host, which no other writer has. */
+export function socketAddresses({ events, original }: Snapshot): Event[] {
+  const named = only(events, 'self').filter(({ subject }) => subject !== '')
+  const hostsByWriter = new Map(named.map(({ observer }) => [observer, new Set<string>()]))
+  for (const event of only(events, 'stream:stalled', 'stream:closed')) {
+    const local = LOCAL_ADDRESS.exec(original(event).ref.text ?? '')?.[1]
+    if (local !== undefined) hostsByWriter.get(event.observer)?.add(hostOf(local))
+  }
+  const claims = named.flatMap((event) => {
+    const [address, other] = hostsByWriter.get(event.observer) ?? []
+    return address === undefined || other !== undefined || isLoopback(address)
+      ? []
+      : { event, address }
+  })
+  return [...Map.groupBy(claims, ({ address }) => address).values()]
+    .filter((own) => new Set(own.map(({ event }) => withoutRandomSuffix(event.subject))).size === 1)
+    .flat()
+    .map(({ event, address }) => ({
+      ...event,
+      signal: 'identity',
+      traits: { kind: 'identity', address, isLogged: true },
+    }))
+}
