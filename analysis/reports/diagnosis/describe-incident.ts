@@ -27,11 +27,13 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   const when = spanText(fromS, lastStartS, diagnosis)
   const isLost = first.cause === 'down' || first.cause === 'unreachable'
   const shared = scope.places.map(({ kind, name }) => `${kind} ${name}`).join(', ')
+  const isInTurn = findings.some(({ endedAtS }) => endedAtS !== undefined && endedAtS < lastStartS)
+  const how = isInTurn ? 'one after the other' : 'together'
   const lost = {
     summary:
       first.cause === 'down'
-        ? 'their processes went down together'
-        : 'became unreachable together, without leaving',
+        ? `their processes went down ${how}`
+        : `became unreachable ${how}, without leaving`,
     confirm: `look for one event that hit ${shared || 'all their hosts'} at that time: a scale-in, a preemption, a rollout or a network change`,
     fix: 'restore the hosts or their network; before hosts are terminated, have members leave gracefully',
   }

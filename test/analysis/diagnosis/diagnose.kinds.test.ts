@@ -263,3 +263,21 @@ test('two Alertmanagers with one name are told its flag', () => {
   )
   assert.match(explained([conflict]).findings[0].advice.fix, /--cluster\.peer-name/)
 })
+
+test('members fail together only if none is back before the last one fails', () => {
+  const summaryOf = (backAfterS) => {
+    const names = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
+    const lines = names
+      .slice(1, 4)
+      .flatMap((name, at) => [
+        consul(97 + 20 * at, `memberlist.lan: memberlist: Suspect ${name} has failed`),
+        join(100 + 20 * at, name, at + 2, 'Failed'),
+        join(100 + 20 * at + backAfterS, name, at + 2),
+      ])
+    const joins = names.map((name, at) => join(0, name, at + 1))
+    const logOf = (own) => [joins[own], ...joins, ...lines, join(600, 'z', 99)].sort()
+    return explained({ a: logOf(0), h: logOf(7) }).incidents[0].text
+  }
+  assert.match(summaryOf(5), /one after the other/)
+  assert.match(summaryOf(90), /together/)
+})
