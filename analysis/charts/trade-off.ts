@@ -113,6 +113,7 @@ function chartOf(
               formatter: tried.label.replaceAll(', ', '\n'),
               color: color(group === 'others' ? 'muted' : 'ink'),
               fontSize: 11,
+              lineHeight: 13,
             },
           }),
         ),

@@ -24,7 +24,6 @@ import {
   tableOf,
   textOf,
   type Verdict,
-  warningsOf,
 } from './document.ts'
 
 /** Printed before the search starts, and in its report. */
@@ -80,17 +79,22 @@ export function libraryAdviceReport(
         triedTable(advice, wish),
         chartsOf(tradeOffCharts(advice, wish), []),
       ]),
+      caveatsPart(presentOf(caveats)),
       part('reference', 'method', 'Search method', [textOf(SEARCH_METHOD)]),
-      ...presentOf(caveats).flatMap(caveatBlocks),
     ],
   }
 }
 
-export function caveatBlocks({ text, command }: Caveat): (Block | undefined)[] {
-  return [
-    warningsOf([{ message: text, advice: null }]),
-    command === undefined ? undefined : { kind: 'code', lines: [command] },
-  ]
+export function caveatsPart(caveats: readonly Caveat[]): Block | undefined {
+  const blocks = caveats.flatMap(({ text, command }): (Block | undefined)[] =>
+    command === undefined
+      ? [textOf(text)]
+      : [
+          { kind: 'text', text },
+          { kind: 'code', lines: [command] },
+        ],
+  )
+  return part('answer', 'limits', 'Limits of this result', blocks)
 }
 
 function verdictOf({ advised, tried }: LibraryAdvice, wish: Wish, isOver: boolean): Verdict {

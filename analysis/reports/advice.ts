@@ -12,7 +12,7 @@ import {
 import { figureText } from '../figures/runs-figure-text.ts'
 import { shellWord } from '../figures/shell-word.ts'
 import type { MeasuredPoint } from '../figures/survey.ts'
-import { caveatBlocks, rangeText } from './advice-library.ts'
+import { caveatsPart, rangeText } from './advice-library.ts'
 import {
   type Block,
   type Cell,
@@ -75,7 +75,7 @@ export function adviceOf(
       warningsOf(presentOf(doubts)),
       triedTable(tried),
       part('answer', 'options', 'Recommended settings', [best && optionsOf(best.point)]),
-      ...caveatBlocks({ text: OUR_AGENT_ONLY, command: libraryCommand(wish, survey.args) }),
+      caveatsPart([{ text: OUR_AGENT_ONLY, command: libraryCommand(wish, survey.args) }]),
       part('detail', 'rule', 'Search method', [textOf(ADVICE_RULE, COLUMN_LEGEND, SLOW_MEMBERS)]),
     ],
   }

@@ -52,7 +52,7 @@ const FIRST_LOOK_RUNS = 4
 const CONFIRMATION_RUNS = { min: 12, max: 40 }
 /** Enough to show that under 5 % are late, if hardly any is. */
 const CONFIRMATION_CRASHES = 120
-export const STEPS_MAX = 8
+const STEPS_MAX = 8
 const CONFIRMATIONS_MAX = 3
 /** The share of its time budget that a candidate which was too slow leaves to the next. */
 const SHRINK = { min: 0.5, max: 0.85 }

@@ -42,6 +42,8 @@ export const LEVELS = [
 
 const PROBE_INTERVALS_MS = [5000, 3000, 2000, 1500, 1000, 750, 500, 400, 300, 200, 150, 100]
 export const MULTIPLIER_MIN = 2
+/** Minutes of suspicion at the slowest probing. More would only make the runs longer. */
+const MULTIPLIER_MAX = 24
 /** The wait for the first probe of a crashed member is exponential: 99 % are below 4.6 intervals. It fails one later. */
 const INTERVALS_TO_SUSPICION = 5.6
 const GOSSIP_ROUNDS = 3
@@ -95,8 +97,9 @@ export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number
   const tunings = usable.map((probeIntervalMs) => {
     const spreadMs = GOSSIP_ROUNDS * (gossipIntervalMs(probeIntervalMs) + cluster.delayMs)
     const leftMs = budgetMs - INTERVALS_TO_SUSPICION * probeIntervalMs - spreadMs
-    const multiplier = Math.floor(leftMs / (probeIntervalMs * scaleOf(cluster)))
-    return { probeIntervalMs, multiplier: Math.max(MULTIPLIER_MIN, multiplier), level }
+    const fitting = Math.floor(leftMs / (probeIntervalMs * scaleOf(cluster)))
+    const multiplier = Math.min(MULTIPLIER_MAX, Math.max(MULTIPLIER_MIN, fitting))
+    return { probeIntervalMs, multiplier, level }
   })
   const { multiplierMin } = LEVELS[level] ?? LEVELS[0]
   return (tunings.find(({ multiplier }) => multiplier >= multiplierMin) ?? tunings.at(-1)) as Tuning

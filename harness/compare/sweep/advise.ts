@@ -110,6 +110,7 @@ async function searchOf(asked: AdviceRequest): Promise<Search> {
   if (!isAdvisable(library)) {
     refuse(`--advise does not know the settings of ${library}`, 'Compare settings with --sweep.')
   }
+  if (asked.wish.withinS === 0) refuse('--advise must be above zero', 'Example: --advise 15s')
   const { name, crashMs } = await plannedScenario(asked.options)
   if (crashMs === undefined) {
     refuse(`scenario ${name} has no crashes to detect`, 'Omit --scenario, or use crash-and-starve.')

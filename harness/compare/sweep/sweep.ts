@@ -178,10 +178,11 @@ export async function runSweep(
   const most = Math.max(...plan.points.map((_, point) => roundsOf(plan, point)))
   const order = shuffledRounds([...plan.points.entries()], most, plan.seed)
   const groups = order.flatMap(
-    ({ item: [point, { side, settings, seedOffset = 0 }], round }): SweepTrial[][] => {
+    ({ item: [point, { side, settings, seedOffset = 0, role }], round }): SweepTrial[][] => {
       const own = options[point]
       if (own === undefined || round > roundsOf(plan, point)) return []
-      const label = [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
+      const label =
+        role?.label ?? [side, ...Object.entries(settings).map((pair) => pair.join(' '))].join(', ')
       const trial = { name: surveyRunName(point + 1, round), label, arm: `${point}`, point }
       return [[{ ...trial, options: { ...own, seed: seedOf(plan.seed, seedOffset + round - 1) } }]]
     },
