@@ -1,0 +1,131 @@
+/**
+ * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
+ *
+ *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,serial]
+ *
+ * Finished comparisons are kept in DIR and not repeated.
+ */
+import { execFileSync } from 'node:child_process'
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { median } from 'simple-statistics'
+import type { Comparison, MetricComparison } from '../../analysis/records/comparison.ts'
+import { buildSide, resolveSide } from '../../harness/compare/building/side.ts'
+import { type Plant, plant, SUBJECTS } from './compare/planted.ts'
+import { resample } from './compare/resample.ts'
+
+const SLOWDOWN = 0.15
+const SERIAL_BLOCKS = '12'
+const CLI = resolve(import.meta.dirname, '../../dist/harness/cli/main.js')
+
+const { values } = parseArgs({
+  options: {
+    subject: { type: 'string', default: 'native' },
+    out: { type: 'string', default: 'results/compare-benchmark' },
+    tries: { type: 'string', default: '10' },
+    only: { type: 'string', default: 'no-op,slowdown,named,serial' },
+  },
+})
+const subject = SUBJECTS[values.subject] ?? fail('--subject is agent or native')
+const home = resolve(values.out, values.subject)
+const repository = join(home, 'repository')
+const wanted = values.only.split(',')
+
+type Try = {
+  readonly seconds: number
+  readonly summary: string
+  readonly folder: string
+  readonly comparison: Comparison
+}
+
+const first = await compare('no-op', 1)
+const delayUs = SLOWDOWN * 1e6 * (p50Of(first).baseLevel ?? 0)
+if (wanted.includes('no-op')) {
+  const tries = await repeat('no-op')
+  report(
+    'no-op: p50 equivalent within 5 min',
+    tries,
+    (one) => p50Of(one).verdict === 'equivalent' && one.seconds <= 300,
+  )
+  report('no-op: any false claim', tries, ({ comparison }) => comparison.changes?.length !== 0)
+  console.log(await resample(tries.map(({ folder }) => folder)))
+}
+if (wanted.includes('slowdown')) {
+  const tries = await repeat('slowdown')
+  report(
+    'slowdown: found within 3 min',
+    tries,
+    (one) => p50Of(one).verdict === 'regression' && one.seconds <= 180,
+  )
+}
+for (const [name, pattern] of wanted.includes('named') ? Object.entries(subject.names) : []) {
+  const one = await compare(name as Plant, 1)
+  const [summary = ''] = one.summary.split('\n\n')
+  report(`${name}: named in the summary`, [one], () => pattern.test(summary))
+}
+if (wanted.includes('serial')) {
+  const one = await compare('slowdown', 0, '--serial', '--blocks', SERIAL_BLOCKS, '--no-explain')
+  report('slowdown, serial: found', [one], () => p50Of(one).verdict === 'regression')
+}
+
+async function repeat(name: Plant): Promise<Try[]> {
+  const tries: Try[] = []
+  for (let number = 1; number <= Number(values.tries); number += 1)
+    tries.push(await compare(name, number))
+  return tries
+}
+
+async function compare(name: Plant, number: number, ...flags: string[]): Promise<Try> {
+  const out = join(home, `${name}-${number}`)
+  const file = join(out, 'try.json')
+  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'))
+  const sides = ['base', plant(subject, repository, name, name === 'slowdown' ? delayUs : 0)]
+  for (const side of sides) await build(side)
+  rmSync(out, { recursive: true, force: true })
+  const startedAtMs = performance.now()
+  const args = [CLI, 'compare', ...sides, ...subject.flags, ...flags, '--out', out]
+  const summary = execFileSync(process.execPath, args, { cwd: repository, encoding: 'utf8' })
+  const seconds = (performance.now() - startedAtMs) / 1000
+  const [id = ''] = readdirSync(join(out, 'results')).filter((one) => one.includes('-compare-'))
+  const folder = join(out, 'results', id)
+  const comparison = JSON.parse(readFileSync(join(folder, 'comparison.json'), 'utf8'))
+  const result = { seconds, summary, folder, comparison }
+  writeFileSync(file, JSON.stringify(result))
+  console.error(`${name} ${number}: ${seconds.toFixed(0)} s\n${summary}`)
+  return result
+}
+
+async function build(side: string): Promise<void> {
+  const [, command, , start] = subject.flags
+  await buildSide(repository, await resolveSide(repository, side), {
+    signal: new AbortController().signal,
+    observer: { note() {} },
+    project: start === undefined ? undefined : { build: command, start },
+  })
+}
+
+function p50Of({ comparison }: Try): MetricComparison {
+  return (
+    comparison.metrics.find(({ metric }) => metric === 'rtt.p50') ?? fail('no RTT was measured')
+  )
+}
+
+function report(title: string, tries: readonly Try[], holds: (one: Try) => boolean): void {
+  const seconds = tries.map((one) => Math.round(one.seconds))
+  const percent = (share: number): string => (100 * share).toFixed(1)
+  const change = percent(median(tries.map((one) => p50Of(one).change ?? 0)))
+  const interval =
+    tries.length === 1
+      ? ` (${p50Of(tries[0] as Try)
+          .interval?.map(percent)
+          .join(' … ')})`
+      : ''
+  console.log(
+    `${title}: ${tries.filter(holds).length} of ${tries.length}; median ${median(seconds)} s, at most ${Math.max(...seconds)} s; p50 ${change} %${interval}`,
+  )
+}
+
+function fail(message: string): never {
+  throw new Error(message)
+}

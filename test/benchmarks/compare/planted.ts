@@ -1,0 +1,118 @@
+/** Repositories with one commit for each planted change: our agent, and a C member whose RTT is inferred from packets. */
+import { execFileSync } from 'node:child_process'
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+
+export type Plant = 'no-op' | 'slowdown' | 'function' | 'syscall' | 'leak' | 'message'
+type Edit = readonly [file: string, before: string, after: string]
+
+export type PlantedSubject = {
+  /** What `compare` needs to build and start it. */
+  readonly flags: readonly string[]
+  readonly edits: (delayUs: number) => Readonly<Record<Plant, Edit>>
+  /** What the summary must name. */
+  readonly names: Readonly<Partial<Record<Plant, RegExp>>>
+  copyTo(folder: string): void
+}
+
+const ROOT = resolve(import.meta.dirname, '../../..')
+const ACK = 'agent/wire/plain-ack.ts'
+const SEALS = '  seal(into, HEADER_BYTES, self, key)\n  return true\n}\n'
+const ANSWERS = "  send_message('a',"
+
+const beforeAck = (call: string, rest = ''): Edit => [ACK, SEALS, `  ${call}\n${SEALS}${rest}\n`]
+const defining = (name: string): Edit => ['member.c', '#include', `#define ${name}\n#include`]
+
+export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
+  agent: {
+    flags: [],
+    names: { function: /validatePing/, syscall: /getrusage/, leak: /grows/, message: /ping/ },
+    copyTo(folder) {
+      const archive = execFileSync('git', ['-C', ROOT, 'archive', 'HEAD'], { maxBuffer: 2 ** 30 })
+      execFileSync('tar', ['-x', '-C', folder], { input: archive })
+    },
+    edits: (delayUs) => ({
+      'no-op': ['README.md', '\n', '\n\n'],
+      slowdown: beforeAck(
+        `for (const end = performance.now() + ${delayUs / 1000}; performance.now() < end; );`,
+      ),
+      function: beforeAck(
+        'hash = validatePing(hash)',
+        `let hash = 1
+        function validatePing(value: number): number {
+          for (let round = 0; round < 100_000; round++) value = Math.imul(value ^ (value >>> 7), 16777619) + round | 0
+          return value
+        }`,
+      ),
+      syscall: beforeAck('process.cpuUsage()'),
+      leak: beforeAck('kept.push(new Uint8Array(16384).fill(1))', 'const kept: Uint8Array[] = []'),
+      message: [
+        'agent/protocol/probing.ts',
+        '= config.contextOnWire',
+        '= config.contextOnWire || nowMs > 0',
+      ],
+    }),
+  },
+  native: {
+    flags: [
+      ...['--build', 'cc -O2 -o member member.c'],
+      ...['--start', './member {address} {probeIntervalMs} {seeds}'],
+    ],
+    names: {
+      function: /validate_ping/,
+      syscall: /getsockname/,
+      leak: /grows/,
+      message: /UDP|atagram/,
+    },
+    copyTo: (folder) =>
+      cpSync(join(ROOT, 'test/fixtures/explained/member.c'), join(folder, 'member.c')),
+    edits: (delayUs) => ({
+      'no-op': ['member.c', '\n', '\n\n'],
+      slowdown: [
+        'member.c',
+        ANSWERS,
+        `  struct timespec a, b;
+        clock_gettime(CLOCK_MONOTONIC, &a);
+        do clock_gettime(CLOCK_MONOTONIC, &b);
+        while ((b.tv_sec - a.tv_sec) * 1000000000 + b.tv_nsec - a.tv_nsec < ${Math.round(delayUs * 1000)});
+        ${ANSWERS}`,
+      ],
+      function: defining('BUSY'),
+      syscall: defining('SYSCALL'),
+      leak: defining('LEAK'),
+      message: defining('LARGE'),
+    }),
+  },
+}
+
+/** Adds a child of the tag `base`, unless it exists, and returns its tag. */
+export function plant(subject: PlantedSubject, folder: string, name: Plant, delayUs = 0): string {
+  const git = (...args: string[]): string =>
+    execFileSync(
+      'git',
+      ['-c', 'user.name=Benchmark', '-c', 'user.email=benchmark@example.org', ...args],
+      {
+        cwd: folder,
+        encoding: 'utf8',
+      },
+    )
+  const commit = (tag: string): void => {
+    git('add', '--all')
+    git('commit', '--quiet', '-m', tag)
+    git('tag', tag)
+  }
+  if (!existsSync(folder)) {
+    mkdirSync(folder, { recursive: true })
+    subject.copyTo(folder)
+    git('init', '--quiet')
+    commit('base')
+  }
+  if (git('tag', '--list', name) !== '') return name
+  git('checkout', '--quiet', '--detach', 'base')
+  const [file, before, after] = subject.edits(delayUs)[name]
+  const text = readFileSync(join(folder, file), 'utf8')
+  if (!text.includes(before)) throw new Error(`cannot plant ${name}: ${file} has changed`)
+  writeFileSync(join(folder, file), text.replace(before, after))
+  commit(name)
+  return name
+}
