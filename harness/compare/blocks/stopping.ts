@@ -70,7 +70,8 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   )
   if (complete.length > 0 && !isMeasured) return 'unmeasurable'
   if (sequential.looks.includes(blocks.length)) {
-    const { verdict } = compareSides(sideOf('base', complete), sideOf('candidate', complete), {
+    const base = sideOf('base', complete, primary)
+    const { verdict } = compareSides(base, sideOf('candidate', complete, primary), {
       margin: criteria?.margin ?? DEFAULT_MARGIN,
       normalizeBy: criteria?.normalizeBy ?? 'none',
       ...{ primary, seed, design: 'interleaved' },
@@ -83,9 +84,18 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   return blocks.length >= set.planned || (isSpent && hasEnough) ? 'budget' : undefined
 }
 
-function sideOf(label: SideName, blocks: readonly MeasuredBlock[]): Side {
-  const runs = blocks.flatMap(({ block, first, [label]: record }) =>
-    record ? [runValues(record, { block, order: first === label ? 'first' : 'second' })] : [],
-  )
+/** Has only the primary metrics, since judging the others would delay the next block. */
+function sideOf(
+  label: SideName,
+  blocks: readonly MeasuredBlock[],
+  primary: readonly string[],
+): Side {
+  const runs = blocks.flatMap(({ block, first, [label]: record }) => {
+    if (record === undefined) return []
+    const run = runValues(record, { block, order: first === label ? 'first' : 'second' })
+    return [
+      { ...run, values: Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null])) },
+    ]
+  })
   return { label, runs }
 }
