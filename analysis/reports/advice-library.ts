@@ -106,7 +106,7 @@ function verdictOf({ advised, tried }: LibraryAdvice, wish: Wish, isOver: boolea
     const goal = `full detection of ${inTime}, with ${seldom}`
     return tried.some((one) => isUndecided(one, wish))
       ? { tone: 'attention', word: 'Inconclusive', text: `The runs are too few to confirm ${goal}` }
-      : { tone: 'bad', text: `No setting meets the goal (${count} tried): ${goal}` }
+      : { tone: 'bad', text: `No setting meets the goal, of ${count} tried: ${goal}` }
   }
   const { simulatedS, falseDeathsPerDayMax } = advised.metrics
   const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`

@@ -70,8 +70,11 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
     ...[1, ...NEIGHBOURS].map((share) => screening(at(share * goalMs, 0))),
   ])
   let [budgetMs, level, confirmations] = [goalMs, 0, 0]
-  for (let step = 0; step < STEPS_MAX && confirmations < CONFIRMATIONS_MAX; step++) {
+  const tried = new Set<string>()
+  while (tried.size < STEPS_MAX && confirmations < CONFIRMATIONS_MAX) {
     const candidate = at(budgetMs, level)
+    if (tried.has(candidate.label)) break
+    tried.add(candidate.label)
     let records = await search.measure([screening(candidate)])
     if (faultOf(records, wish) === undefined) {
       confirmations++
@@ -87,11 +90,16 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
       if (needsMoreRuns(records, search)) return undefined
     }
     const isWrong = (judge(records, wish).deaths?.count ?? 0) > 0 && !isSeldom(records, wish)
-    if (level + 1 < LEVELS.length && (isWrong || hasStragglers(records, candidate, wish))) level++
-    else if (isWrong || candidate.multiplier <= MULTIPLIER_MIN) return undefined
-    else {
-      const ratio = wish.withinS / (detectionQuantile(records, 1 - LATE_MAX) ?? Infinity)
-      budgetMs *= Math.min(SHRINK.max, Math.max(SHRINK.min, SHRINK.max * ratio))
+    const p95S = detectionQuantile(records, 1 - LATE_MAX) ?? Infinity
+    const fittingMs = (budgetMs * SHRINK.max * wish.withinS) / p95S
+    const canHarden = level + 1 < LEVELS.length
+    if (isWrong) {
+      // Time to spare goes into a longer suspicion timeout.
+      budgetMs = Math.min(goalMs, Math.max(budgetMs, fittingMs))
+      if (canHarden) level++
+    } else if (canHarden && hasStragglers(records, candidate, wish)) level++
+    else if (candidate.multiplier > MULTIPLIER_MIN) {
+      budgetMs = Math.min(SHRINK.max * budgetMs, Math.max(SHRINK.min * budgetMs, fittingMs))
       while (at(budgetMs, level).label === candidate.label) budgetMs *= SHRINK.max
     }
   }

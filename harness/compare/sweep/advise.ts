@@ -23,6 +23,7 @@ import {
 } from '../../records/store/survey-store.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
+import { SCENARIOS } from '../../run/scenarios/registry.ts'
 import { conditionsOf } from './simulate-sweep.ts'
 import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
 
@@ -47,8 +48,8 @@ type Search = AdviceRequest & { readonly library: AdvisedLibrary; readonly clust
 const SEEDS_PER_STAGE = 1_000_000
 /** What one machine can run as processes. */
 const REAL_MEMBERS_MAX = 32
-/** These describe the cluster, and mean the same to `run`. */
-const WORKLOAD_FLAGS = /^--(?:loss|delay)$/
+/** The other flags describe the faults, and mean the same to `run`. */
+const SEARCH_FLAGS = /^--(?:advise|false-deaths|runs|seed|out|nodes|duration|scenario|crashes)$/
 
 /** Ends the search when its runs are interrupted or fail. */
 class Stopped extends Error {}
@@ -178,19 +179,14 @@ function realCommand(
   { spec, cluster, options }: Search,
   args: readonly string[],
 ): string {
+  const { scenario, program } = options
+  const flags = args.filter((word) => word !== spec)
   const words = [
-    ...[
-      'swimbench',
-      'run',
-      pinnedSpec(spec, options.program),
-      '--scenario',
-      'crash',
-      '--crashes',
-      '10',
-    ],
+    ...['swimbench', 'run', pinnedSpec(spec, program), '--scenario', scenario],
+    ...(Object.hasOwn(SCENARIOS, scenario) ? ['--crashes', '10'] : ['--duration', '2m']),
     ...['--nodes', String(Math.min(cluster.members, REAL_MEMBERS_MAX))],
-    ...args.filter(
-      (word, at) => WORKLOAD_FLAGS.test(word) || WORKLOAD_FLAGS.test(args[at - 1] ?? ''),
+    ...flags.filter(
+      (word, at) => ![word, flags[at - 1] ?? ''].some((one) => SEARCH_FLAGS.test(one)),
     ),
     ...Object.entries(settings).flatMap(([name, value]) => ['--set', `${name}=${value}`]),
   ]

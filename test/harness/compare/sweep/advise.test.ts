@@ -44,7 +44,15 @@ async function search(folder, withinS, { model = () => ({}), runs, resumed, stop
       ...{ wish: { withinS, deathsPerDay: 1 }, spec: 'memberlist', options, runs },
       optionsFor: async (settings) => ({ ...options, settings }),
     },
-    { args: [], seed: SEED, rounds: 1, resumed, resultsDir: folder, tracesDir: folder, ...context },
+    {
+      args: ['memberlist', '--nodes', '100', '--loss', '5%', '--advise', '8s'],
+      seed: SEED,
+      rounds: 1,
+      resumed,
+      resultsDir: folder,
+      tracesDir: folder,
+      ...context,
+    },
   )
   const stored = await readSurvey(survey.folder)
   const { summary, document } = await writeSurvey(stored, [])
@@ -83,6 +91,10 @@ test('false deaths lead to more redundancy, and Go and Consul get the settings t
     'config.GossipInterval = 100 * time.Millisecond',
     'config.GossipNodes = 3',
   ])
+  assert.match(
+    advice.inOtherWords.swimbench[0],
+    /^swimbench run memberlist\S* --scenario crash --crashes 10 --nodes 32 --loss 5% --set ProbeInterval=500ms /,
+  )
   const consul = `gossip_lan {
   probe_interval  = "500ms"
   probe_timeout   = "250ms"
