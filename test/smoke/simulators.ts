@@ -4,7 +4,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
 import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
 import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
-import { type SimulateOptions, simulate } from '../../harness/library/api.ts'
+import { check, type SimulateOptions, simulate } from '../../harness/library/api.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
@@ -25,6 +25,7 @@ for (const { name, simulated } of KNOWN) {
   try {
     await openSimulated(name, { nodes: NODES, note: console.log })
     await verify(name)
+    if (name === 'foca') await verifyFoca()
     console.log(`passed  simulate ${name}`)
   } catch (error) {
     const isSkipped =
@@ -89,4 +90,45 @@ async function verify(implementation: string): Promise<void> {
   }
   const paused = await run({ scenario: pause })
   assert.equal(paused.outcome, 'complete', paused.warnings.map(({ message }) => message).join('; '))
+}
+
+async function verifyFoca(): Promise<void> {
+  await using out = await temporaryFolder()
+  const common = { implementation: 'foca', out: out.path }
+  const lossy = async (seed: number) => {
+    const options = {
+      ...common,
+      nodes: NODES,
+      loss: '20%',
+      delay: '5ms±2ms',
+      duration: '10s',
+    } as const
+    const { accusations, traffic } = await simulate({ ...options, seed, runs: 1 })
+    return { accusations, traffic }
+  }
+  const first = await lossy(1)
+  assert.ok(first.accusations.length > 0)
+  assert.deepEqual(await lossy(1), first)
+  assert.notDeepEqual(await lossy(2), first)
+
+  // foca tells a suspect that it is down even after a refutation.
+  const { cases } = await check({
+    ...common,
+    simulate: true,
+    case: 'short-pause',
+    runs: 1,
+    seed: 1,
+  })
+  assert.deepEqual(
+    cases.map(({ result }) => result),
+    ['failed'],
+  )
+
+  const invalid = { probe_period: '400ms', max_transmissions: 256, num_indirect_probes: 0 }
+  for (const [name, value] of Object.entries(invalid)) {
+    await assert.rejects(
+      openSimulated('foca', { nodes: NODES, own: { [name]: value } }),
+      new RegExp(name),
+    )
+  }
 }

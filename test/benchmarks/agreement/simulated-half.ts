@@ -1,6 +1,12 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
 import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
-import { simulate } from '../../../harness/library/api.ts'
+import { openSimulated } from '../../../harness/cluster/simulator/simulated-subject.ts'
+import { workloadFrom } from '../../../harness/library/options/scenario.ts'
+import { buildRecord } from '../../../harness/run/recording/build-record.ts'
+import { Parts } from '../../../harness/run/recording/parts.ts'
+import { performSimulated } from '../../../harness/run/simulation/simulate-run.ts'
+import { readSurroundings } from '../../../harness/run/simulation/simulator.ts'
+import { shortRun } from '../../support/short-run.ts'
 import { nameOf, optionsOf, type Results, SUBJECTS, type Workload } from './workloads.ts'
 
 export async function measureSimulated(
@@ -9,12 +15,27 @@ export async function measureSimulated(
   runs: number,
   signal: AbortSignal,
 ): Promise<void> {
+  const surroundings = await readSurroundings()
   for (let seed = 1; seed <= runs; seed++) {
     for (const workload of workloads.filter((one) => results.count(one) < seed)) {
-      const options = optionsOf(workload, seed, results.scratch)
-      const implementation = SUBJECTS[workload.library]
-      const record = await simulate({ ...options, implementation, runs: 1, signal })
+      const values = {
+        loss: undefined,
+        delay: undefined,
+        ...optionsOf(workload, seed, results.scratch),
+      }
+      const { run } = await openSimulated(SUBJECTS[workload.library], {
+        nodes: workload.nodes,
+        note: console.error,
+      })
+      const options = shortRun(results.scratch, {
+        ...(await workloadFrom(values)),
+        ...run,
+        seed,
+        signal,
+      })
+      const facts = await performSimulated({ ...options, name: nameOf(workload) }, surroundings)
       if (signal.aborted) return
+      const record = buildRecord(facts, new Parts())
       const problem = runProblem(record)
       if (problem !== undefined) throw new Error(`${nameOf(workload)}: ${problem.message}`)
       results.add(workload, record)
