@@ -45,7 +45,7 @@ export async function measureReal(
   }
   const counts = new Map(workloads.map((workload) => [workload, results.count(workload)]))
   const countOf = (workload: Workload) => counts.get(workload) ?? 0
-  const need = (workload: Workload) => (countOf(workload) + 0.5) / weightOf(workload)
+  const need = (workload: Workload) => countOf(workload) / weightOf(workload)
   using queue = new RunQueue()
   const running: Promise<void>[] = []
   while (performance.now() < lastStartMs && !admission.aborted) {

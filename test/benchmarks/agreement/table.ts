@@ -46,7 +46,7 @@ export function agreementTable(workloads: readonly Workload[], real: Results, si
         ...[library, String(nodes), fault],
         ...[means + note, ratio],
         ...meanCells(bytes.map(estimateMean), BYTES_MARGIN),
-        rateCell(records.map((runs) => estimateRate(runs.map(falseDeaths)))),
+        rateCell(records.map((runs) => pooledRate(runs.map(falseDeaths)))),
       ]
     })
   const lines = [HEADER, HEADER.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`)
@@ -79,6 +79,12 @@ function falseDeaths({ falsePositives, interruptions, config, durationS }: RunRe
   const paused = interruptions.map((one) => Number(!isLong(one) && one.firstDeadS !== null))
   const events = (falsePositives.deaths ?? Number.NaN) + sum(paused)
   return { events, hours: (config.nodes * durationS) / 3600 }
+}
+
+/** With a Poisson interval. One that allowed for the spread between two or three runs would overlap with anything. */
+function pooledRate(runs: readonly { events: number; hours: number }[]): RateEstimate | undefined {
+  const total = (field: 'events' | 'hours') => sum(runs.map((run) => run[field]))
+  return estimateRate([{ events: total('events'), hours: total('hours') }])
 }
 
 /** Both means, and their ratio with its 95 % interval. A ratio outside the margin is bold. */

@@ -6,6 +6,7 @@ import { UserError } from '../../../machine/errors.ts'
 import type { Member, Setting } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
+import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import { builtIn } from '../from-adapter.ts'
 import type { LibrarySimulator } from '../simulator.ts'
 import { swimDetection } from '../swim-detection.ts'
@@ -51,6 +52,15 @@ export const focaCrate = crateLibrary({
   sources: ['main.rs', 'runtime.rs', ...SHARED_SOURCES],
 })
 
+const DISAGREEMENTS: readonly Disagreement[] = [
+  {
+    kind: 'loss',
+    amountMin: HEAVY_LOSS,
+    message:
+      'at 30 % loss and more, foca clusters fall apart, and simulated detection time and traffic are not confirmed by real processes',
+  },
+]
+
 const simulator: LibrarySimulator = {
   library: crateLibrary({
     ...CRATE,
@@ -65,7 +75,7 @@ const simulator: LibrarySimulator = {
   ],
   // Each member has two lists of all the others, and under loss or delay an update and a link for each.
   memoryBytes: (nodes) => 16 * 2 ** 20 + 100_000 * nodes + 400 * nodes ** 2,
-  warnings: () => [],
+  warnings: ({ faults }) => disagreementWarnings(DISAGREEMENTS, faults),
 }
 
 export const foca = builtIn({

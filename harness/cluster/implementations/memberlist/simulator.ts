@@ -1,6 +1,7 @@
 /** memberlist on virtual time. The program is `simulator.go`. */
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { goModule } from '../building/go.ts'
+import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import type { LibrarySimulator } from '../simulator.ts'
 import { library, MODULE } from './library.ts'
 import { turnedSettings } from './settings.ts'
@@ -21,6 +22,15 @@ const PAUSE: Warning = {
     "pauses are approximate: memberlist's timers cannot be frozen, so a pause holds only a member's packets and events",
   advice: 'Confirm results that depend on pauses with swimbench run.',
 }
+
+const DISAGREEMENTS: readonly Disagreement[] = [
+  {
+    kind: 'loss',
+    amountMin: HEAVY_LOSS,
+    message:
+      'at 30 % loss and more, real memberlist processes detected crashes later than simulated ones, in some cases by more than 10 %',
+  },
+]
 
 export const simulator: LibrarySimulator = {
   library: {
@@ -46,6 +56,9 @@ export const simulator: LibrarySimulator = {
     )
       ? [TCP]
       : []),
-    ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+    ...[
+      ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+      ...disagreementWarnings(DISAGREEMENTS, faults),
+    ],
   ],
 }
