@@ -56,9 +56,7 @@ export const simulator: LibrarySimulator = {
     )
       ? [TCP]
       : []),
-    ...[
-      ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
-      ...disagreementWarnings(DISAGREEMENTS, faults),
-    ],
+    ...(faults.some(({ kind }) => kind === 'pause') ? [PAUSE] : []),
+    ...disagreementWarnings(DISAGREEMENTS, faults),
   ],
 }

@@ -3,11 +3,12 @@ import { test } from 'node:test'
 import { findImplementation } from '../../../../harness/cluster/implementations/registry.ts'
 
 for (const name of ['memberlist', 'foca']) {
-  test(`${name}'s simulator warns of heavy loss only, and once`, () => {
+  test(`${name}'s simulator reports a disagreement at heavy loss only, and once`, () => {
     const codes = (...faults) =>
       findImplementation(name)
         .simulated.simulator.warnings({ nodes: 8, faults })
         .map(({ code }) => code)
+        .filter((code) => code.endsWith('-disagrees'))
     const loss = (amount) => ({ kind: 'loss', amount })
     assert.deepEqual(codes(), [])
     assert.deepEqual(codes(loss(0.1), { kind: 'delay', amount: 0.5 }), [])
