@@ -43,16 +43,28 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
     ...judged(exploratory, 'exploratory', options),
   ]
   const { metrics: _, ...kept } = options
-  const counts = ({ role, metric, verdict }: MetricComparison): boolean =>
-    role === 'primary' && !(verdict === 'inconclusive' && options.bounded?.includes(metric))
   return {
     base: base.label,
     candidate: candidate.label,
     options: kept,
-    verdict: worst(metrics.filter(counts)),
+    verdict: worst(metrics.filter((metric) => countsForVerdict(metric, options))),
     metrics,
     warnings: comparisonWarnings({ base, candidate, metrics, options }),
   }
+}
+
+/**
+ * A bounded metric may stay open, unless its interval shows that it got worse. With few blocks, the adjusted p value
+ * cannot confirm even the largest regression, and the verdict must then wait.
+ */
+export function countsForVerdict(
+  { role, metric, verdict, better, change, interval, margin }: MetricComparison,
+  { bounded }: CompareOptions,
+): boolean {
+  if (role !== 'primary') return false
+  if (verdict !== 'inconclusive' || !bounded?.includes(metric)) return true
+  const sign = better === 'lower' ? 1 : -1
+  return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
 }
 
 function isOf({ quantity }: MetricEffect, id: string): boolean {
