@@ -116,6 +116,7 @@ export async function performCompare(
   const conflict = given.blocks !== undefined ? 'blocks' : isParallel(values) ? 'jobs' : undefined
   if (given.budget !== undefined && conflict !== undefined)
     refuse(`--budget cannot be used with --${conflict}`, 'Remove one of the two flags.')
+  if (given.budget === 0) refuse('--budget must be more than 0', 'Use a time such as 2m.')
   const primary = given.primary?.split(',').map((id) => currentName(id.trim()))
   const runs = await interleavedRuns(values, given)
   const baseline =

@@ -175,7 +175,8 @@ function planOf(
   blockMs: number,
   { isSelf, isSized }: { readonly isSelf: boolean; readonly isSized: boolean },
 ): Pick<BlockSet, 'planned' | 'sequential'> {
-  if (budget === undefined) return { planned: blocks }
+  // A resumed measurement keeps the level of its earlier looks, even with --blocks.
+  if (budget === undefined) return { planned: blocks, sequential: resumed?.set.sequential }
   if (resumed !== undefined) {
     const { planned, sequential } = resumed.set
     if (budget.ms === undefined || budget.ms === sequential?.budgetMs)

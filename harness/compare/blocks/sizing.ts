@@ -83,12 +83,11 @@ export async function sizeRuns(
   let options = sides.runOptions
   let tried = options.isDuet ? await attempt(options) : undefined
   if (tried === undefined || isTooBusy(tried)) {
-    if (options.isDuet && !context.signal.aborted) {
-      const reason = tried ? 'use too much CPU to run at once' : 'did not run at the same time'
-      note(`The two clusters ${reason}, so they take turns.`)
-    }
+    const reason = tried ? 'use too much CPU to run at once' : 'failed when they ran at once'
     options = { ...options, isDuet: undefined }
     tried = await warmUp({ ...sides, runOptions: options }, context)
+    if (sides.runOptions.isDuet && !context.signal.aborted)
+      note(`The two clusters ${reason}, so they take turns.`)
   }
   const isSlow = rateOf(tried) < SLOW_SAMPLES_PER_S && tried.setupMs < QUICK_SETUP_MS
   if (sizing.includes('nodes') && isSlow && !context.signal.aborted) {

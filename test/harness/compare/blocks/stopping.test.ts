@@ -75,6 +75,15 @@ test('a p99 that the user named must be settled, and one that regressed always c
   assert.equal(tail.result.verdict, 'regression')
 })
 
+test('an unchanged p50 does not end the measurement while p99 looks worse', async () => {
+  await using out = await temporaryFolder()
+  const { result, set } = await compare(
+    out.path,
+    subject((block) => [wobble(block, 0.01), 3 * wobble(block, 0.1)]),
+  )
+  assert.deepEqual([result.verdict, set.blocks.length], ['regression', 10])
+})
+
 test('--blocks measures exactly that many, and --serial one run at a time', async () => {
   await using out = await temporaryFolder()
   const { result, runs } = await compare(out.path, subject(same), { blocks: 12, serial: true })
@@ -82,6 +91,7 @@ test('--blocks measures exactly that many, and --serial one run at a time', asyn
   await assert.rejects(compare(out.path, subject(same), { blocks: 6, budget: '1m' }), {
     exitCode: 2,
   })
+  await assert.rejects(compare(out.path, subject(same), { budget: '0' }), { exitCode: 2 })
 })
 
 test('stops after one block if no primary metric is measured', async () => {
@@ -126,6 +136,17 @@ test('the sides take turns if they are busy, or cannot run at once', async () =>
   }
 })
 
+test('a candidate that fails alone too is not blamed on running at once', async () => {
+  await using out = await temporaryFolder()
+  const context = subject(same, ({ name }) => {
+    if (name.includes('candidate')) throw new UserError('a member exited')
+  })
+  const notes: unknown[] = []
+  const observer = { ...context.observer, note: (text) => void notes.push(text) }
+  await assert.rejects(compare(out.path, { ...context, observer }), /a member exited/)
+  assert.ok(!notes.some((text) => /take turns/.test(text)))
+})
+
 test('an invalid run is repeated together with its partner, which waits for it to form', async () => {
   await using out = await temporaryFolder()
   const events: string[] = []
@@ -157,6 +178,13 @@ test('an interrupted comparison resumes with its sizes and its looks', async () 
   await assert.rejects(compare(out.path, subject(same), { resume: 'latest', budget: '1h' }, []), {
     exitCode: 2,
   })
+  const fixed = await compare(
+    out.path,
+    subject(same),
+    { resume: 'latest', blocks: set.planned },
+    [],
+  )
+  assert.equal(fixed.result.options.alpha, set.sequential.alpha)
 })
 
 test('runs are long enough for the metrics that the user named', () => {
