@@ -36,7 +36,10 @@ const PROGRAMS: Readonly<Record<string, { readonly title: string; readonly note?
     title: 'Consul',
     note: "The same six settings, for every agent. Consul embeds its own memberlist version and adds Serf's traffic; neither was simulated.",
   },
-  foca: { title: 'Rust' },
+  foca: {
+    title: 'Rust',
+    note: "Needs foca's std feature, and an identity that implements renew, as the simulated members have.",
+  },
   swimbench: { title: 'Try it on real processes' },
 }
 
@@ -60,7 +63,7 @@ export function libraryAdviceReport(
   const { advised, defaults, tried } = advice
   const resume = `swimbench simulate --resume ${search.id}`
   const caveats = advised
-    ? [shortSuspicion(advised), unboundedRate(advised, wish, resume)]
+    ? [shortSuspicion(advised), renewals(advised), unboundedRate(advised, wish, resume)]
     : [
         search.isOver
           ? nextStep(tried, wish, resume)
@@ -123,14 +126,15 @@ function comparisonTable(
   const sides = advised.isDefault ? [advised] : presentOf([advised, defaults])
   const row = (name: string, cell: (side: TriedSettings) => string): string[] => [
     name,
-    ...sides.map(cell),
+    ...sides.map((side) => cell(side)),
   ]
   const rows = [
     row('full detection time, median', ({ metrics }) => detectionText(metrics.detectionMedianS)),
     row('full detection time, p95', ({ metrics }) => detectionText(metrics.detectionP95S)),
     row(`crashes later than ${formatDurationShort(withinS)}`, lateText),
     row('late share, 95 % CI', ({ judged }) => rangeText(judged.late?.interval, formatPercent)),
-    row('false deaths', deathsText),
+    row('false suspicions', (side) => countText(side, side.metrics.falseSuspicions)),
+    row('false deaths', countText),
     row('false deaths per day, 95 % CI', ({ judged }) => rangeText(judged.deaths?.interval)),
     row('sent per member, no crashes', ({ metrics }) => rateText(metrics.idleBytesPerSecond)),
     row('sent per member, with crashes', ({ metrics }) => rateText(metrics.bytesPerSecond)),
@@ -159,7 +163,7 @@ function triedTable({ tried, advised }: LibraryAdvice, wish: Wish): Table | unde
     one === advised ? { text: 'recommended', tone: 'good' } : resultCell(one, wish),
     detectionText(one.metrics.detectionP95S),
     lateText(one),
-    deathsText(one),
+    countText(one),
     rateText(one.metrics.bytesPerSecond),
   ])
   const columns = ['settings', 'result', 'p95', 'late', 'false deaths', 'sent']
@@ -193,6 +197,14 @@ function shortSuspicion({ suspicionS }: TriedSettings): Caveat | undefined {
   }
 }
 
+/** The cause of foca's failure in the `short-pause` case. */
+function renewals({ inOtherWords, metrics }: TriedSettings): Caveat | undefined {
+  if (inOtherWords?.['foca'] === undefined || !metrics.falseSuspicions) return undefined
+  return {
+    text: 'In foca 2.0.0, a member that refutes a suspicion is still told that it is down, and renews its identity. So expect renewals after false suspicions. They count as false deaths only if a peer reports the member as down',
+  }
+}
+
 /** Names the nearest miss, so that the user knows which part of the goal to relax. */
 function nextStep(tried: readonly TriedSettings[], wish: Wish, resume: string): Caveat | undefined {
   const undecided = tried.find((one) => isUndecided(one, wish))
@@ -219,8 +231,10 @@ function lateText({ metrics: { lateCrashes, crashes } }: TriedSettings): string 
   return `${formatCount(lateCrashes)} of ${formatCount(crashes)}`
 }
 
-function deathsText({ metrics: { falseDeaths, simulatedS } }: TriedSettings): string {
-  return `${formatCount(falseDeaths)} in ${formatDurationShort(simulatedS)}`
+function countText({ metrics }: TriedSettings, count = metrics.falseDeaths): string {
+  return count === null
+    ? ABSENT
+    : `${formatCount(count)} in ${formatDurationShort(metrics.simulatedS)}`
 }
 
 function rateText(bytes: number | null): string {

@@ -1,5 +1,6 @@
 /** What a finished or interrupted search on a library has found. The report and `--json` are both made from this. */
 import type { RunRecord } from '../../records/run-record.ts'
+import { healthySuspicions } from '../detection/healthy-members.ts'
 import type { SurveyPoint } from '../survey.ts'
 import type { SearchRole, Stage } from './library-search.ts'
 import { hoursOf, isAdvised, type Standing, standingOf } from './search.ts'
@@ -23,6 +24,7 @@ export type AdviceMetrics = {
   readonly lateCrashes: number
   readonly detectionMedianS: number | null
   readonly detectionP95S: number | null
+  readonly falseSuspicions: number | null
   readonly falseDeaths: number | null
   /** The upper end of the 95 % interval. */
   readonly falseDeathsPerDayMax: number | null
@@ -76,12 +78,14 @@ function metricsOf(
     const seconds = detectionQuantile(records, share)
     return seconds === undefined || seconds === Infinity ? null : seconds
   }
+  const suspicions = records.flatMap((record) => healthySuspicions(record) ?? [])
   return {
     simulatedS: hoursOf(records) * 3600,
     crashes,
     lateCrashes: Math.round((late?.mean ?? 0) * crashes),
     detectionMedianS: detection(0.5),
     detectionP95S: detection(1 - LATE_MAX),
+    falseSuspicions: suspicions.length === 0 ? null : suspicions.reduce((sum, one) => sum + one),
     falseDeaths: deaths?.count ?? null,
     falseDeathsPerDayMax: deaths?.interval[1] ?? null,
     bytesPerSecond: trafficOf(records),
