@@ -1,5 +1,6 @@
 /** A comparison in words: the verdict first, then what each primary metric says. */
 
+import { countsForVerdict } from '../../figures/comparison/compare-sides.ts'
 import { plural } from '../../figures/format.ts'
 import { changeIntervalText, changeText, isTooWide, sizeText } from '../../figures/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
@@ -39,7 +40,7 @@ export function headline(comparison: Comparison): string {
     primary.filter((metric) => metric.verdict === one).map(clause),
   )
   const open = primary.filter(
-    (metric) => metric.verdict === 'inconclusive' && !options.bounded?.includes(metric.metric),
+    (metric) => metric.verdict === 'inconclusive' && countsForVerdict(metric, options),
   )
   return [
     ...clauses,

@@ -24,7 +24,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
-import type { MeasuredBlocks, SideName } from '../blocks/block-set.ts'
+import { type MeasuredBlocks, SIDES, type SideName } from '../blocks/block-set.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { NamedSide, RecordedSide, SampleSide } from './named-side.ts'
 
@@ -163,7 +163,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     invalidRuns: measured.invalidRuns,
     shortfall:
       measured.stopped === 'unmeasurable'
-        ? UNMEASURABLE
+        ? unmeasurable(measured)
         : (measured.abandoned ?? lostBlocks(measured)),
     plannedBlocks: measured.stopped === undefined ? planned : blocks.length,
     plan: measured,
@@ -171,8 +171,16 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
   }
 }
 
-const UNMEASURABLE =
-  'the first block measured none of the primary metrics on both sides. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash'
+function unmeasurable({ blocks }: MeasuredBlocks): string {
+  const runsOf = (side: SideName) => blocks.flatMap((block) => block[side] ?? [])
+  const none = 'the first block measured none of the primary metrics on both sides'
+  if (runsOf('base').some(({ detection }) => detection.length > 0))
+    return `${none}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
+  const [silent, ...others] = SIDES.filter((side) => runsOf(side).every(({ rtt }) => !rtt))
+  if (silent !== undefined && others.length === 0)
+    return `only the ${silent} had no RTT samples in the first block. Check with swimbench doctor that its probes are answered and reported`
+  return `${none}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
+}
 
 function describeBlocks({ blocks, planned, options, sequential, stopped }: MeasuredBlocks): string {
   const count = options?.['isDuet']

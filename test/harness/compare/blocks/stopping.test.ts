@@ -107,6 +107,8 @@ test('stops after one block if no primary metric is measured', async () => {
     ['inconclusive', 'unmeasurable', 1],
   )
   assert.match(result.reason, /--primary/)
+  const silent = subject(same, ({ name }) => (name.includes('candidate') ? { rtt: null } : {}))
+  assert.match((await compare(out.path, silent, {}, FIXED)).result.reason, /only the candidate/)
 })
 
 test('slow probes get more members and longer runs; a side that cannot probe fast keeps both slow', async () => {
