@@ -51,7 +51,6 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     })
     .sort((a, b) => b.callers.length - a.callers.length)
   const criterion = {
-    alpha: FAMILY_ALPHA / tested.length,
     threshold: (lower: number) => Math.max(least, SHARE_OF_FUNCTION * lower),
     varianceMin: (level: number) => (level * sampleS) / rates.exposure,
   }
@@ -61,7 +60,10 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
   const changes: Omit<Change, 'verdict'>[] = []
   for (const { name, stacks, callers } of tested) {
     const rest = unexplained(stacks)
-    const levels = rates.shift(timeIn(rest), criterion)
+    // Chance does not hide a busy function in all members of one side, so such a function needs no correction.
+    const isOneSided = Math.min(...Object.values(costOf(stacks))) === 0
+    const alpha = FAMILY_ALPHA / (isOneSided ? 1 : tested.length)
+    const levels = rates.shift(timeIn(rest), { ...criterion, alpha })
     if (levels === undefined) continue
     // Renaming or inlining moves time between functions, and leaves that of their common caller as it was.
     const costs = callers.map((caller) => costOf(stacksOf.get(caller) ?? new Set()))

@@ -74,21 +74,39 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
   return ps.length * Math.min(...ps) <= criterion.alpha ? levels : undefined
 }
 
-/** Of Welch's and of the paired t test, that the sides differ by no more than `margin`. */
+/** Of Welch's, the paired and Yuen's trimmed t test, that the sides differ by no more than `margin`. */
 function pValues(
   values: Sides<number>,
   { sign, margin, varianceMin }: Readonly<Record<'sign' | 'margin' | 'varianceMin', number>>,
 ): number[] {
   const [base, candidate] = [values.base.flat(), values.candidate.flat()]
   const count = Math.min(base.length, candidate.length)
-  const excess = Math.max(0, sign * (mean(candidate) - mean(base)) - margin)
-  const pOf = (variance: number, degrees: number): number =>
-    1 - studentTWithin(excess / Math.sqrt(Math.max(variance, varianceMin) / count) || 0, degrees)
+  const pOf = (shift: number, variance: number, degrees: number): number => {
+    const error = Math.sqrt(Math.max(variance, varianceMin) / count)
+    return 1 - studentTWithin(Math.max(0, sign * shift - margin) / error || 0, degrees)
+  }
   const [a, b] = [sampleVariance(base), sampleVariance(candidate)]
   const welchDegrees = Math.floor(((count - 1) * (a + b) ** 2) / (a ** 2 + b ** 2)) || count - 1
   // Pairing members by their place in the cluster removes differences of role, such as the seed's.
   const differences = base.slice(0, count).map((value, at) => (candidate[at] ?? 0) - value)
-  return [pOf(a + b, welchDegrees), pOf(sampleVariance(differences), count - 1)]
+  const shift = mean(candidate) - mean(base)
+  const [before, after] = [trimmed(base), trimmed(candidate)]
+  return [
+    pOf(shift, a + b, welchDegrees),
+    pOf(shift, sampleVariance(differences), count - 1),
+    // perf can misname a function in one member, when a JIT compiler reuses its address.
+    pOf(after.mean - before.mean, before.variance + after.variance, Math.max(1, count - 3)),
+  ]
+}
+
+/** Without the lowest and the highest value. `variance` divided by the number of all values is that of the mean. */
+function trimmed(values: readonly number[]): { readonly mean: number; readonly variance: number } {
+  const inner = values.toSorted((a, b) => a - b).slice(1, -1)
+  if (inner.length < 2) return { mean: mean([...values]), variance: Number.POSITIVE_INFINITY }
+  const winsorized = [...inner, Math.min(...inner), Math.max(...inner)]
+  const pairs = (count: number): number => count * (count - 1)
+  const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(inner.length)
+  return { mean: mean(inner), variance }
 }
 
 /** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown. */

@@ -8,7 +8,7 @@ import { documentHtml } from './html.ts'
 import { graphData } from './html-graph.ts'
 
 export function renderPage(document: Document, assets: PageAssets): string {
-  const graph = document.blocks.find(isDrawn)
+  const graph = graphsIn(document.blocks).find(({ sheets }) => sheets.length > 0)
   return pageShell({
     title: `${document.title} – swimbench`,
     style: graph === undefined ? '' : GRAPH_STYLE,
@@ -25,8 +25,10 @@ export function renderPage(document: Document, assets: PageAssets): string {
   })
 }
 
-function isDrawn(block: Block): block is Graph {
-  return block.kind === 'graph' && block.sheets.length > 0
+function graphsIn(blocks: readonly Block[]): Graph[] {
+  return blocks.flatMap((block) =>
+    block.kind === 'part' ? graphsIn(block.blocks) : block.kind === 'graph' ? [block] : [],
+  )
 }
 
 /** echarts is large: only pages with charts carry it. */

@@ -6,10 +6,15 @@ import { trialChanges } from '../../../../analysis/figures/changes/trial-changes
 import { compareSides } from '../../../../analysis/figures/comparison/compare-sides.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { parseExplanation } from '../../../../analysis/records/explanation.ts'
-import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
+import {
+  comparisonDocument,
+  storedComparisonDocument,
+} from '../../../../analysis/reports/comparison/comparison-document.ts'
 import { renderMarkdown } from '../../../../analysis/reports/render/markdown.ts'
+import { renderPage } from '../../../../analysis/reports/render/page.ts'
 import { shortForm } from '../../../../analysis/reports/short-form.ts'
 import { blocksIn } from '../../../support/in-document.ts'
+import { sampleView } from '../../../support/sample-comparison.ts'
 import { sampleExplanation, USUAL } from '../../../support/sample-explanation.ts'
 import { normalFrom } from '../../../support/simulated-runs.ts'
 
@@ -67,6 +72,12 @@ describe('untimed trials', () => {
     assert.deepEqual(namesOf(trialChanges(explanation)), ['function mix'])
   })
 
+  test('find a function although perf missed it in one member', () => {
+    const explanation = sampleExplanation({ cpu: { ...USUAL.cpu, 'main;handle;mix': 600 } })
+    explanation.candidate[1]?.[0]?.cpu?.samples.pop()
+    assert.deepEqual(namesOf(trialChanges(explanation)), ['function mix'])
+  })
+
   test('charge kernel time to the own function that caused it', () => {
     const cpu = { ...USUAL.cpu, 'main;send;[sendto]': 400 }
     assert.deepEqual(namesOf(found({ cpu })), ['function send'])
@@ -114,6 +125,12 @@ describe('untimed trials', () => {
     assert.ok(stored.ok)
     assert.deepEqual(trialChanges(stored.value), trialChanges(explanation))
     assert.equal(profileDiffOf(stored.value)?.functions[0]?.frame.name, 'mix')
+    const findings = { ...sampleView({ change: 0 }), profiles: profileDiffOf(stored.value) }
+    const assets = { echarts: '', reportScript: '', flameGraphScript: 'drawGraph()' }
+    assert.match(
+      renderPage(comparisonDocument(findings), assets),
+      /id="profiles">.*"mix".*drawGraph/s,
+    )
     assert.equal(parseExplanation('{"schemaVersion":2}').ok, false)
   })
 })

@@ -210,8 +210,8 @@ Exploratory metrics
              base  candidate   change  95 % interval    verdict     p or q
   RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %  regression  q 0.002
   Base and candidate are means over runs. p is Holm-adjusted across the primary
-  metrics; q is the false discovery rate across the others, whose verdicts need
-  a stricter test.
+  metrics; q is the false discovery rate across the others, whose verdicts come
+  from a separate test.
 
 RTT breakdown
   The largest change is in “peer handling”: +16.0 µs (mean of each run’s p50).
