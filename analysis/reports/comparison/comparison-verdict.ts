@@ -22,7 +22,11 @@ export const VERDICT_TONES: Readonly<Record<Verdict, Tone>> = {
 
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
 export function verdictSentences({ metrics, verdict, reason }: Comparison): string[] {
-  if (reason !== undefined) return [`There are too few valid runs: ${reason}.`]
+  if (reason !== undefined) {
+    const measured = metrics.filter(({ change }) => change !== null)
+    const lacksMetrics = measured.length > 0 && measured.every(({ role }) => role !== 'primary')
+    return [lacksMetrics ? `${asSentence(reason)}.` : `There are too few valid runs: ${reason}.`]
+  }
   const primary = metrics.filter(({ role }) => role === 'primary')
   const decisive = primary.filter((metric) => metric.verdict === verdict)
   const others = primary.filter((metric) => metric.verdict !== verdict)
@@ -34,7 +38,9 @@ export function verdictSentences({ metrics, verdict, reason }: Comparison): stri
 export function headline(comparison: Comparison): string {
   const { metrics, verdict, reason, options } = comparison
   const primary = metrics.filter(({ role }) => role === 'primary')
-  if (reason !== undefined || primary.length === 0) return verdictSentences(comparison).join(' ')
+  const others = hasOtherRegressions(comparison) ? ['Other measurements got worse:'] : []
+  if (reason !== undefined || primary.length === 0)
+    return [...verdictSentences(comparison), ...others].join(' ')
   const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']
   const clauses = order.flatMap((one) =>
     primary.filter((metric) => metric.verdict === one).map(clause),
@@ -42,11 +48,9 @@ export function headline(comparison: Comparison): string {
   const open = primary.filter(
     (metric) => metric.verdict === 'inconclusive' && countsForVerdict(metric, options),
   )
-  return [
-    ...clauses,
-    ...(verdict === 'inconclusive' ? advice(open, options) : []),
-    ...(hasOtherRegressions(comparison) ? ['Other measurements got worse:'] : []),
-  ].join('. ')
+  return [...clauses, ...(verdict === 'inconclusive' ? advice(open, options) : []), ...others].join(
+    '. ',
+  )
 }
 
 /** Whether something got worse although the verdict does not say so. */

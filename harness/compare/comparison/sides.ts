@@ -44,7 +44,7 @@ export type ComparedSides = {
   readonly facts: readonly string[]
   readonly warnings: readonly Warning[]
   readonly invalidRuns?: InvalidRuns
-  /** Why there are too few valid runs, if that is so. */
+  /** Why there are too few valid runs or no primary metrics, if that is so. */
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
+import { verdictSentences } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { durationFor } from '../../../../harness/compare/blocks/sizing.ts'
 import { planWithin } from '../../../../harness/compare/blocks/stopping.ts'
@@ -106,7 +107,7 @@ test('stops after one block if no primary metric is measured', async () => {
     [result.verdict, set.stopped, set.blocks.length],
     ['inconclusive', 'unmeasurable', 1],
   )
-  assert.match(result.reason, /--primary/)
+  assert.match(verdictSentences(result)[0], /^The first block .*--primary/)
   const silent = subject(same, ({ name }) => (name.includes('candidate') ? { rtt: null } : {}))
   assert.match((await compare(out.path, silent, {}, FIXED)).result.reason, /only the candidate/)
 })
