@@ -28,6 +28,8 @@ import { sweep, variationsOf } from './options/sweep.ts'
 import type { RunOutcome, Session, SweepOutcome } from './session.ts'
 
 const RUNS = 20
+/** A library's cost grows with the square of its members, so larger clusters get fewer runs by default. */
+const LIBRARY_MEMBER_RUNS = 2000
 /** Long enough for many crashes, and short enough that all cores have work. */
 const ADVICE_DEFAULTS = { scenario: 'crash', duration: 1_800_000 }
 /** Times the runs that settings without false deaths need. Enough for settings with half the allowed rate. */
@@ -55,7 +57,7 @@ const sweepable = {
 export const simulateOptions = {
   ...sweepable,
   runs: integer(
-    `Number of runs, with consecutive seeds (default: ${RUNS}; with --advise, as many as needed). With --advise for a library, those of the confirmation.`,
+    `Number of runs, with consecutive seeds (default: ${RUNS}, or as few as 2 for a library with over ${LIBRARY_MEMBER_RUNS / RUNS} members; with --advise, as many as needed). With --advise for a library, those of the confirmation.`,
     { min: 1 },
   ),
   sweep,
@@ -123,7 +125,8 @@ export async function performSimulate(
       ? undefined
       : { withinS: given.advise / 1000, deathsPerDay: valuesOf(given).falseDeaths }
   const rounds =
-    given.runs ?? (wish ? ADVICE_PATIENCE * runsToTell(wish, first.durationMs / 3_600_000) : RUNS)
+    given.runs ??
+    (wish ? ADVICE_PATIENCE * runsToTell(wish, first.durationMs / 3_600_000) : defaultRuns(runs))
   if (!stored && runs.length === 1 && ((rounds === 1 && !wish) || session.isLive)) {
     const { simulateOne } = await import('../run/simulation/simulator.ts')
     return { result: await simulateOne(first, await session.runObserver()), folders: first }
@@ -154,6 +157,11 @@ export async function performSimulate(
   }))
   const measured = await (wish ? advise(wish, first, request) : simulateSweep(points, request))
   return await finishSweep(measured, { isInterrupted: signal.aborted })
+}
+
+function defaultRuns(points: readonly RunOptions[]): number {
+  const nodes = Math.max(...points.map((point) => (point.simulator ? point.nodes : 1)))
+  return Math.max(2, Math.min(RUNS, Math.floor(LIBRARY_MEMBER_RUNS / nodes)))
 }
 
 async function planSimulation(
