@@ -65,6 +65,7 @@ done
 
 "$NODE" test/smoke/main.ts "$@"
 "$NODE" test/smoke/simulators.ts "$@"
+"$NODE" test/smoke/advice.ts "$@"
 if [[ $# -gt 0 ]]; then exit; fi
 "$NODE" test/smoke/planted-profiles.ts
 has kube-apiserver || install_from_conda kubernetes-server=1.34.3 kubernetes-client etcd ||

@@ -7,7 +7,7 @@ import type { LibrarySimulator } from '../implementations/simulator.ts'
 /** For the harness itself. */
 const RESERVED_BYTES = 256 * 2 ** 20
 
-export function availableBytes(): number {
+function availableBytes(): number {
   // Only Linux counts reclaimable caches as free.
   const free = process.platform === 'linux' ? freemem() : totalmem()
   return Math.min(free, process.constrainedMemory() || free) - RESERVED_BYTES

@@ -51,7 +51,7 @@ export type SimulatedSubject = Subject & {
   }
 }
 
-export class NotSimulatedError extends UserError {
+class NotSimulatedError extends UserError {
   override readonly name: string = 'NotSimulatedError'
 }
 

@@ -326,6 +326,8 @@ export class SimulatorCluster implements Cluster {
     }
     // Packets add suspicions and refutations. Joins and deaths come from the member's own reports.
     this.#incarnations.complete(line)
+    // Old news is recognized by its incarnation, so the first ones must be recorded.
+    if (!this.#isFormed) return line
     const before = this.views.of(line.agent, line.peer)?.state
     return before === (line.state === 'suspect' ? 'alive' : 'suspect') ? line : undefined
   }

@@ -95,7 +95,7 @@ export async function advise(
   }
 }
 
-export async function simulate(
+async function simulate(
   survey: StoredSurvey,
   options: readonly RunOptions[],
   request: SweepRequest & { readonly executor: Executor },

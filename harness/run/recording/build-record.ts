@@ -76,6 +76,7 @@ export function buildRecord(
   const omitsSuspicions =
     options.program?.isOurs === false &&
     facts.witnessed === undefined &&
+    options.simulator === undefined &&
     measurement.views.omitsSuspicions
   const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
     goneAtS >= 0 && goneAtS < durationS

@@ -6,66 +6,80 @@ import (
 	"compress/lzw"
 	"encoding/binary"
 	"io"
-	"sync"
 )
 
 const suspectType, aliveType, deadType, compoundType, compressedType, checksumType = 3, 4, 5, 7, 9, 12
 
-type update struct{ messageType, incarnation int }
+type update struct {
+	messageType    byte
+	incarnation    int
+	peer, reporter string
+}
 
 var (
 	emptyPing = []byte{0, 0x80}
 	// Names and addresses of members that were moved, replaced or renamed. Gossip about them is not read.
-	ambiguous     = map[string]bool{}
-	decompressors = sync.Pool{New: func() any { return new(lzw.Reader) }}
+	ambiguous    = map[string]bool{}
+	decompressor lzw.Reader
+	// Among updates with the same incarnation.
+	precedence = map[byte]int{aliveType: 0, suspectType: 1, deadType: 2}
 	// The size of the number or length that follows a MessagePack tag.
 	tagWidths = map[byte]int{0xcc: 1, 0xcd: 2, 0xce: 4, 0xc4: 1, 0xc5: 2, 0xd9: 1, 0xda: 2}
 )
 
-// A member gossips each change of its view, so its packets show that view.
-func (p *process) readGossip(message []byte) {
+// Calls `visit` for each update in a packet. Callers hold the lock.
+func readGossip(message []byte, visit func(update)) {
 	// A checkout may have another wire format.
 	defer func() { _ = recover() }()
 	switch body := message[1:]; message[0] {
 	case checksumType:
-		p.readGossip(body[4:])
+		readGossip(body[4:], visit)
 	case compressedType:
 		_, compressed := field(body, "\xa3Buf")
-		reader := decompressors.Get().(*lzw.Reader)
-		reader.Reset(bytes.NewReader(compressed), lzw.LSB, 8)
-		plain, _ := io.ReadAll(reader)
-		decompressors.Put(reader)
-		p.readGossip(plain)
+		decompressor.Reset(bytes.NewReader(compressed), lzw.LSB, 8)
+		plain, _ := io.ReadAll(&decompressor)
+		readGossip(plain, visit)
 	case compoundType:
 		lengths, parts := body[1:], body[1+2*int(body[0]):]
 		for i := range int(body[0]) {
 			length := binary.BigEndian.Uint16(lengths[2*i:])
-			p.readGossip(parts[:length])
+			readGossip(parts[:length], visit)
 			parts = parts[length:]
 		}
 	case suspectType, aliveType, deadType:
 		incarnation, _ := field(body, "\xabIncarnation")
 		_, peer := field(body, "\xa4Node")
-		if p.isNews(string(peer), update{int(message[0]), incarnation}) && message[0] != deadType {
-			line := event{"event": "member", "peer": string(peer), "state": "alive", "incarnation": incarnation}
-			if _, reporter := field(body, "\xa4From"); message[0] == suspectType {
-				line["state"], line["by"], line["why"] = "suspect", string(reporter), "gossip"
-				if string(reporter) == p.config.Name {
-					line["why"] = "probe-failed"
-				}
-			}
-			p.report(line)
-		}
+		_, reporter := field(body, "\xa4From")
+		visit(update{message[0], incarnation, string(peer), string(reporter)})
 	}
 }
 
-func (p *process) isNews(peer string, next update) bool {
-	defer lock()()
-	if p.gossiped[peer] == next || ambiguous[peer] {
-		return false
+// A member gossips each change of its view, so the updates that it sends show that view.
+func (p *process) takeUpdate(u update) {
+	rank := 3*u.incarnation + precedence[u.messageType]
+	if rank <= p.ranks[u.peer] || ambiguous[u.peer] {
+		return
 	}
-	p.gossiped[peer] = next
-	return true
+	p.ranks[u.peer] = rank
+	delete(p.suspects, u.peer)
+	line := event{"event": "member", "peer": u.peer, "state": "alive", "incarnation": u.incarnation}
+	if u.messageType == suspectType {
+		p.suspects[u.peer] = true
+		line["state"], line["by"], line["why"] = "suspect", u.reporter, "gossip"
+		if u.reporter == p.config.Name {
+			line["why"] = "probe-failed"
+		}
+	}
+	if u.messageType != deadType {
+		p.print(line)
+	}
+}
+
+// A member may never pass a refutation on, so these are also taken from the updates that it receives.
+func (p *process) takeRefutation(u update) {
+	if u.messageType == aliveType && p.suspects[u.peer] {
+		p.takeUpdate(u)
+	}
 }
 
 // The unsigned integer or the bytes under an encoded key of a MessagePack map.

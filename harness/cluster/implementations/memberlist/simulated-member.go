@@ -28,8 +28,10 @@ type process struct {
 	// Not nil during a pause, which postpones input and events until it ends.
 	resumed   chan struct{}
 	postponed []func()
-	// The last update about each peer that was read from its packets.
-	gossiped        map[string]update
+	// By peer, as read from packets: the rank of the newest update, and whether that is a suspicion.
+	ranks           map[string]int
+	suspects        map[string]bool
+	lastReceived    []byte
 	lastPacketBytes int
 }
 
@@ -41,7 +43,8 @@ func start(c command) (*process, error) {
 		advertise: netip.MustParseAddrPort(c.Advertise),
 		packets:   make(chan *memberlist.Packet, 512),
 		streams:   make(chan net.Conn, 128),
-		gossiped:  map[string]update{},
+		ranks:     map[string]int{},
+		suspects:  map[string]bool{},
 	}
 	world.Lock()
 	p.host = hostAt(c.Member)
@@ -124,9 +127,13 @@ func (p *process) awaitResume() bool {
 	return resumed != nil
 }
 
-// Silent while the cluster forms, and after Shutdown, which suspicion timers outlive.
 func (p *process) report(line event) {
 	defer lock()()
+	p.print(line)
+}
+
+// Silent while the cluster forms, and after Shutdown, which suspicion timers outlive.
+func (p *process) print(line event) {
 	p.whenRunning(func() {
 		if !zero.IsZero() {
 			line["agent"], line["timeNs"] = p.host.address, time.Since(zero)
@@ -138,7 +145,20 @@ func (p *process) report(line event) {
 
 func (p *process) notify(node *memberlist.Node, state string) {
 	if !zero.IsZero() && node.Name != p.config.Name {
-		p.report(event{"event": "member", "peer": node.Address(), "id": node.Name, "state": state})
+		defer lock()()
+		// A peer that was forgotten may come back with a lower incarnation.
+		delete(p.ranks, node.Name)
+		delete(p.suspects, node.Name)
+		line := event{"event": "member", "peer": node.Address(), "id": node.Name, "state": state}
+		// Without its incarnation, a leave that arrives after the peer's restart would count as a false death.
+		if state == "dead" && p.lastReceived != nil {
+			readGossip(p.lastReceived, func(u update) {
+				if u.messageType == deadType && u.peer == node.Name && u.reporter == u.peer {
+					line["incarnation"] = u.incarnation
+				}
+			})
+		}
+		p.print(line)
 	}
 }
 
@@ -164,7 +184,9 @@ func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
 		p.lastPacketBytes = len(packet)
 		return time.Now(), nil
 	}
-	p.readGossip(packet)
+	world.Lock()
+	readGossip(packet, p.takeUpdate)
+	world.Unlock()
 	wasPaused := p.awaitResume()
 	defer lock()()
 	if p.isDead || p.host.isDown() {
@@ -174,6 +196,10 @@ func (p *process) WriteTo(packet []byte, address string) (time.Time, error) {
 	send(p.host, to, "udp", udpHeaderBytes+len(packet), func() {
 		receiver := to.process
 		receiver.whenRunning(func() {
+			receiver.lastReceived = packet
+			if len(receiver.suspects) > 0 {
+				readGossip(packet, receiver.takeRefutation)
+			}
 			offer(receiver.packets, &memberlist.Packet{Buf: slices.Clone(packet), From: p.host.endpoint, Timestamp: time.Now()})
 		})
 	})

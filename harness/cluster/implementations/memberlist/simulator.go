@@ -11,6 +11,7 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"sync"
 	"testing"
@@ -145,6 +146,9 @@ func form(addresses []string) error {
 	if err != nil {
 		return err
 	}
+	// Just below the estimate in simulator.ts. Without a limit, the heap grows to twice its live size.
+	nodes := int64(len(addresses))
+	debug.SetMemoryLimit(64<<20 + 150<<10*nodes + 600*nodes*nodes)
 	// Tickers start in Create, so members created at the same time would probe in lockstep.
 	offsets := make([]float64, len(addresses))
 	for i := range offsets {
@@ -176,6 +180,9 @@ func form(addresses []string) error {
 	for _, p := range all {
 		p.config.UDPBufferSize, p.config.EnableCompression = config.UDPBufferSize, config.EnableCompression
 		p.report(event{"event": "ready", "id": p.config.Name})
+	}
+	for i, p := range all {
+		p.report(event{"event": "member", "peer": addresses[(i+1)%len(all)], "state": "alive", "incarnation": 1})
 	}
 	return nil
 }
