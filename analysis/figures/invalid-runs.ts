@@ -23,7 +23,14 @@ export function runProblem(record: RunRecord): RunProblem | undefined {
     return { kind: 'notConverged', message: 'the cluster had not converged when the run began' }
   }
   if (record.outcome === 'complete') return undefined
-  return { kind: 'failed', message: record.warnings[0]?.message ?? `the run ${record.outcome}` }
+  return { kind: 'failed', message: failureOf(record) }
+}
+
+/** The first warning of a failed run says only when it ended, so the first member that exited is named too. */
+export function failureOf({ warnings, outcome }: RunRecord): string {
+  const [first] = warnings
+  const death = warnings.find((one) => one.code === 'agent-died' && one !== first)
+  return `${first?.message ?? `the run ${outcome}`}${death ? `: ${death.message}` : ''}`
 }
 
 export function countInvalid(

@@ -3,6 +3,7 @@
 import { join } from 'node:path'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
 import { ABSENT, formatDuration } from '../../../analysis/figures/format.ts'
+import { failureOf } from '../../../analysis/figures/invalid-runs.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { withCommonRttSource } from '../../cluster/implementations/common-rtt-source.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
@@ -184,7 +185,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal>
       problemOf({ record, error }, { arm }) {
         // The blocks deal with a busy machine, which is no fault of the build.
         if ((!error && record?.outcome === 'complete') || record?.cpuDelay?.isShort) return
-        const reason = error?.message ?? record?.warnings[0]?.message
+        const reason = error?.message ?? (record && failureOf(record))
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${reason}`
         throw new (arm === 'base' ? UserError : UnmeasurableError)(message)
       },

@@ -150,6 +150,18 @@ test('a candidate that fails alone too is not blamed on running at once', async 
   assert.ok(!notes.some((text) => /take turns/.test(text)))
 })
 
+test('a candidate whose members crash in a block is reported with the cause', async () => {
+  await using out = await temporaryFolder()
+  const warnings = [
+    { code: 'run-failed', message: 'the run failed after 2 of 5 s', advice: null },
+    { code: 'agent-died', message: 'a member exited with SIGABRT', advice: null },
+  ]
+  const context = subject(same, ({ name }) =>
+    /^block.*candidate/.test(name) ? { outcome: 'failed', warnings } : {},
+  )
+  await assert.rejects(compare(out.path, context), /candidate: the run failed .*SIGABRT/)
+})
+
 test('an invalid run is repeated together with its partner, which waits for it to form', async () => {
   await using out = await temporaryFolder()
   const events: string[] = []
