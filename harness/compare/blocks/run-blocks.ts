@@ -172,6 +172,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal>
       return {
         ...trial,
         name: `warm-up-${trial.arm}`,
+        label: `warm-up, ${trial.arm}`,
         options: { ...options, durationMs, bareRtt: false },
       }
     })

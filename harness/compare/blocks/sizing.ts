@@ -3,6 +3,7 @@
  * once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
  */
 import { availableParallelism } from 'node:os'
+import { hasNotConverged } from '../../../analysis/figures/record-warnings.ts'
 import { samplesFor } from '../../../analysis/figures/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { swimbench } from '../../cluster/implementations/own-agent.ts'
@@ -33,6 +34,8 @@ const SLOW_SAMPLES_PER_S = 20
 const QUICK_SETUP_MS = 5000
 /** Of all cores. Busier clusters would take CPU from each other. */
 const DUET_CPU_SHARE_MAX = 0.25
+const NOT_CONVERGED =
+  'The members did not all see each other, and such runs are invalid. A program without gossip needs {peers} instead of {seeds} (in an adapter: member.peers).'
 
 export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest {
   return {
@@ -89,6 +92,8 @@ export async function sizeRuns(
     if (sides.runOptions.isDuet && !context.signal.aborted)
       note(`The two clusters ${reason}, so they take turns.`)
   }
+  if (tried.records.some(hasNotConverged) && !context.signal.aborted)
+    context.observer.note({ text: NOT_CONVERGED, tone: 'attention' })
   const isSlow = rateOf(tried) < SLOW_SAMPLES_PER_S && tried.setupMs < QUICK_SETUP_MS
   if (sizing.includes('nodes') && isSlow && !context.signal.aborted) {
     const larger = { ...options, nodes: LARGER_NODES }

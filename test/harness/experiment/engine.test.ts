@@ -162,7 +162,7 @@ describe('the order of trials', () => {
   })
 })
 
-const STARTS_RUNS = /\/(run\/run|run-queue|run-monitor|simulate-run|simulator)\.ts'/
+const STARTS_RUNS = /\/(run\/run|run-queue|run-monitor|simulate-run|simulation\/simulator)\.ts'/
 const CALLS_EXECUTOR = /[eE]xecutor(\(.*\))?\.run\(/
 
 // An architecture rule: commands supply plans.

@@ -8,7 +8,7 @@ import { durationFor } from '../../../../harness/compare/blocks/sizing.ts'
 import { planWithin } from '../../../../harness/compare/blocks/stopping.ts'
 import { performCompare } from '../../../../harness/library/compare.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import { mockContext, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { mockContext, NOT_CONVERGED, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -160,6 +160,13 @@ test('a candidate whose members crash in a block is reported with the cause', as
     /^block.*candidate/.test(name) ? { outcome: 'failed', warnings } : {},
   )
   await assert.rejects(compare(out.path, context), /candidate: the run failed .*SIGABRT/)
+})
+
+test('members that never see each other get advice before the first block', async () => {
+  await using out = await temporaryFolder()
+  const context = subject(same, () => NOT_CONVERGED)
+  await compare(out.path, context, { blocks: 1 })
+  assert.ok(context.notes.some((text) => text.includes('{peers} instead of {seeds}')))
 })
 
 test('an invalid run is repeated together with its partner, which waits for it to form', async () => {
