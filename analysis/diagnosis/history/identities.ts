@@ -10,6 +10,7 @@ import {
   phrasesIn,
   withoutRandomSuffix,
 } from './labels.ts'
+import { ownJoinsIn } from './own-joins.ts'
 
 const TIMEOUTS: readonly Signal[] = ['stream:stalled', 'stream:connect-timeout']
 /** Less than the shortest default probe interval, after which the next probe could fail. */
@@ -35,6 +36,8 @@ export class Identities {
   /** `hasRandomSuffixes`: the product gives each process a new name, which begins with that of its pod. */
   constructor(events: readonly Event[], hasRandomSuffixes: boolean) {
     for (const event of events) if (event.signal === 'self') this.#learnSelf(event)
+    for (const [label, name] of ownJoinsIn(events))
+      if (!this.#writers.has(label)) this.#writers.set(label, name)
     for (const event of events) this.#learn(event)
     this.#learnFromProbes(events)
     this.#joinWanNames()

@@ -169,13 +169,17 @@ function gossipToDeparted(history: History): Set<Event> {
   )
 }
 
-/** Without a known start message: the log opens with its only refutation, and goes on with nothing but state syncs. */
+/** Without a known start message: the log opens with its only refutation, and goes on with nothing but syncs and joins. */
 function opensQuietLog(member: string, atS: number, history: History): boolean {
-  if (atS - history.span.fromS > OPENING_S) return false
-  const later = history.of(member).filter((event) => event.atS > atS + OPENING_S)
+  const events = history.of(member)
+  if (atS - history.span.fromS > STARTUP_S || atS - spanOf(events).fromS > OPENING_S) return false
+  const later = events.filter((event) => event.atS > atS + OPENING_S)
   return (
-    later.length > 2 &&
-    later.every(({ traits }) => traits.kind === 'identity' || traits.kind === 'self')
+    later.length > 1 &&
+    later.every(
+      ({ signal, traits }) =>
+        ['identity', 'self'].includes(traits.kind) || CONTACTS.includes(signal),
+    )
   )
 }
 

@@ -66,7 +66,7 @@ export function matchMessage(record: LogRecord): MessageMatch | undefined {
     facts,
     product:
       (MESSAGE_TABLES.find(({ logger: own }) => own?.test(logger)) ?? byField)?.product ?? product,
-    isWan: /\.wan\b|\bnomad\b/.test(logger) || text.startsWith('(WAN)'),
+    isWan: /\.wan\b|\bnomad\b/.test(logger) || /^\(WAN\)|start WAN Serf/i.test(text),
     text: quoted,
   })
   const first = firstMatchingRow(text)

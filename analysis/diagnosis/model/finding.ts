@@ -86,6 +86,8 @@ export type Variant =
   | 'state'
   /** `foreign-cluster`: members accept each other, and cannot decode each other's state. */
   | 'format'
+  /** `merged-clusters`: two servers have each started a Raft cluster. */
+  | 'bootstrap'
   /** `bad-seed`, which is otherwise malformed. */
   | 'dns'
   | 'no-port'

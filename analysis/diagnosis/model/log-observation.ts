@@ -62,7 +62,8 @@ export type LogObservation = ObservationBase &
     /** Gossip worked, and carried what only another product, installation or version (`format`) knows. */
     | {
         readonly kind: 'foreign-state'
-        readonly reason: 'codec' | 'service' | 'instance' | 'key' | 'format'
+        /** `bootstrap`: two servers have each started a Raft cluster. */
+        readonly reason: 'codec' | 'service' | 'instance' | 'key' | 'format' | 'bootstrap'
       }
     /** How many members the observer lists, itself included. `isUnintended`: it was meant to join others. */
     | { readonly kind: 'cluster-size'; readonly size: number; readonly isUnintended?: boolean }

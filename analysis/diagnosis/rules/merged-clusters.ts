@@ -23,6 +23,7 @@ export const mergedClusters: Rule = {
       'foreign-state:codec',
       'foreign-state:service',
       'foreign-state:instance',
+      'foreign-state:bootstrap',
     )
     const misdirected = investigation.open('misdirected')
     const contacts = [
@@ -42,7 +43,8 @@ export const mergedClusters: Rule = {
       ),
       misdirected.length === 0 ? [] : sentWhileVacant(investigation, spanOf(misdirected).fromS),
     )
-    return [{ member: undefined, evidence, symptoms, isCertain }]
+    const variant = only(state, 'foreign-state:bootstrap').length > 0 ? 'bootstrap' : undefined
+    return [{ member: undefined, evidence, symptoms, isCertain, variant }]
   },
 }
 

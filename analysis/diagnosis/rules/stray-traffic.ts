@@ -12,7 +12,7 @@ const UNEVENNESS_MAX = 1.25
 const SUSPECTED_WITHIN = 30
 
 /** The usual intervals of scrapers and health checks, and how many connections it takes to rely on one. */
-const [CHECK_INTERVALS_S, CHECKS_MIN] = [[5, 10, 15, 30, 60], 8]
+const [CHECK_INTERVALS_S, CHECKS_MIN] = [[5, 10, 15, 30, 60], 5]
 
 export const strayTraffic: Rule = {
   cause: 'stray-traffic',
@@ -102,12 +102,17 @@ function isInGoodStanding(member: string, rejections: readonly Event[], history:
     ['suspicion', 'membership:dead', 'membership:gone'].includes(signal) ||
     traits.kind === 'probe' ||
     (traits.kind === 'rejection' && traits.isOutbound === true)
+  // Only a gossip program sends ciphertext, so an earlier join does not rule out a changed key.
+  const isEncrypted = rejections.some(
+    ({ traits }) => traits.kind === 'rejection' && traits.reason === 'key' && !traits.isPlaintext,
+  )
   const isListed =
     during(syncsWith(member, history), { fromS, toS }).length > 1 ||
-    about.some(
-      ({ signal, observer, atS }) =>
-        signal === 'membership:alive' && observer !== member && atS < fromS,
-    )
+    (!isEncrypted &&
+      about.some(
+        ({ signal, observer, atS }) =>
+          signal === 'membership:alive' && observer !== member && atS < fromS,
+      ))
   return isListed && !about.some((event) => event.atS >= fromS && isFailure(event))
 }
 

@@ -13,11 +13,12 @@ import {
 } from '../history/events.ts'
 import { type History, PROBE_S_MAX } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard, parseAddress } from '../history/labels.ts'
-import type { Investigation } from '../locate/investigation.ts'
+import { type Investigation, isDeath, isFailure } from '../locate/investigation.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
+import { BRIDGE, BRIDGE_RANGE, HOST_LOCAL, hostsOf, neverAnswered } from './never-answered.ts'
 import type { Detection, Rule } from './rule.ts'
 
 /** The member's own TCP probes all work, so it suspects nobody. Under loss, it would suspect a peer every few acks. */
@@ -30,13 +31,18 @@ const DETECTION = 15
 
 export const wrongAddress: Rule = {
   cause: 'wrong-address',
-  detect: (investigation) => [
-    ...unusable(investigation),
-    ...reused(investigation),
-    ...hostLocal(investigation),
-    ...unroutable(investigation),
-    ...behindOneNat(investigation),
-  ],
+  detect(investigation) {
+    const shared = pingsItself(investigation)
+    if (shared.length > 0) return [...unusable(investigation), ...shared]
+    const local = hostLocal(investigation)
+    return [
+      ...unusable(investigation),
+      ...reused(investigation),
+      ...(local.length > 0 ? local : neverAnswered(investigation)),
+      ...unroutable(investigation),
+      ...behindOneNat(investigation),
+    ]
+  },
   classify(trouble) {
     const { member, history, inbound, symptoms } = trouble
     const suspicions = only(inbound, 'suspicion', 'probe:failed', 'membership:dead')
@@ -108,10 +114,6 @@ function failsOnEveryReturn({ outages, inbound, history }: Trouble): boolean {
   )
 }
 
-function hostsOf(member: string, { identities }: History): string[] {
-  return [member, ...identities.aliasesOf(member)].filter(parseAddress).map(hostOf)
-}
-
 function advertisesLoopback({ member, history }: Trouble): boolean {
   const isUnspecified = history
     .of(member)
@@ -142,15 +144,6 @@ function reused(investigation: Investigation): Detection[] {
     return { member, evidence, variant: 'reused', isCertain: false }
   })
 }
-
-/** Docker's and Nomad's default bridges and VirtualBox's NAT: every host has its own copy of these networks. */
-const HOST_LOCAL = /^(?:172\.17\.|172\.26\.6[4-7]\.|10\.0\.2\.15$)/
-
-/** The first addresses of Compose's and Podman's bridges, and the ranges that those come from. Real networks use them too. */
-const [BRIDGE, BRIDGE_RANGE] = [
-  /^(?:172\.(?:1[89]|2\d|3[01])|10\.8[89])\.0\./,
-  /^(?:172\.(?:1[6-9]|2\d|3[01])|10\.8[89])\./,
-]
 
 /** It keeps rejoining, so it runs, and it alone has an address of a host-local network. */
 function isOnlyOneOnBridge({ member, history }: Trouble): boolean {
@@ -257,11 +250,43 @@ function hostLocal(investigation: Investigation): Detection[] {
   ]
 }
 
+const isLocalHost = (host: string): boolean => isLoopback(host) || HOST_LOCAL.test(host)
+
+/** Its seeds are addresses of a real network. */
+function hasOuterSeeds(member: string, { configuration }: History): boolean {
+  const hosts = configuration.seedsOf(member).filter(parseAddress).map(hostOf)
+  return hosts.length > 0 && !hosts.some(isLocalHost)
+}
+
+/** All members advertise the same local address, so each receives its own pings for the others. */
+function pingsItself(investigation: Investigation): Detection[] {
+  const { history } = investigation
+  const pings = only(history.events, 'misdirected')
+  if (pings.length < NO_ROUTE_MIN) return []
+  const hosts = new Set(
+    only(history.events, 'membership:alive').flatMap(({ traits }) =>
+      'address' in traits && traits.address ? hostOf(traits.address) : [],
+    ),
+  )
+  const [host = ''] = hosts
+  if (hosts.size !== 1 || !isLocalHost(host)) return []
+  const evidence = pings.filter(
+    ({ traits, observer }) =>
+      traits.kind === 'misdirected' && traits.sender === host && hasOuterSeeds(observer, history),
+  )
+  if (evidence.length < NO_ROUTE_MIN) return []
+  const symptoms = investigation
+    .open()
+    .filter((one) => isFailure(one) || isDeath(one) || one.signal === 'misdirected')
+  return [{ member: undefined, evidence, symptoms, variant: 'local-network', isCertain: false }]
+}
+
 /** It alone has a loopback address, or one of a network that exists only within its host. */
 export function hasLocalAddress(member: string, history: History): boolean {
-  const isLocal = (host: string): boolean => isLoopback(host) || HOST_LOCAL.test(host)
   const others = [...history.members].flatMap((one) =>
     one === member ? [] : hostsOf(one, history),
   )
-  return hostsOf(member, history).some(isLocal) && others.length > 0 && !others.some(isLocal)
+  return (
+    hostsOf(member, history).some(isLocalHost) && others.length > 0 && !others.some(isLocalHost)
+  )
 }

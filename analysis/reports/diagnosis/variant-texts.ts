@@ -88,7 +88,7 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
       `set ${advertise} to an IP address at which peers reach it; a host name does not work`,
   }),
   'local-network': ({ targets, advertise, here }) => ({
-    summary: `members advertise addresses of a host-local network (${targets}), where nothing from another host reaches them`,
+    summary: `members advertise addresses of a host-local or private network (${targets}), where their peers do not reach them`,
     confirm: `${here('ip addr')}, and compare with the addresses in the member list`,
     fix: `on every member, set ${advertise} to the host's address and publish the gossip port, or use host networking`,
   }),
@@ -140,6 +140,12 @@ export const VARIANT_TEXTS: Readonly<Record<Variant, Amendment>> = {
       'its ring is not kept in gossip but in a Consul on localhost, the default, which does not answer',
     confirm: steps('look for a ring without kvstore.store', configCheck),
     fix: `set kvstore.store to memberlist in every ring, and ${seeds} to its peers (${seedExample}); if it is meant to run alone, ${runAlone}. If Consul is meant, start it or correct kvstore.consul.host`,
+  }),
+  bootstrap: ({ separate }) => ({
+    summary:
+      'two servers in one gossip pool have each started a Raft cluster of their own, because both are in bootstrap mode',
+    confirm: 'compare the Raft peers and the leader that each of the two servers reports',
+    fix: `if they are meant to be one cluster, set bootstrap_expect to the number of servers instead of bootstrap mode, then restart one of the two with an empty data directory. That loses its data: save a snapshot first. Otherwise, ${separate}`,
   }),
   format: (context) => ({
     summary:

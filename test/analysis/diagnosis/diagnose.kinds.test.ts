@@ -160,7 +160,7 @@ const CASES = {
     'alone',
   ],
   'plain text arrives at a scrape interval': [inbound(15, 8, PLAINTEXT), 'stray-traffic?'],
-  'it does so only a few times': [inbound(15, 7, PLAINTEXT), 'key-mismatch?'],
+  'it does so only a few times': [inbound(15, 4, PLAINTEXT), 'key-mismatch?'],
   'it arrives at the interval of join retries': [inbound(30, 8, PLAINTEXT), 'key-mismatch?'],
   'TLS arrives at a product without TLS': [
     inbound(1, 1, 'Received invalid msgType (22)'),

@@ -9,6 +9,7 @@ import {
   noAdvertiseAddress,
   own,
   type Reading,
+  seedsIn,
 } from './message-table.ts'
 
 /** The RPC ports of Consul and Nomad. Other programs use the same Raft library without gossip. */
@@ -24,7 +25,7 @@ const raftPeer: Reading = (_, { text, field }) => {
 export const consul: MessageTable = {
   product: 'consul',
   // Older versions print `bootstrap_expect` before their banner and without a time. The hint leaves that out.
-  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|make [rR]equestVote)|address for server|has invalid key|dvertise address cannot/,
+  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
     [/Starting Consul agent(?! RPC)/, own('started')],
@@ -52,6 +53,10 @@ export const consul: MessageTable = {
         ),
     ],
     [/\([LW]AN\) (?:couldn't join|joined: 0)/, joinFailures],
+    [
+      /\([LW]AN\) joining: (?:[lw]an_addresses=)?"?(\[.{1,2000}\])/,
+      ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list.replace(/[\\"]/g, '')) }),
+    ],
     [/\([LW]AN\) joined/, joined],
     [
       /(?:Multiple|No) (?:private IPv4|public IPv6) address(?:es)? found|Multiple private IPs found|Advertise (?:WAN )?address cannot be/,
@@ -69,11 +74,15 @@ export const consul: MessageTable = {
   ],
   sharedRows: [
     [
-      /[Ff]ailed to (?:heartbeat to|make [rR]equestVote)|[Uu]nable to get address for server/,
+      /[Ff]ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|[Uu]nable to get address for server/,
       raftPeer,
     ],
     // The hint admits this from Consul and Nomad only: other programs use the same Raft library without gossip.
     [/no known peers, aborting election/, () => FOUND_NO_PEERS],
+    [
+      /Only one node should be in bootstrap mode/,
+      () => ({ kind: 'foreign-state', reason: 'bootstrap', subject: '' }),
+    ],
     [/^(?:server|client) starting leave/, own('stopping')],
     // memberlist's types of a compressed, an encrypted and a labelled stream. Nomad logs this too.
     [

@@ -53,6 +53,13 @@ export function hostOf(address: string): string {
   return /^\[(.+)\]/.exec(address)?.[1] ?? address.replace(/^([^:]*):\d+$/, '$1')
 }
 
+/** memberlist and Serf print IPv6 hosts without brackets, and in old versions IPv4 hosts as lists of bytes. */
+export function standardAddress(address: string): string {
+  return address
+    .replace(/^\[(?:(?:0 ){10}255 255 )?(\d+) (\d+) (\d+) (\d+)\]/, '$1.$2.$3.$4')
+    .replace(/^([\da-f]*:[\da-f:]+):(\d+)$/, '[$1]:$2')
+}
+
 /** The remote address in a socket error. */
 export function remoteOf(error: string): string {
   return /(?:->|dial (?:tcp|udp)[46]? )([\w.:%[\]-]{1,300}:\d+)/.exec(error)?.[1] ?? ''

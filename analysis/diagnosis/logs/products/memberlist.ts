@@ -8,6 +8,7 @@ import {
   rejectionReason,
   remoteOf,
   senderOf,
+  standardAddress,
   streamFailure,
 } from './go-errors.ts'
 import {
@@ -27,6 +28,9 @@ const FOREIGN_TYPES: Readonly<Record<string, 'tls' | 'label' | 'http'>> = {
   ...Object.fromEntries(HTTP_BYTES.map((byte) => [byte, 'http'] as const)),
 }
 
+/** Defaults that other protocols do not share. */
+const GOSSIP_PORTS: readonly string[] = ['7946', '8301', '8302', '4648']
+
 const inbound: Reading = (_, { text }) =>
   streamFailure('inbound', hostOf(senderOf(text) || remoteOf(text)), text)
 
@@ -43,20 +47,13 @@ const sendFailure: Reading = ([target], { text }) => {
   return { kind: 'send-failure', subject }
 }
 
-/** memberlist prints IPv6 hosts without brackets, and in old versions IPv4 hosts as lists of bytes. */
-function standardAddress(address: string): string {
-  return address
-    .replace(/^\[(?:(?:0 ){10}255 255 )?(\d+) (\d+) (\d+) (\d+)\]/, '$1.$2.$3.$4')
-    .replace(/^([\da-f]*:[\da-f:]+):(\d+)$/, '[$1]:$2')
-}
-
 function identity(subject: string, address: string): Fact[] {
   return subject && address ? [{ kind: 'identity', subject, address }] : []
 }
 
 export const memberlist: MessageTable = {
   product: 'memberlist',
-  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|unacceptable|Decrypt|msgType|(?:TCP|UDP) listener|network transport|tream connection|private IP|advertise address|remote state failed|TLS listener|key size must/,
+  hint: /ember[lL]ist|uspect |Refuting|Was able|ailed to (?:join|resolve|receive|send)| ping|ush.?\/[pP]ull|Conflicting|unacceptable|Decrypt|msgType|(?:TCP|UDP) listener|network transport|tream connection|private IP|advertise address|remote state failed|TLS listener|key size must|:(?:7946|830[12]|4648): bind: /,
   gossipLogger: /[mM]ember[lL]ist/,
   rows: [
     [
@@ -64,8 +61,11 @@ export const memberlist: MessageTable = {
       bindFailure,
     ],
     [
-      /listen (?:tcp|udp)[46]? \S+: bind: /,
-      (groups, message) => (message.isGossipLogger ? bindFailure(groups, message) : undefined),
+      /listen (?:tcp|udp)[46]? \S*:(\d+): bind: /,
+      (groups, message) =>
+        message.isGossipLogger || GOSSIP_PORTS.includes(groups[0])
+          ? bindFailure(groups, message)
+          : undefined,
     ],
     [/Suspect (\S.{0,255}?) has failed/, ([subject]) => ({ kind: 'suspicion', subject })],
     [

@@ -29,24 +29,25 @@ const tooFew: Reading = (_, { text }) => {
 
 export const ring: MessageTable = {
   product: 'dskit',
-  hint: /unhealthy instances|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
+  hint: /unhealthy instances|in the ring|empty ring|(?:replicas?|ingesters) required|heartbeat timeout|\d in state [JLP]|from the ring|unknown service|the ring's|failed ingesters|InstancesCount|failing healthcheck|active partition|:8500\/v1\/kv\//,
   rows: [
     [/(?:instance|ingester) (\S+) past heartbeat timeout/, ([address]) => unhealthy(address)],
     [
       /problem in the ring.{0,300}instance (\S+) in state (?:LEAVING|LEFT)/,
       ([address]) => unhealthy(address),
     ],
+    // A readiness check reports these states during every rollout.
     [
-      /problem in the ring.{0,300}instance (\S+) in state (?:JOINING|PENDING)/,
-      ([address]) => ({
+      /instance (\S+:\d+) in state (JOINING|PENDING|LEAVING)/,
+      ([address, state]) => ({
         kind: 'ring',
         reason: 'unhealthy',
         subject: hostOf(address),
-        graceS: STARTING_S,
+        graceS: state === 'LEAVING' ? STOPPING_S : STARTING_S,
       }),
     ],
     [
-      /^removing (?:ingester|store-gateway|metrics-generator) failing healthcheck/,
+      /^removing (?:(?:pattern-)?ingester|(?:store|index)-gateway|metrics-generator|\w{1,40}_pool) failing healthcheck/,
       (_, { field }) => ({
         kind: 'ring',
         reason: 'unanswered',

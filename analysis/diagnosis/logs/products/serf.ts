@@ -1,5 +1,5 @@
 /** Messages of the Serf library, which Consul and Nomad embed, and of the Serf agent. */
-import { joinFailures } from './go-errors.ts'
+import { joinFailures, standardAddress } from './go-errors.ts'
 import {
   harmless,
   joined,
@@ -7,6 +7,7 @@ import {
   membership,
   own,
   type Reading,
+  seedsIn,
   undecodableState,
 } from './message-table.ts'
 
@@ -32,11 +33,19 @@ export const serf: MessageTable = {
     [/EventMember(Join|Failed|Leave|Reap)(?: \(forced\))?: ([^\s"]+)/, memberEvent],
     [
       /Name conflict for '([^']+)' both (\S+) and (\S+)/,
-      ([subject, ...addresses]) => ({ kind: 'name-conflict', subject, addresses }),
+      ([subject, ...addresses]) => ({
+        kind: 'name-conflict',
+        subject,
+        addresses: addresses.map(standardAddress),
+      }),
     ],
     [
       /name conflicts with another node at (\S+)\. /,
-      ([address]) => ({ kind: 'name-conflict', subject: '', addresses: [address] }),
+      ([address]) => ({
+        kind: 'name-conflict',
+        subject: '',
+        addresses: [standardAddress(address)],
+      }),
     ],
     [/minority in name conflict/, () => ({ kind: 'name-conflict', subject: '', addresses: [] })],
     [
@@ -57,6 +66,10 @@ export const serf: MessageTable = {
     [
       /(?:^|serf: )(?:Error decoding \w|Received message of unknown type|Remote state (?:is zero|has bad)|Failed to decode (?:remote state|tags|coordinate)|Unsupported ping version)/,
       (groups, message) => (message.isGossipLogger ? undecodableState(groups, message) : undefined),
+    ],
+    [
+      /^joining: (\[\S.{0,2000}\]) replay: /,
+      ([list]) => ({ kind: 'self', subject: '', seeds: seedsIn(list) }),
     ],
     [/Re-joined to previously known node/, joined],
     [/Starting Serf agent\.|Serf agent starting/, own('started')],

@@ -4,6 +4,8 @@ import type { Layer } from '../log-record.ts'
 import { wordsOf } from './unknown-prefix.ts'
 
 const LEADING_PAIRS = /^(?:[\w@.-]{1,64}=(?:"[^"\\]*(?:\\.[^"\\]*)*"|\S*)\s*)+/
+/** A message without quotes, of which only the first word reads as the value. */
+const [OPENING_WORD, OPENING_CHARS] = [/(?<!level|lvl)=([A-Z][a-z]+|memberlist:|serf:) $/, 40]
 
 export function logfmt(text: string): Layer | undefined {
   const pairs = LEADING_PAIRS.exec(text)?.[0]
@@ -11,6 +13,12 @@ export function logfmt(text: string): Layer | undefined {
   // Without a message field, the message is whatever follows the pairs.
   const rest = text.slice(pairs.length)
   const layer = layerOf(parseLogfmt(text))
+  const opening = rest === '' ? undefined : OPENING_WORD.exec(pairs.slice(-OPENING_CHARS))?.[1]
+  if (
+    opening !== undefined &&
+    (layer === undefined ? /^[a-z]/.test(rest) : layer.message === opening)
+  )
+    return layerOf(parseLogfmt(text), `${opening} ${rest}`)
   if (layer === undefined) {
     const fields = parseLogfmt(pairs)
     // An entry with the usual keys and no message is data, such as a query that quotes log lines.

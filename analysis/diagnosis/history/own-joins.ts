@@ -1,0 +1,36 @@
+/** A member lists itself first. Without a start banner, that line looks like the join of a peer. */
+import type { Event } from '../model/event.ts'
+import { UNKNOWN_WRITER } from '../model/observation-base.ts'
+import { hasPurpose } from './events.ts'
+
+/** By log label: the only member that its log lists, where the log opens with it and goes on to find no peers. */
+export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
+  const [names, isLonely] = [new Map<string, string | undefined>(), new Set<string>()]
+  for (const event of events) {
+    const { observer, subject, signal, traits } = event
+    if (!traits.isLogged || observer === UNKNOWN_WRITER || traits.kind === 'started') continue
+    const name = names.get(observer)
+    if (traits.kind === 'self' && subject === '') continue
+    if (!names.has(observer))
+      names.set(observer, signal === 'membership:alive' ? subject : undefined)
+    else if (name === undefined) continue
+    else if (findsNoPeers(event)) isLonely.add(observer)
+    // A Consul server joins its WAN pool too, with a suffix.
+    else if (
+      signal !== 'membership:alive' ||
+      !(subject === name || name.startsWith(`${subject}.`) || subject.startsWith(`${name}.`))
+    )
+      names.set(observer, undefined)
+  }
+  return new Map(
+    [...names].flatMap(([label, name]) =>
+      name !== undefined && isLonely.has(label) ? [[label, name]] : [],
+    ),
+  )
+}
+
+function findsNoPeers(event: Event): boolean {
+  const { signal, traits } = event
+  if (traits.kind === 'cluster-size') return traits.size === 1
+  return traits.kind === 'bad-seed' || (hasPurpose(event, 'join') && signal !== 'stream:ok')
+}

@@ -1,0 +1,107 @@
+/** A join works, and the addresses that it then learns never do: they belong to a network that the member cannot reach. */
+import { byTime, hasPurpose, only } from '../history/events.ts'
+import type { History } from '../history/history.ts'
+import { hostOf, parseAddress } from '../history/labels.ts'
+import { type Investigation, isDeath } from '../locate/investigation.ts'
+import type { Event } from '../model/event.ts'
+import type { Detection } from './rule.ts'
+
+/** In probe intervals: a peer that never answers is suspected within this time of the join. */
+const AT_ONCE = 15
+const FAILURES_MIN = 3
+
+/** Docker's and Nomad's default bridges and VirtualBox's NAT: every host has its own copy of these networks. */
+export const HOST_LOCAL = /^(?:172\.17\.|172\.26\.6[4-7]\.|10\.0\.2\.15$)/
+
+/** The first addresses of Compose's and Podman's bridges, and the ranges that those come from. Real networks use them too. */
+export const [BRIDGE, BRIDGE_RANGE] = [
+  /^(?:172\.(?:1[89]|2\d|3[01])|10\.8[89])\.0\./,
+  /^(?:172\.(?:1[6-9]|2\d|3[01])|10\.8[89])\./,
+]
+
+export function hostsOf(member: string, { identities }: History): string[] {
+  return [member, ...identities.aliasesOf(member)].filter(parseAddress).map(hostOf)
+}
+
+export function neverAnswered(investigation: Investigation): Detection[] {
+  const { history } = investigation
+  const failures = investigation
+    .open('suspicion', 'stream:no-route', 'stream:connect-timeout')
+    .filter((event) => event.traits.isLogged && !hasPurpose(event, 'join'))
+  const byPool = Map.groupBy(failures, ({ observer, traits }) => `${observer} ${traits.isWan}`)
+  const evidence = [...byPool.values()].flatMap((own) => sinceJoin(own, history)).sort(byTime)
+  if (evidence.length === 0) return []
+  const targets = new Set(evidence.map(({ subject }) => subject))
+  const symptoms = investigation.open().filter(({ subject }) => targets.has(subject))
+  if (evidence.length < FAILURES_MIN && targets.size < 2 && !symptoms.some(isDeath)) return []
+  const member = targets.size === 1 ? [...targets][0] : undefined
+  return [
+    { member, evidence, symptoms, variant: member ? undefined : 'local-network', isCertain: false },
+  ]
+}
+
+/** Of one member's failures in one pool, those with peers on such a network, if all of them failed at once. */
+function sinceJoin(failures: readonly Event[], history: History): Event[] {
+  const { observer: member, traits: pool } = failures[0] as Event
+  const logged = history
+    .of(member)
+    .filter(({ observer, traits }) => observer === member && traits.isWan === pool.isWan)
+  const seeds = logged
+    .flatMap(({ traits }) => (traits.kind === 'self' && traits.seeds) || [])
+    .filter(parseAddress)
+    .map(hostOf)
+  if (seeds.some((host) => HOST_LOCAL.test(host))) return []
+  const ownHosts = hostsOf(member, history)
+  const joins = only(logged, 'membership:alive').filter(({ subject }) => subject !== member)
+  // A member lists itself first, which a log without its own address does not tie to it.
+  const peers = ownHosts.length > 0 ? joins : joins.slice(1)
+  const listed = [...peers, ...only(logged, 'identity')].flatMap(({ subject }) =>
+    hostsOf(subject, history),
+  )
+  const isCutOff = cutOffTest(seeds, ownHosts, listed)
+  const isLocal = ({ subject }: Event): boolean => hostsOf(subject, history).some(isCutOff)
+  const local = failures.filter(isLocal)
+  const firstFailures = new Map(local.toReversed().map((one) => [one.subject, one.atS]))
+  const failsAtOnce = (subject: string, join: Event): boolean =>
+    (firstFailures.get(subject) ?? Number.POSITIVE_INFINITY) - join.atS <=
+    AT_ONCE * history.probeIntervalS(join)
+  if (joins.length === 0) {
+    // dskit lists no members. Its join reached peers, and then no connection to any of them opens.
+    const [join] = only(logged, 'stream:ok')
+    const isEveryPeer = local.length === failures.length && firstFailures.size > 1
+    return join && isEveryPeer && [...firstFailures.keys()].every((one) => failsAtOnce(one, join))
+      ? local
+      : []
+  }
+  const firstJoins = [
+    ...new Map(
+      peers
+        .filter(isLocal)
+        .toReversed()
+        .map((join) => [join.subject, join]),
+    ),
+  ]
+  const isOutside = seeds.length > 0 || (ownHosts.length > 0 && !ownHosts.some(isCutOff))
+  return isOutside &&
+    firstJoins.length > 0 &&
+    firstJoins.every(([subject, join]) => failsAtOnce(subject, join))
+    ? local
+    : []
+}
+
+/** A bridge is host-local. So may be any other network, if no peer is listed in that of the seeds. */
+function cutOffTest(
+  seeds: readonly string[],
+  own: readonly string[],
+  listed: readonly string[],
+): (host: string) => boolean {
+  const networkOf = (host: string): string => host.split(/[.:]/, 2).join()
+  const known = seeds.length > 0 ? seeds : own
+  const isOffBridges = known.length > 0 && !known.some((host) => BRIDGE_RANGE.test(host))
+  const networks = new Set(seeds.map(networkOf))
+  const isTranslated = seeds.length > 0 && !listed.some((host) => networks.has(networkOf(host)))
+  return (host) =>
+    HOST_LOCAL.test(host) ||
+    (isOffBridges && BRIDGE.test(host)) ||
+    (isTranslated && !networks.has(networkOf(host)))
+}
