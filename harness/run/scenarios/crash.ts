@@ -6,6 +6,8 @@ import type { Member, Scenario, Stage } from './scenario.ts'
 
 /** What a new process takes until it is a member again. */
 const RESTART_MS = 1000
+/** The wait for agreement when no crash follows. A restarted member of a large foca cluster takes far longer. */
+const LAST_WAIT = { intervals: 120, minMs: 120_000 }
 
 export const crash: Scenario<'crashes'> = {
   summary: 'Kills members one at a time; measures detection time.',
@@ -22,7 +24,13 @@ export const crash: Scenario<'crashes'> = {
   // With two there is one survivor, and nobody for it to agree with.
   membersMin: 3,
   crashMs: ({ probeIntervalMs, suspicionMs }) => 3 * probeIntervalMs + suspicionMs + RESTART_MS,
-  run: (stage, { crashes }) => crashInTurn(stage, crashes, [], () => stage.agreed()),
+  run: (stage, { crashes }) =>
+    crashInTurn(stage, crashes, [], (isLast) => {
+      const lastMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
+      // One more interval, so that no crash follows a wait that was cut short.
+      const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
+      return stage.agreed(Math.max(lastMs, leftMs))
+    }),
 }
 
 /** Kills none of those who are `spared`. `settled` is what there is to wait for between a restart and the next crash. */
@@ -30,7 +38,7 @@ export async function crashInTurn(
   stage: Stage,
   crashes: number,
   spared: readonly Member[],
-  settled: () => Promise<unknown>,
+  settled: (isLast: boolean) => Promise<unknown>,
 ): Promise<void> {
   for (let count = 0; count < crashes && stage.leftMs() > 0; count++) {
     await stage.wait(stage.random() * stage.probeIntervalMs)
@@ -39,6 +47,6 @@ export async function crashInTurn(
     const restart = await stage.crash(member)
     await stage.declaredDead(member)
     await restart()
-    await settled()
+    await settled(count + 1 >= crashes)
   }
 }

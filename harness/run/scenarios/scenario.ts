@@ -110,8 +110,8 @@ export interface Stage {
    */
   disturb(conditions: Conditions): Promise<End>
 
-  /** Waits until all members see each other alive; false when that takes too long. */
-  agreed(): Promise<boolean>
+  /** Waits until all members see each other alive; false when that takes too long, or longer than `timeoutMs`. */
+  agreed(timeoutMs?: number): Promise<boolean>
   /** Waits until all other members have declared this one dead; false when that takes too long. */
   declaredDead(member: Member): Promise<boolean>
 

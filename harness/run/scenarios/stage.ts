@@ -133,13 +133,22 @@ export function stageOn(parts: StageParts, act: Act): Stage {
       return result
     })
 
-  /** Waits for what members should come to think, and warns when they do not. */
-  const expect = (isSo: () => boolean, missing: string, advice: string) =>
+  /** Waits for what members should come to think, and warns when they do not. Only a full wait shows a failure. */
+  const expect = (isSo: () => boolean, missing: string, advice: string, timeoutMs = Infinity) =>
     act(async () => {
       const patienceMs = longestDetectionMs(parts, cluster.addresses.length)
-      if (await cluster.until(isSo, patienceMs, signal)) return true
-      const message = `${missing} after ${Math.round(patienceMs / 1000)} s`
-      if (!signal.aborted) parts.warn({ code: 'not-agreed', message, advice })
+      const waitMs = Math.min(timeoutMs, patienceMs)
+      if (await cluster.until(isSo, waitMs, signal)) return true
+      const message = `${missing} after ${Math.round(waitMs / 1000)} s`
+      const warning: Warning =
+        waitMs < patienceMs
+          ? {
+              code: 'stopped-waiting',
+              message: `${message}, when the scenario stopped waiting`,
+              advice: 'A member that joins a large cluster can need longer to learn of all peers.',
+            }
+          : { code: 'not-agreed', message, advice }
+      if (!signal.aborted) parts.warn(warning)
       return false
     })
 
@@ -194,11 +203,12 @@ export function stageOn(parts: StageParts, act: Act): Stage {
             agreedStill()
           })
       }),
-    agreed: () =>
+    agreed: (timeoutMs) =>
       expect(
         () => cluster.convergedAtNs !== undefined,
         'not all members saw each other alive',
         'Later measurements come from a cluster that had not converged.',
+        timeoutMs,
       ),
     declaredDead: (member) =>
       expect(

@@ -216,3 +216,14 @@ test('a member that has moved cannot restart at its old address', async () => {
   })
   assert.deepEqual([outcome, faults[0]?.endedAtS], ['failed', null])
 })
+
+test('a wait for agreement that the scenario cuts short is reported, but not as a failure', async () => {
+  const { warnings } = await complete(async (stage) => {
+    await stage.join({ seeds: [] })
+    const beganMs = stage.nowMs()
+    assert.equal(await stage.agreed(3000), false)
+    assert.equal(Math.round(stage.nowMs() - beganMs), 3000)
+  })
+  const codes = warnings.map(({ code }) => code)
+  assert.deepEqual([codes.includes('stopped-waiting'), codes.includes('not-agreed')], [true, false])
+})
