@@ -35,6 +35,8 @@ const NAME_MAX = 40
 const FIGURE_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
 /** What a terminal keeps where there is little room, most important first. */
 const BY_WEIGHT: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
+/** Traffic is what a simulated library's settings cost, so it comes right after the rate of false deaths. */
+const SIMULATED_TRAFFIC_RANK = 1.5
 
 type SearchedSurvey = {
   readonly id: string
@@ -223,6 +225,7 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
     return place === -1 ? BY_WEIGHT.length + 1 : place
   }
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
+  const isSimulated = points.every(({ records }) => records[0]?.world === 'simulated')
   return {
     kind: 'table',
     label: 'Metrics by configuration',
@@ -236,8 +239,9 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
       ...(hasCrashes ? [{ name: 'missed', holds: 'number' as const, rank: BY_WEIGHT.length }] : []),
       ...shown.flatMap((name) => {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
+        const rank = isSimulated && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
         return [
-          { name: short, holds: 'number' as const, rank: rankOf(name) },
+          { name: short, holds: 'number' as const, rank },
           // A narrow terminal drops the interval of a rate before the rate itself.
           { name: '95 % CI', holds: 'text' as const, rank: 2 * rankOf(name) },
         ]

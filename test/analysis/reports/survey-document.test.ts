@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { allCharts, renderMarkdown, surveyDocument } from '../../../analysis/index.ts'
+import { renderDocument } from '../../../harness/cli/terminal/render-document.ts'
 import { type SamplePoint, samplePoint } from '../../support/sample-survey.ts'
 
 const documentOf = (...points: SamplePoint[]) =>
@@ -58,6 +59,18 @@ describe('the report of a survey', () => {
     assert.deepEqual(sizesOf(agreed, { ...agreed, side: 'b', seen: 7 })?.table.rows, [
       ['b', '70.0 %', '7 of 10'],
     ])
+  })
+
+  test('of a simulated library keeps detection time, false deaths and traffic in 80 columns', () => {
+    const traffic = { bytesPerMemberPerSecond: 416, packetsPerMemberPerSecond: 5 }
+    const points = ['0', '10%'].map((loss) => {
+      const point = samplePoint({ side: 'foca', settings: { loss }, knownAfterS: quick, wrong: 2 })
+      const records = point.records.map((one) => ({ ...one, world: 'simulated', traffic }))
+      return { ...point, records }
+    })
+    const document = surveyDocument({ command: 'simulate', id: 'simulate-1', points })
+    const text = renderDocument(document, { columns: 80, paint: (_, plain) => plain })
+    assert.match(text, /loss 10% +0 of 3 +4\.10 s .* 2,000 .*416 B/)
   })
 
   test('leaves out points without a run', () => {
