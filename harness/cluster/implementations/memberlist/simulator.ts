@@ -28,7 +28,7 @@ const DISAGREEMENTS: readonly Disagreement[] = [
     kind: 'loss',
     amountMin: HEAVY_LOSS,
     message:
-      'at 30 % loss and more, real memberlist processes detected crashes later than simulated ones, in some cases by more than 10 %',
+      'under heavy loss, simulated detection time may be too short: in a small sample at 40 %, real memberlist processes were up to 57 % slower',
   },
 ]
 
