@@ -11,6 +11,7 @@ export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
     if (!traits.isLogged || observer === UNKNOWN_WRITER || traits.kind === 'started') continue
     const name = names.get(observer)
     if (traits.kind === 'self' && subject === '') continue
+    if (traits.kind === 'stream' && traits.mayBeSelf) continue
     if (!names.has(observer))
       names.set(observer, signal === 'membership:alive' ? subject : undefined)
     else if (name === undefined) continue
@@ -32,5 +33,6 @@ export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
 function findsNoPeers(event: Event): boolean {
   const { signal, traits } = event
   if (traits.kind === 'cluster-size') return traits.size === 1
+  if (traits.kind === 'overload') return traits.isIdle === true
   return traits.kind === 'bad-seed' || (hasPurpose(event, 'join') && signal !== 'stream:ok')
 }

@@ -3,6 +3,7 @@ import type { Event, Signal } from '../model/event.ts'
 import { type Episode, isRestart } from './episodes.ts'
 import { burstsOf, byTime, during, hasPurpose, only, REFUSALS, spanOf, widened } from './events.ts'
 import type { History } from './history.ts'
+import { isGeneratedId } from './labels.ts'
 import type { Lifecycle } from './lifecycle.ts'
 
 /** Deaths and refutations count once per episode instead. */
@@ -62,9 +63,10 @@ export function symptomsOf(
   const brief = briefErrors(history)
   const toDeparted = gossipToDeparted(history)
   const lasting = lastingPingsForOldName(history)
+  const forOldId = pingsForOldId(history)
   const symptoms = history.events.filter((event) => {
     const { signal, traits, observer, subject, atS } = event
-    if (toDeparted.has(event)) return false
+    if (toDeparted.has(event) || forOldId.has(event)) return false
     if (traits.kind === 'refutation' && traits.of === 'alive')
       return !hasJustStarted(observer, atS, history)
     if (NEUTRAL_KINDS.has(traits.kind) || CONTACTS.includes(signal)) return false
@@ -100,6 +102,17 @@ function lastingPingsForOldName(history: History): Set<Event> {
   )
   const bursts = [...byName.values()].flatMap((pings) => burstsOf(pings, OLD_NAME_S))
   return new Set(bursts.filter((one) => spanOf(one).toS - spanOf(one).fromS > OLD_NAME_S).flat())
+}
+
+/** Swarm and Alertmanager take a new id with each start, and peers ping the old one until they declare it dead. */
+function pingsForOldId(history: History): Set<Event> {
+  const pings = only(history.events, 'misdirected').filter(({ subject }) => isGeneratedId(subject))
+  const isAfterStart = (own: readonly Event[]): boolean =>
+    own.every(({ observer, atS }) => hasJustStarted(observer, atS, history)) &&
+    history.span.toS - spanOf(own).toS >= CATCH_UP_S
+  return new Set(
+    [...Map.groupBy(pings, ({ subject }) => subject).values()].filter(isAfterStart).flat(),
+  )
 }
 
 /** The ring and the application's state lag behind during a start or a rollout, and then catch up. */

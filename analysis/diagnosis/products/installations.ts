@@ -4,7 +4,7 @@ import { withoutRandomSuffix } from '../history/labels.ts'
 const PRODUCT = /(?:^|-)(?:loki|mimir|tempo|cortex|pyroscope)(?:-|$)/
 /** The first word of a component's name, or the ordinal of a single binary. */
 const COMPONENT =
-  /-(?:(?:write|read|backend|ingester|distributor|querier|query|compactor|store|ruler|alertmanager|index|metrics|pattern|bloom|block|live|overrides|admin|gateway|zone)(?:-|$)|\d+$)/
+  /-(?:(?:write|read|backend|ingester|ingest|dataobj|distributor|querier|query|compactor|store|ruler|alertmanager|index|metrics|pattern|bloom|block|live|overrides|admin|gateway|zone)(?:-|$)|\d+$)/
 /** Alloy's charts run one cluster for each kind of telemetry. */
 const COLLECTOR =
   /^(?:.{0,200}-)?(?:alloy|grafana-agent)(?:-(?:logs|metrics|traces|profiles|receiver|singleton|events))?(?=-)/

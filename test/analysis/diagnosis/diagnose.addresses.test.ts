@@ -66,7 +66,34 @@ const notReady = (count) => [
   ),
 ]
 
+const oldId = (afterS) => [
+  log(0, 'New memberlist node - Node:oak will use memberlist nodeID:3f2a9c1d7e44'),
+  log(1, 'Node 88fb98ca9e1e/10.0.0.2, joined gossip cluster'),
+  gossip(afterS, "Got ping for unexpected node '11aa22bb33cc' from=10.0.0.2:7946"),
+  log(900, 'NetworkDB stats oak(3f2a9c1d7e44) - netID:a netPeers:2 entries:2'),
+]
+
 const CASES = [
+  ['a ping for an old id follows the start', oldId(2), 'healthy'],
+  ['it comes much later', oldId(500), 'wrong-address?'],
+  [
+    'a log lists only its writer, whose queue fills slowly',
+    [
+      kit(0, 'NotifyJoin', 'component=cluster node=01HQAAAAAAAAAAAAAAAAAAAAAA addr=10.0.0.1:9094'),
+      kit(1, 'joined cluster', 'component=cluster peers=1'),
+      kit(9000, 'dropping messages because too many are queued', 'current=4099 limit=4096'),
+    ],
+    'alone?',
+  ],
+  [
+    "a sync with a pod of Loki's newer components",
+    [
+      kit(0, 'Using memberlist cluster node name', 'name=loki-ingest-limits-0-0a1b2c3d'),
+      DSKIT[1],
+      sync(30, 'loki-dataobj-consumer-0-1a2b3c4d 10.0.0.2:7946'),
+    ],
+    'healthy',
+  ],
   ['an instance keeps leaving', notReady(15), 'stale-member'],
   ['it leaves during a rollout', notReady(2), 'healthy'],
   [
