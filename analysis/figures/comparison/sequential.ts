@@ -15,7 +15,7 @@ export type SequentialDesign = {
   readonly alpha: number
 }
 
-/** With fewer blocks, the sign-flip test cannot reach the level of a look. */
+/** With fewer blocks, the sign-flip test cannot reach the level of a look. With two metrics, a change may need ten. */
 export const FIRST_LOOK = 8
 /** Closer looks would lower the level and save little time. */
 const GROWTH_MIN = 1.2
