@@ -14,12 +14,14 @@ type SizesInput = {
   readonly members: readonly string[]
   readonly durationS: number
   readonly faults: readonly Fault[]
+  /** The number of members whose views were kept, if those are only a sample. */
+  readonly sampled?: number | undefined
 }
 
 /** `sizes`: whenever they changed. Undefined while all agree all the time: a straight line says nothing. */
 export function clusterSizeChart(
   sizes: readonly ClusterSizes[],
-  { members, durationS, faults }: SizesInput,
+  { members, durationS, faults, sampled }: SizesInput,
 ): Chart | undefined {
   const least = Math.min(...sizes.map((size) => size.least))
   if (sizes.length === 0 || least === members.length) return undefined
@@ -31,10 +33,11 @@ export function clusterSizeChart(
     sizeLine('smallest view', 'dead', told, ({ least }) => least),
   ]
   const range = { fromS: 0, toS: durationS }
+  const view = sampled === undefined ? 'view' : `of ${plural(sampled, 'sampled view')}`
   return {
     id: 'cluster-size',
     title: 'Cluster size reported by members',
-    summary: `The smallest view had ${least} of ${plural(members.length, 'member')}, including the observer.${faultSummary(faults)}`,
+    summary: `The smallest ${view} had ${least} of ${plural(members.length, 'member')}, including the observer.${faultSummary(faults)}`,
     heightPx: 260,
     option: titledOption(
       { x: 'Time', y: 'Members seen alive' },

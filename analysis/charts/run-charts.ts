@@ -46,6 +46,10 @@ export function runCharts(
   // Not all of a large cluster have figures of their own.
   const isWhole = record.config.nodes <= own.length
   const members = isWhole ? own : [...new Set([...own, ...changes.map(({ member }) => member)])]
+  const observers = new Set(changes.map(({ agent }) => agent)).size
+  const isSampled =
+    observers < record.config.nodes &&
+    record.warnings.some(({ code }) => code === 'details-left-out')
   const charts: (Chart | undefined)[] = [
     ...(probes === undefined || record.parallel !== undefined
       ? []
@@ -65,6 +69,7 @@ export function runCharts(
             members,
             durationS,
             faults,
+            sampled: isSampled ? observers : undefined,
           }),
           memberViewsChart({ changes, members, durationS, faults }),
         ]),

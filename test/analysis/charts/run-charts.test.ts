@@ -35,6 +35,17 @@ describe('the charts of a run', () => {
     ])
   })
 
+  test('say when the smallest view is that of a sample', () => {
+    const { record, changes } = sampleRun({ agents: 6, durationS: 30, crashes: 1 })
+    const kept = [...new Set(changes.map(({ agent }) => agent))].slice(0, 2)
+    const sample = changes.filter(({ agent }) => kept.includes(agent))
+    const summary = (warnings) =>
+      runCharts({ ...record, warnings }, undefined, sample).find(({ id }) => id === 'cluster-size')
+        ?.summary
+    assert.match(summary([{ code: 'details-left-out' }]), /smallest of 2 sampled views had/)
+    assert.match(summary([]), /smallest view had/)
+  })
+
   test('leave out what was not measured', () => {
     const { record } = sampleRun({ agents: 4, durationS: 30 })
     const perAgent = record.perAgent.map((one) => ({ ...one, cpuCores: null, rssBytes: null }))
