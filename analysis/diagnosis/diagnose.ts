@@ -22,7 +22,10 @@ const JOIN_S = 10
 export type Gap =
   | { readonly kind: 'no-gossip' | 'no-contact' | 'own-seed' | 'blind-spot' | 'unrecognized' }
   | { readonly kind: 'dropped'; readonly count: number }
-  | { readonly kind: 'unexplained' | 'unclear-departures'; readonly events: readonly Event[] }
+  | {
+      readonly kind: 'unexplained' | 'unclear-departures' | 'unsettled'
+      readonly events: readonly Event[]
+    }
 
 export type Diagnosis = {
   readonly status: 'healthy' | 'problems' | 'inconclusive'
@@ -52,8 +55,8 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const { findings: unordered, unexplained } = findCauses(investigation)
   const incidents = incidentsOf(unordered, history)
   const findings = incidents.flatMap((incident) => incident.findings)
-  const { allEpisodes: episodes, lifecycle } = investigation
-  const isQuiet = findings.length === 0 && isQuietSingle(history)
+  const { allEpisodes: episodes, lifecycle, unsettled } = investigation
+  const isQuiet = findings.length === 0 && isQuietSingle(investigation)
   // A member with seeds was meant to have peers, unless it is the only replica of its chart.
   const hasSeeds = [...history.members].some((one) => history.configuration.seedsOf(one).length > 0)
   const isSingle = isQuiet && !(hasSeeds && history.products.has('alloy'))
@@ -65,6 +68,7 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     snapshot.dropped > 0 && { kind: 'dropped', count: snapshot.dropped },
     unexplained.length > 0 && { kind: 'unexplained', events: unexplained },
     lifecycle.unclear.length > 0 && { kind: 'unclear-departures', events: lifecycle.unclear },
+    unsettled.size > 0 && { kind: 'unsettled', events: [...unsettled] },
     isQuiet && !isSingle && { kind: 'own-seed' },
     findings.length === 0 &&
       !isQuiet &&
@@ -121,7 +125,12 @@ function keepsSyncing({ events }: History): boolean {
 }
 
 /** The log shows that the member lists only itself, and nothing about it is amiss. */
-function isQuietSingle({ events, members, isAlone }: History): boolean {
+function isQuietSingle(investigation: Investigation): boolean {
+  const { members, isAlone } = investigation.history
+  // A ring is empty until the member has added itself.
+  const events = investigation.history.events.filter(
+    (event) => event.signal !== 'ring:empty' || investigation.isSymptom(event),
+  )
   const isRoutine = ({ signal, traits, observer, subject }: Event): boolean =>
     traits.kind === 'cluster-size'
       ? traits.size === 1 && traits.isUnintended !== true

@@ -20,6 +20,7 @@ export function harmlessIn(investigation: Investigation): Harmless[] {
       ['suspicion', 'misdirected', 'ring', 'refutation'].includes(traits.kind) ||
       (traits.kind === 'stream' && signal !== 'stream:ok')
     if (!traits.isLogged || !isFailure || investigation.isSymptom(event)) return undefined
+    if (investigation.unsettled.has(event)) return undefined
     if (lifecycle.isAway(subject, atS) || lifecycle.isAway(observer, atS)) return 'departure'
     if (traits.kind === 'ring' || hasPurpose(event, 'join')) return 'startup'
     return traits.kind === 'refutation' && traits.of === 'alive' ? 'restart' : undefined

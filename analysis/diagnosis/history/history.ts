@@ -155,6 +155,15 @@ export class History {
     return span === undefined ? events : during(events, span)
   }
 
+  /** Until when the event's writer is known to have logged. Other members' logs may go on for longer. */
+  endOfLog(event: Event): number {
+    const { source } = this.original(event).ref
+    const own = this.#sources.find((one) => one.source === source)
+    const offsetS = this.clockOffsets.get(event.observer) ?? 0
+    const last = this.of(event.observer).findLast(({ observer }) => observer === event.observer)
+    return Math.max((own?.toS ?? Number.NEGATIVE_INFINITY) - offsetS, (last ?? event).atS)
+  }
+
   /** The log file that the member is named after, if no line confirms that name. */
   namesakeFile(member: string | undefined): string | undefined {
     if (member === undefined || this.identities.aliasesOf(member).length > 0) return undefined

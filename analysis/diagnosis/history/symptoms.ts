@@ -120,8 +120,28 @@ function mayLagBehind({ signal, traits }: Event): boolean {
   return traits.kind === 'ring' || ['foreign-state:key', 'foreign-state:format'].includes(signal)
 }
 
+function graceOf({ traits }: Event): number {
+  return (traits.kind === 'ring' && traits.graceS) || 0
+}
+
+/** Ring errors that are too recent to be a fault, in logs that end before they show whether the errors stopped. */
+export function unsettledErrors(history: History): Event[] {
+  const errors = [...briefErrors(history)].filter((event) => graceOf(event) > 0)
+  const hasPassed = (burst: readonly Event[]): boolean => {
+    const { fromS, toS } = spanOf(burst)
+    const intervalS = (toS - fromS) / Math.max(1, burst.length - 1)
+    const quietS = Math.max(CATCH_UP_S, 2 * intervalS)
+    // Any member that reported the instance would go on doing so.
+    const lastOfEach = new Map(burst.map((event) => [event.observer, event]))
+    return [...lastOfEach.values()].some((event) => history.endOfLog(event) - toS >= quietS)
+  }
+  return [...Map.groupBy(errors, ({ signal, subject }) => `${signal} ${subject}`).values()]
+    .map((own) => burstsOf(own, 2 * CATCH_UP_S).at(-1) ?? [])
+    .filter((burst) => !hasPassed(burst))
+    .flat()
+}
+
 function briefErrors({ events, span }: History): Set<Event> {
-  const graceOf = ({ traits }: Event): number => (traits.kind === 'ring' && traits.graceS) || 0
   const errors = events.filter(mayLagBehind)
   if (errors.length === 0) return new Set()
   const changes = events.filter(

@@ -3,7 +3,7 @@ import { type Episode, episodesOf } from '../history/episodes.ts'
 import { byMember, during, rangeOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { Lifecycle } from '../history/lifecycle.ts'
-import { isPlanned, symptomsOf } from '../history/symptoms.ts'
+import { isPlanned, symptomsOf, unsettledErrors } from '../history/symptoms.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import { HubFinder } from './hubs.ts'
 
@@ -16,6 +16,8 @@ export class Investigation {
   /** Including those of planned restarts. */
   readonly allEpisodes: readonly Episode[]
   readonly episodes: readonly Episode[]
+  /** Errors that are neither symptoms nor known to have passed. */
+  readonly unsettled: ReadonlySet<Event>
   readonly #symptoms: readonly Event[]
   readonly #byMember: ReadonlyMap<string, readonly Event[]>
   /** By event id. */
@@ -29,6 +31,7 @@ export class Investigation {
     this.allEpisodes = episodesOf(history, (event) => this.lifecycle.isFailure(event))
     this.episodes = this.allEpisodes.filter((one) => !isPlanned(one, history, this.lifecycle))
     this.#symptoms = symptomsOf(history, this.lifecycle, this.episodes)
+    this.unsettled = new Set(unsettledErrors(history))
     this.#byMember = byMember(this.#symptoms)
     this.#isExplained = new Uint8Array(history.events.reduce((n, { id }) => Math.max(n, id + 1), 0))
     this.#isSymptom = new Uint8Array(this.#isExplained.length)

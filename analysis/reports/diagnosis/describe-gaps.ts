@@ -97,6 +97,11 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): Doubt | Doubt[] {
           ? 'Check how the member that departed was stopped; its own log does not say.'
           : 'Add the log of the member that departed.',
       }
+    case 'unsettled':
+      return {
+        message: `the log ends too soon after ${countsText(gap.events)} to tell a start or rollout from a stuck instance (${where(gap.events)})`,
+        advice: 'Check the ring page, or collect the log again in ten minutes.',
+      }
     case 'no-gossip':
       return { message: 'no gossip or membership events were found', advice: COLLECT }
     case 'own-seed':

@@ -95,7 +95,8 @@ const CASES = [
     'healthy',
   ],
   ['an instance keeps leaving', notReady(15), 'stale-member'],
-  ['it leaves during a rollout', notReady(2), 'healthy'],
+  ['it is still leaving when the log ends', notReady(2), 'inconclusive'],
+  ['it leaves during a rollout', [...notReady(2), kit(210, 'flushed', '')], 'healthy'],
   [
     'the seed is listed in another network, and fails at once',
     lost(SERF_SEED, '192.168.5.2', 3),

@@ -15,6 +15,7 @@ const JOINS = [join(0, 'oak', 1), join(0, 'fig', 2), join(1, 'yew', 3)]
 const kit = (afterS, text, rest = '', caller = 'memberlist_client.go:1') =>
   `ts=${time(afterS)} level=info caller=${caller} msg=${JSON.stringify(text)} ${rest}`
 const app = (afterS, text, rest = '') => kit(afterS, text, rest, 'app.go:1')
+const idle = (afterS) => app(afterS, 'uploading tables')
 const STARTED = kit(
   0,
   'Using memberlist cluster label and node name',
@@ -144,9 +145,27 @@ const CASES = {
   'Raft dials a live member': [[...JOINS, ...heartbeats(100)], 'healthy'],
   "another program's Raft fails": [[...JOINS, ...heartbeats(100, '10.0.0.9:8201')], 'healthy'],
   'an instance stays in JOINING': [[...LOKI, ...joining(630)], 'stale-member'],
-  'an instance is in JOINING for a while': [[...LOKI, ...joining(570)], 'healthy'],
+  'an instance is in JOINING for a while': [[...LOKI, ...joining(570), idle(690)], 'healthy'],
+  'it is still in JOINING when the log ends': [[...LOKI, ...joining(570)], 'inconclusive'],
+  'the log ends before two reports are missing': [
+    [...LOKI, ...joining(570), idle(689)],
+    'inconclusive',
+  ],
+  'only the log of another member goes on': [
+    { oak: [...LOKI, ...joining(570)], fig: [joined(1), idle(900)] },
+    'inconclusive',
+  ],
+  "a single binary's ring is empty while it starts": [
+    [STARTED, empty(1), app(3, 'Loki started'), idle(60)],
+    'healthy',
+  ],
+  "a single binary's ring stays empty": [
+    [STARTED, app(3, 'Loki started'), ...every(30, 4, 200, empty)],
+    'alone',
+  ],
   'an instance keeps failing ring health checks': [[...LOKI, ...checks(150)], 'unreachable?'],
-  'an instance fails them in a rollout': [[...LOKI, ...checks(135)], 'healthy'],
+  'an instance fails them in a rollout': [[...LOKI, ...checks(135), idle(195)], 'healthy'],
+  'it still fails them when the log ends': [[...LOKI, ...checks(135), idle(194)], 'inconclusive'],
   'the ring is empty until the join': [[STARTED, empty(1), empty(4), joined(6)], 'healthy'],
   'the ring stays empty after the join': [[...LOKI, empty(3), empty(6)], 'alone'],
   'the ring is in a Consul that does not run': [
@@ -280,4 +299,11 @@ test('members fail together only if none is back before the last one fails', () 
   }
   assert.match(summaryOf(5), /one after the other/)
   assert.match(summaryOf(90), /together/)
+})
+
+test('ring errors are called harmless only once they have stopped', () => {
+  const cut = explained([...LOKI, ...joining(150)])
+  assert.deepEqual([cut.reasons.length, cut.harmless.length], [1, 0])
+  const whole = explained([...LOKI, ...joining(150), idle(400)])
+  assert.deepEqual([whole.reasons.length, whole.harmless.length], [0, 1])
 })
