@@ -126,10 +126,15 @@ function keepsSyncing({ events }: History): boolean {
 
 /** The log shows that the member lists only itself, and nothing about it is amiss. */
 function isQuietSingle(investigation: Investigation): boolean {
-  const { members, isAlone } = investigation.history
-  // A ring is empty until the member has added itself.
-  const events = investigation.history.events.filter(
-    (event) => event.signal !== 'ring:empty' || investigation.isSymptom(event),
+  const { history } = investigation
+  const { members, isAlone } = history
+  // A ring is empty until the member has added itself, and a server has no leader until it has elected itself.
+  const last = only(history.events, 'leaderless').at(-1)
+  const hasLeader = last === undefined || history.endOfLog(last) > last.atS
+  const events = history.events.filter((event) =>
+    event.signal === 'leaderless'
+      ? !hasLeader
+      : event.signal !== 'ring:empty' || investigation.isSymptom(event),
   )
   const isRoutine = ({ signal, traits, observer, subject }: Event): boolean =>
     traits.kind === 'cluster-size'

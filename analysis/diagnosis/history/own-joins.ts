@@ -33,6 +33,7 @@ export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
 function findsNoPeers(event: Event): boolean {
   const { signal, traits } = event
   if (traits.kind === 'cluster-size') return traits.size === 1
+  if (traits.kind === 'leaderless') return true
   if (traits.kind === 'overload') return traits.isIdle === true
   return traits.kind === 'bad-seed' || (hasPurpose(event, 'join') && signal !== 'stream:ok')
 }

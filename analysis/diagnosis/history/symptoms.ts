@@ -18,6 +18,7 @@ const NEUTRAL_KINDS = new Set([
   'listed',
   'terminated',
   'raft-peer',
+  'leaderless',
 ])
 const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:alive']
 /** After a start, peers may still hold the previous process's state for this long. */
@@ -211,7 +212,7 @@ function opensQuietLog(member: string, atS: number, history: History): boolean {
     later.length > 1 &&
     later.every(
       ({ signal, traits }) =>
-        ['identity', 'self'].includes(traits.kind) || CONTACTS.includes(signal),
+        ['identity', 'self', 'leaderless'].includes(traits.kind) || CONTACTS.includes(signal),
     )
   )
 }

@@ -231,7 +231,7 @@ export class LogCoverage {
 function isRoutine(fact: Fact): boolean {
   if (fact.kind === 'membership') return ['alive', 'left', 'reaped'].includes(fact.state)
   if (fact.kind === 'stream') return fact.outcome === 'ok'
-  return ['self', 'started', 'stopping', 'identity'].includes(fact.kind)
+  return ['self', 'started', 'stopping', 'identity', 'leaderless'].includes(fact.kind)
 }
 
 /** The first words of a message, without those that vary: quoted text and anything with a digit. */

@@ -59,6 +59,8 @@ export type LogObservation = ObservationBase &
       }
     /** Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server. */
     | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean }
+    /** A request failed because Raft has no leader, as during any start or election. */
+    | { readonly kind: 'leaderless' }
     /** Gossip worked, and carried what only another product, installation or version (`format`) knows. */
     | {
         readonly kind: 'foreign-state'

@@ -1,5 +1,5 @@
 /** Clustering is on and a member has no peers, or too few for its ring. */
-import { byTime, only, spanOf } from '../history/events.ts'
+import { burstsOf, byTime, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf, parseAddress } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
@@ -49,7 +49,9 @@ export const alone: Rule = {
     // A failed join, or a lost member, says why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
     const byMember = Map.groupBy(
-      [...new Set(open.concat(islands(history), outsiders(history)))].sort(byTime),
+      [...new Set(open.concat(islands(history), outsiders(history), leaderless(history)))].sort(
+        byTime,
+      ),
       ({ observer }) => observer,
     )
     const lonely = [...byMember].flatMap(([member, evidence]): Detection[] => {
@@ -61,7 +63,9 @@ export const alone: Rule = {
             : undefined
       const { fromS, toS } = spanOf(evidence)
       if (variant === undefined && hasPeers(member, history)) return []
-      return [{ member, evidence, variant, isCertain: toS > fromS }]
+      // An excerpt may leave out the joins of the other servers.
+      const isStated = evidence.some(({ signal }) => signal !== 'leaderless')
+      return [{ member, evidence, variant, isCertain: isStated && toS > fromS }]
     })
     return lonely.concat(
       [...history.writers].flatMap((member) =>
@@ -114,6 +118,14 @@ function outsiders(history: History): Event[] {
       .some((seed) => parseAddress(seed) && !own.includes(seed) && !own.includes(hostOf(seed)))
     return own.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
   })
+}
+
+/** The only server would elect itself within seconds, unless it expects others. */
+function leaderless(history: History): Event[] {
+  if (!history.isAlone) return []
+  return burstsOf(only(history.events, 'leaderless'), JOINING_S)
+    .filter((burst) => spanOf(burst).toS - spanOf(burst).fromS > JOINING_S)
+    .flat()
 }
 
 /** The ring has failed ever since a join that reached one member, and no peer shows: no instance can have gone stale. */

@@ -70,6 +70,7 @@ const NOUNS: Partial<Record<Signal, string>> = {
   'ring:few-replicas': 'too-few-replicas error',
   'ring:unanswered': 'failed ring health check',
   'ring:store': 'ring store error',
+  leaderless: '"No cluster leader" error',
   'raft-peer': 'Raft connection error',
   'foreign-state:format': 'state decoding error',
   'foreign-state:codec': '"unknown codec" error',

@@ -33,6 +33,8 @@ const heartbeats = (toS, address = '10.0.0.3:8300') =>
   every(10, 60, toS, (atS) =>
     consul(atS, `raft: failed to heartbeat to: peer=${address} error="i/o timeout"`),
   )
+const leaderless = (toS) =>
+  every(10, 10, toS, (atS) => consul(atS, 'rpc: request failed: error="No cluster leader"'))
 const joining = (toS) =>
   every(60, 30, toS, (atS) =>
     app(
@@ -144,6 +146,16 @@ const CASES = {
   ],
   'Raft dials a live member': [[...JOINS, ...heartbeats(100)], 'healthy'],
   "another program's Raft fails": [[...JOINS, ...heartbeats(100, '10.0.0.9:8201')], 'healthy'],
+  'the only server has no leader for long': [[JOINS[0], ...leaderless(80)], 'alone?'],
+  'its log is not named after it': [{ server: [JOINS[0], ...leaderless(80)] }, 'alone?'],
+  'it has none yet when the log ends': [[JOINS[0], ...leaderless(70)], 'inconclusive'],
+  'it then elects itself': [
+    [JOINS[0], ...leaderless(20), consul(25, 'raft: election won')],
+    'healthy',
+  ],
+  'servers that gossip have no leader': [[...JOINS, ...leaderless(80)], 'healthy'],
+  'a single Mimir starts': [[STARTED, kit(3, 'Application started', '', 'mimir.go:1')], 'healthy'],
+  'another program starts beside it': [[STARTED, app(3, 'Application started')], 'inconclusive'],
   'an instance stays in JOINING': [[...LOKI, ...joining(630)], 'stale-member'],
   'an instance is in JOINING for a while': [[...LOKI, ...joining(570), idle(690)], 'healthy'],
   'it is still in JOINING when the log ends': [[...LOKI, ...joining(570)], 'inconclusive'],

@@ -25,7 +25,7 @@ const raftPeer: Reading = (_, { text, field }) => {
 export const consul: MessageTable = {
   product: 'consul',
   // Older versions print `bootstrap_expect` before their banner and without a time. The hint leaves that out.
-  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
+  hint: /Starting Consul|Datacenter: |Cluster Addr|marking health|deregistering|AN\) |starting leave|private IP|No known Consul|No cluster leader|(?:: |")bootstrap_expect|No servers (?:to join|available)|RPC byte|is reserved by node|(?:server|nomad)\.raft: no known peers|ailed to (?:heartbeat to|[aA]ppendEntries to|make [rR]equestVote)|address for server|has invalid key|in bootstrap mode, not adding|dvertise address cannot/,
   logger: /\bconsul\b|agent\.(?:server|client)/,
   rows: [
     [/Starting Consul agent(?! RPC)/, own('started')],
@@ -83,6 +83,7 @@ export const consul: MessageTable = {
       /Only one node should be in bootstrap mode/,
       () => ({ kind: 'foreign-state', reason: 'bootstrap', subject: '' }),
     ],
+    [/No cluster leader/, () => ({ kind: 'leaderless', subject: '' })],
     [/^(?:server|client) starting leave/, own('stopping')],
     // memberlist's types of a compressed, an encrypted and a labelled stream. Nomad logs this too.
     [

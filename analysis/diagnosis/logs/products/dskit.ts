@@ -43,7 +43,7 @@ const unknownType: Reading = (_, { field, text }) => {
 
 export const dskit: MessageTable = {
   product: 'dskit',
-  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started/,
+  hint: /tcp_transport|TCPTransport|WriteTo|queue full| codec|address found for|parse bind addr|lookup (?:IP|SRV|yielded)|KV Pair|latency beacon|link-local|(?:Loki|Tempo|Cortex) started|mimir\.go.{0,80}Application started/,
   logger: LOGGER,
   gossipLogger: LOGGER,
   rows: [
@@ -107,7 +107,10 @@ export const dskit: MessageTable = {
   ],
   sharedRows: [
     [/^leaving memberlist cluster/, own('stopping')],
-    [/^(?:Loki|Tempo|Cortex) started$/, () => ({ kind: 'self', subject: '', isReady: true })],
+    [
+      /^(?:Loki|Tempo|Cortex|Application) started$/,
+      () => ({ kind: 'self', subject: '', isReady: true }),
+    ],
     [/^using link-local address/, own('unroutable')],
     // Alloy quotes this error, and starts anyway.
     [
