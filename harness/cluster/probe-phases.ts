@@ -1,7 +1,7 @@
 /**
  * Keeps members from probing in step. A probe that always follows another one finds an awake core and warm caches, so
  * fixed phases give each run an RTT of its own, however long it is.
- * To check: make `withOwnInterval` return `protocol`, and see the sd that `npm run bench:compare -- --only no-op` prints.
+ * To check: make `withOwnInterval` return `protocol`, and see the sd that `npm run bench:compare -- --only resample` prints.
  */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configProblems } from '../../agent/protocol/validate-config.ts'

@@ -1,7 +1,7 @@
 /**
  * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
  *
- *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,serial]
+ *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,serial,resample]
  *
  * Finished comparisons are kept in DIR and not repeated.
  */
@@ -24,7 +24,7 @@ const { values } = parseArgs({
     subject: { type: 'string', default: 'native' },
     out: { type: 'string', default: 'results/compare-benchmark' },
     tries: { type: 'string', default: '10' },
-    only: { type: 'string', default: 'no-op,slowdown,named,serial' },
+    only: { type: 'string', default: 'no-op,slowdown,named,serial,resample' },
   },
 })
 const subject = SUBJECTS[values.subject] ?? fail('--subject is agent or native')
@@ -49,7 +49,6 @@ if (wanted.includes('no-op')) {
     (one) => p50Of(one).verdict === 'equivalent' && one.seconds <= 300,
   )
   report('no-op: any false claim', tries, ({ comparison }) => comparison.changes?.length !== 0)
-  console.log(await resample(tries.map(({ folder }) => folder)))
 }
 if (wanted.includes('slowdown')) {
   const tries = await repeat('slowdown')
@@ -68,6 +67,8 @@ if (wanted.includes('serial')) {
   const one = await compare('slowdown', 0, '--serial', '--blocks', SERIAL_BLOCKS, '--no-explain')
   report('slowdown, serial: found', [one], () => p50Of(one).verdict === 'regression')
 }
+if (wanted.includes('resample'))
+  console.log(await resample((await repeat('no-op')).map(({ folder }) => folder)))
 
 async function repeat(name: Plant): Promise<Try[]> {
   const tries: Try[] = []

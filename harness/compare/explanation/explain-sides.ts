@@ -67,7 +67,7 @@ export async function explainSides(
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   observer.note(
-    'Tracing and profiling both sides in untimed trials (about 25 s; --no-explain skips this).',
+    'Tracing and profiling both sides in untimed trials (about 30 s; --no-explain skips this).',
   )
   try {
     const explanation = await runTrials(sides, phases, signal)
