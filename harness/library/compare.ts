@@ -39,7 +39,7 @@ const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
 
 export const explainOption = toggle(
-  'After measuring, trace and profile both sides in untimed trials (about 25 s) to name what changed.',
+  'After measuring, trace and profile both sides in untimed trials (about 30 s) to name what changed.',
   { default: true, negatable: true },
 )
 
