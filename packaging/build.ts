@@ -4,6 +4,7 @@ import { chmodSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { PAGES, pageScript } from '../harness/records/page-script.ts'
 import { bundleExplain } from './bundle-explain.ts'
 import { bundlePackages } from './bundle-packages.ts'
+import { pruneDeclarations } from './prune-declarations.ts'
 import { withFallbacks } from './with-fallbacks.ts'
 
 const projects = ['.', 'analysis/browser']
@@ -24,6 +25,7 @@ for (const { path, code } of modules) writeFileSync(path, withFallbacks(code, pa
 await bundlePackages(modules.map(({ code }) => code))
 await bundleExplain()
 writePageScripts('dist/analysis/compat/d7fabc1/page-scripts.js')
+pruneDeclarations()
 chmodSync('dist/harness/cli/main.js', 0o755)
 
 /** The installed package has no esbuild, so it reads finished bundles. */
