@@ -2,7 +2,9 @@
 
 import { join } from 'node:path'
 import { z } from 'zod'
+import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
 import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { hasSameScenarios } from '../../experiment/storage.ts'
@@ -93,6 +95,19 @@ export type MeasuredBlocks = Pick<
   readonly outcome: 'complete' | 'interrupted'
   readonly blocks: readonly MeasuredBlock[]
   readonly invalidRuns: InvalidRuns
+}
+
+/** The usable runs of one side, each with its values and its place in the measurement. */
+export function runsOf(
+  blocks: readonly MeasuredBlock[],
+  side: SideName,
+): { readonly record: RunRecord; readonly values: RunValues }[] {
+  return blocks.flatMap(({ block, first, [side]: record }) => {
+    if (record === undefined) return []
+    return [
+      { record, values: runValues(record, { block, order: first === side ? 'first' : 'second' }) },
+    ]
+  })
 }
 
 export const holdsBlocks = holding(BLOCKS_FILE)

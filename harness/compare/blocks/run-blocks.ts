@@ -7,7 +7,7 @@ import { failureOf } from '../../../analysis/figures/invalid-runs.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { withCommonRttSource } from '../../cluster/implementations/common-rtt-source.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
-import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
+import { clusterExecutor } from '../../experiment/executors.ts'
 import { type Position, roughly, type StepView } from '../../experiment/progress.ts'
 import {
   adviceFor,
@@ -162,7 +162,8 @@ export async function runBlocks(
 export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal> {
   const { builds, runOptions } = sides
   await using scratch = await temporaryFolder()
-  await using own = context.executor ? undefined : clusterExecutor()
+  await using opened = new AsyncDisposableStack()
+  const executor = context.executor ?? opened.use(clusterExecutor())
   const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
   const records: RunRecord[] = []
   const startedAtMs = performance.now()
@@ -192,7 +193,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal>
       },
       finished: (results) => void records.push(...results.flatMap(({ record }) => record ?? [])),
     },
-    { ...context, executor: context.executor ?? (own as Executor) },
+    { ...context, executor },
   )
   const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
   return { records, setupMs: Math.max(0, performance.now() - startedAtMs - measuredMs) }

@@ -2,10 +2,9 @@
 import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
-import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/figures/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
-import { type BlockSet, type MeasuredBlock, SIDES, type SideName } from './block-set.ts'
+import { type BlockSet, type MeasuredBlock, runsOf, SIDES, type SideName } from './block-set.ts'
 
 /** With the warm-up and the explanation, a comparison then takes less than five minutes. */
 const DEFAULT_BUDGET_MS = 240_000
@@ -90,12 +89,9 @@ function sideOf(
   blocks: readonly MeasuredBlock[],
   primary: readonly string[],
 ): Side {
-  const runs = blocks.flatMap(({ block, first, [label]: record }) => {
-    if (record === undefined) return []
-    const run = runValues(record, { block, order: first === label ? 'first' : 'second' })
-    return [
-      { ...run, values: Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null])) },
-    ]
-  })
+  const runs = runsOf(blocks, label).map(({ values: run }) => ({
+    ...run,
+    values: Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null])),
+  }))
   return { label, runs }
 }

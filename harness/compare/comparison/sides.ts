@@ -24,7 +24,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
-import { type MeasuredBlocks, SIDES, type SideName } from '../blocks/block-set.ts'
+import { type MeasuredBlocks, runsOf, SIDES, type SideName } from '../blocks/block-set.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { NamedSide, RecordedSide, SampleSide } from './named-side.ts'
 
@@ -172,11 +172,11 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
 }
 
 function unmeasurable({ blocks }: MeasuredBlocks): string {
-  const runsOf = (side: SideName) => blocks.flatMap((block) => block[side] ?? [])
+  const recordsOf = (side: SideName) => blocks.flatMap((block) => block[side] ?? [])
   const none = 'the first block measured none of the primary metrics on both sides'
-  if (runsOf('base').some(({ detection }) => detection.length > 0))
+  if (recordsOf('base').some(({ detection }) => detection.length > 0))
     return `${none}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
-  const [silent, ...others] = SIDES.filter((side) => runsOf(side).every(({ rtt }) => !rtt))
+  const [silent, ...others] = SIDES.filter((side) => recordsOf(side).every(({ rtt }) => !rtt))
   if (silent !== undefined && others.length === 0)
     return `only the ${silent} had no RTT samples in the first block. Check with swimbench doctor that its probes are answered and reported`
   return `${none}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
@@ -204,12 +204,7 @@ function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined
 }
 
 function sideOf(name: SideName, measured: MeasuredBlocks, about: string): ComparedSide {
-  const found = measured.blocks.flatMap((block) => {
-    const record = block[name]
-    if (record === undefined) return []
-    const order = block.first === name ? ('first' as const) : ('second' as const)
-    return [{ record, values: runValues(record, { block: block.block, order }) }]
-  })
+  const found = runsOf(measured.blocks, name)
   return {
     side: { label: describeRevision(measured[name]), runs: found.map(({ values }) => values) },
     about,
