@@ -22,6 +22,8 @@ export type RunValues = {
   readonly order?: 'first' | 'second'
   readonly startedAt: string | null
   readonly bareRttP50S: number | null
+  /** Relative standard error of the median RTT, if both sides ran at the same time. */
+  readonly rttError?: number
   /** Number of probes that the run's rates are based on. */
   readonly probes?: number | null
   /** Whether the working tree had uncommitted changes. */
@@ -144,8 +146,14 @@ const metricComparison = z
     reason: z.string().nullable(),
     /** Estimated total blocks needed for a verdict, at 80 % power and the observed variance. */
     blocksToDecide: z.number().nullable(),
-    /** Change of each block, on the scale; empty where runs are not paired. */
-    blocks: z.array(z.object({ block: z.number(), change: z.number() }).readonly()).readonly(),
+    /** Change of each block, on the scale; empty where runs are not paired. A missing `weight` is 1. */
+    blocks: z
+      .array(
+        z
+          .object({ block: z.number(), change: z.number(), weight: z.number().optional() })
+          .readonly(),
+      )
+      .readonly(),
   })
   .readonly()
 

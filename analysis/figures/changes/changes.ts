@@ -2,7 +2,6 @@
  * Lists the established differences of a comparison. The primary metrics have their own error rate. All other claims
  * together are false in at most 1.5 % of comparisons: 0.5 % for secondary metrics, and 1 % for untimed trials.
  */
-import { mean, sampleVariance } from 'simple-statistics'
 import type {
   Change,
   CompareOptions,
@@ -11,6 +10,7 @@ import type {
 } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../statistics/student-t.ts'
+import { weightedMean } from '../statistics/weighted-mean.ts'
 import { trialChanges } from './trial-changes.ts'
 
 const SECONDARY_ALPHA = 0.005
@@ -88,7 +88,9 @@ function isEstablished(
   const margin = margins * onScale(metric.margin)
   const size = Math.abs(onScale(metric.change ?? 0))
   if (size < margin || size === 0) return false
-  const variances = groups.map((values) => sampleVariance(values) / values.length)
-  const error = Math.sqrt(groups.length * mean(variances))
-  return 1 - studentTWithin((size - margin / 2) / error, count - 1) <= alpha
+  const weights = metric.blocks.map(({ weight = 1 }) => weight)
+  const means = groups.map((values) => weightedMean(values, weights))
+  const error = Math.hypot(...means.map(({ error }) => error))
+  const degrees = Math.min(...means.map(({ degrees }) => degrees))
+  return 1 - studentTWithin((size - margin / 2) / error, degrees) <= alpha
 }

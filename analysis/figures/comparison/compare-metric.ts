@@ -10,6 +10,7 @@ import type {
 } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../statistics/effect.ts'
+import { blockWeights } from './block-weights.ts'
 import { rttSourceConflict } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 import { levelOf, type Ruler, rulerOf } from './scale.ts'
@@ -45,33 +46,34 @@ export function effectOf(
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
   const blocks = isPaired ? blocksOf(base, candidate, read, ruler) : []
+  const isRtt = quantity.id.startsWith('rtt.')
+  const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
   // A run without its pair has no part in the change, nor in the levels that stand beside it.
   const [before, after] =
     blocks.length > 0
       ? [blocks.map((each) => each.base), blocks.map((each) => each.candidate)]
       : [bases.map(ruler.toScale), candidates.map(ruler.toScale)]
   const effect = isPaired
-    ? pairedEffect(blocks.map(differenceIn), alpha, options.seed)
+    ? pairedEffect(blocks.map(differenceIn), alpha, options.seed, weights)
     : welchEffect(before, after, alpha)
   const isUnseen =
     quantity.marginAbsolute !== null && [...bases, ...candidates].every((value) => value === 0)
-  const conflict = quantity.id.startsWith('rtt.')
-    ? rttSourceConflict([...base.runs, ...candidate.runs])
-    : undefined
+  const conflict = isRtt ? rttSourceConflict([...base.runs, ...candidate.runs]) : undefined
   return {
     quantity,
     unit: isNormalized(quantity, options) ? 'bare-rtts' : quantity.unit,
     ruler,
     base: spreadOf(bases),
     candidate: spreadOf(candidates),
-    levels: { base: levelOf(before, ruler), candidate: levelOf(after, ruler) },
+    levels: { base: levelOf(before, ruler, weights), candidate: levelOf(after, ruler, weights) },
     effect:
       isUnseen && effect !== undefined
         ? unseenEffect(effect, exposureOf(quantity, base, candidate), alpha)
         : effect,
-    blocks: blocks.map((each) => ({
+    blocks: blocks.map((each, index) => ({
       block: each.block,
       change: ruler.toChange(differenceIn(each)),
+      ...(weights && { weight: weights[index] }),
     })),
     ...(conflict !== undefined && { conflict, effect: undefined, blocks: [] }),
   }
@@ -94,7 +96,12 @@ function isNormalized({ scalesWithBareRtt }: Quantity, { normalizeBy }: CompareO
 }
 
 /** Both sides of a block, on the scale. */
-type Block = { readonly block: number; readonly base: number; readonly candidate: number }
+type Block = {
+  readonly block: number
+  readonly base: number
+  readonly candidate: number
+  readonly runs: readonly RunValues[]
+}
 
 function differenceIn({ base, candidate }: Block): number {
   return candidate - base
@@ -109,7 +116,14 @@ function blocksOf(base: Side, candidate: Side, read: Read, ruler: Ruler): Block[
   return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
     const [before, after] = [inside(pair.base), inside(pair.candidate)]
     if (before === undefined || after === undefined) return []
-    return [{ block: pair.block, base: before, candidate: after }]
+    return [
+      {
+        block: pair.block,
+        base: before,
+        candidate: after,
+        runs: [...pair.base, ...pair.candidate],
+      },
+    ]
   })
 }
 

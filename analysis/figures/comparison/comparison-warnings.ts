@@ -34,6 +34,7 @@ const RULES: readonly Rule[] = [
   unbalancedOrder,
   missingValues,
   zeros,
+  noisyBlocks,
   outliers,
   normalized,
 ]
@@ -128,8 +129,26 @@ function zeros({ metrics }: Compared): Warning[] {
   )
 }
 
+/** A block with less than this weight was clearly disturbed. */
+const NOISY_WEIGHT = 0.25
+
+function isNoisy({ weight = 1 }: MetricComparison['blocks'][number]): boolean {
+  return weight < NOISY_WEIGHT
+}
+
+function noisyBlocks(compared: Compared): Warning[] {
+  const { blocks = [] } = primaryOf(compared).find((metric) => metric.blocks.some(isNoisy)) ?? {}
+  return when(
+    blocks.length > 0,
+    'noisy-blocks',
+    `RTT varied widely on both sides in ${blocks.filter(isNoisy).length} of ${plural(blocks.length, 'block')}, which count less`,
+    'The result describes the quieter blocks. A quiet machine needs fewer.',
+  )
+}
+
 function outliers(compared: Compared): Warning[] {
   return primaryOf(compared).flatMap((metric) => {
+    if (metric.blocks.some(isNoisy)) return []
     const read = valueReader(metric, compared.options)
     const odd = [compared.base, compared.candidate].flatMap(({ runs }) => {
       const known = runs.filter((run) => read(run) !== null)

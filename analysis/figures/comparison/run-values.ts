@@ -2,6 +2,7 @@
 
 import type { RunValues } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { rttErrorOf } from './block-weights.ts'
 import { circumstancesOf, settingsOf } from './circumstances.ts'
 import { methodsOf } from './measurement-methods.ts'
 import { bareRttP50S, METRICS } from './metrics.ts'
@@ -10,12 +11,14 @@ import { bareRttP50S, METRICS } from './metrics.ts'
 export type Place = Required<Pick<RunValues, 'block' | 'order'>>
 
 export function runValues(record: RunRecord, place?: Place): RunValues {
+  const rttError = rttErrorOf(record)
   return {
     id: record.id,
     values: Object.fromEntries(METRICS.map(({ id, of }) => [id, of(record) ?? null])),
     ...place,
     startedAt: record.startedAt,
     bareRttP50S: bareRttP50S(record),
+    ...(rttError !== undefined && { rttError }),
     probes: record.probes.sent,
     dirty: record.commit?.dirty === true,
     // What a commit changed of its own defaults is worth a word, too.

@@ -3,9 +3,10 @@
  * % slower), so their logarithms are compared. Counts that are zero when all is well, such as deaths of
  * healthy members, have no factors: their differences are compared.
  */
-import { mean, median } from 'simple-statistics'
+import { median } from 'simple-statistics'
 import type { Scale } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
+import { weightedMean } from '../statistics/weighted-mean.ts'
 
 export type Ruler = {
   readonly scale: Scale
@@ -44,8 +45,12 @@ export function rulerOf(
 }
 
 /** The mean of places on the scale as a value: a geometric mean where factors are compared. Null of none. */
-export function levelOf(places: readonly number[], { fromScale }: Ruler): number | null {
-  return places.length === 0 ? null : fromScale(mean([...places]))
+export function levelOf(
+  places: readonly number[],
+  { fromScale }: Ruler,
+  weights?: readonly number[],
+): number | null {
+  return places.length === 0 ? null : fromScale(weightedMean(places, weights).mean)
 }
 
 function differences(margin: number): Ruler {

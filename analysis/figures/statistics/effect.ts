@@ -11,6 +11,7 @@
 import { mean, sampleVariance } from 'simple-statistics'
 import { signFlipTest } from './sign-flip.ts'
 import { studentTQuantile, studentTWithin } from './student-t.ts'
+import { weightedMean } from './weighted-mean.ts'
 
 export type Effect = {
   /** Pairs, or runs of the side that has fewer. */
@@ -30,22 +31,23 @@ export type Effect = {
 /** Standard normal quantile of 80 %: how often the advice on the number of blocks should be enough. */
 const POWER_Z = 0.8416
 
-/** Undefined where there is no pair. */
+/** Undefined where there is no pair. Weights must not depend on the sign of their difference. */
 export function pairedEffect(
   differences: readonly number[],
   alpha: number,
   seed: number,
+  weights: readonly number[] = [],
 ): Effect | undefined {
-  const flips = signFlipTest(differences, seed)
+  const weighted = differences.map((difference, index) => difference * (weights[index] ?? 1))
+  const flips = signFlipTest(weighted, seed)
   if (flips === undefined) return undefined
   const count = differences.length
-  const estimate = mean([...differences])
-  const deviation = deviationOf(differences)
-  const error = deviation / Math.sqrt(count)
+  const { mean: estimate, error, degrees } = weightedMean(differences, weights)
+  const deviation = error * Math.sqrt(count)
   return {
     count,
     estimate,
-    interval: count < 2 ? null : around(estimate, error, count - 1, alpha),
+    interval: count < 2 ? null : around(estimate, error, degrees, alpha),
     p: flips.p,
     test: flips.sampled ? 'sign-flip-sampled' : 'sign-flip',
     reachOf: (blocks) =>

@@ -1,0 +1,31 @@
+/**
+ * How much each block of simultaneous runs counts for RTT metrics. A busy host widens the RTT distribution of both runs,
+ * and one such block can be ten times as noisy as a quiet one, so blocks are weighted by their precision.
+ *
+ * A block's precision is that of its better run. Noise on one side alone may be the regression, and costs no weight.
+ * The weights do not depend on which side is which, so the sign-flip test stays exact.
+ */
+import type { RunValues } from '../../records/comparison.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+
+/** The width of a 95 % interval, in standard errors. */
+const INTERVAL_ERRORS = 3.92
+/** The standard deviation of a block's log ratio that more samples do not reduce. */
+const BETWEEN_RUNS = 0.02
+/** This many blocks have the full weight, so that one quiet block cannot decide alone. */
+const FULL_BLOCKS_MIN = 4
+
+/** The relative standard error of the run's median RTT. Undefined unless the other side ran at the same time. */
+export function rttErrorOf({ rtt, measuredUnder }: RunRecord): number | undefined {
+  const [low = 0, high = 0] = rtt?.intervals.p50 ?? []
+  return measuredUnder.duet && low > 0 ? Math.log(high / low) / INTERVAL_ERRORS : undefined
+}
+
+/** Between 0 and 1, for the runs of each block. Undefined if the error of any run is unknown. */
+export function blockWeights(blocks: readonly (readonly RunValues[])[]): number[] | undefined {
+  const errors = blocks.map((runs) => Math.min(...runs.map((run) => run.rttError ?? Number.NaN)))
+  if (errors.some(Number.isNaN)) return undefined
+  const variances = errors.map((error) => 2 * error ** 2 + BETWEEN_RUNS ** 2)
+  const full = Math.max(...variances.toSorted((a, b) => a - b).slice(0, FULL_BLOCKS_MIN))
+  return variances.map((variance) => Math.min(1, full / variance))
+}
