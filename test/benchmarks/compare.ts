@@ -3,6 +3,9 @@
  *
  *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,serial,resample]
  *
+ * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
+ * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
+ *
  * Finished comparisons are kept in DIR and not repeated.
  */
 import { execFileSync } from 'node:child_process'
@@ -23,6 +26,7 @@ const { values } = parseArgs({
   options: {
     subject: { type: 'string', default: 'native' },
     out: { type: 'string', default: 'results/compare-benchmark' },
+    'delay-us': { type: 'string' },
     tries: { type: 'string', default: '10' },
     only: { type: 'string', default: 'no-op,slowdown,named,serial,resample' },
   },
@@ -40,7 +44,7 @@ type Try = {
 }
 
 const first = await compare('no-op', 1)
-const delayUs = SLOWDOWN * 1e6 * (p50Of(first).baseLevel ?? 0)
+const delayUs = Number(values['delay-us'] ?? SLOWDOWN * 1e6 * (p50Of(first).baseLevel ?? 0))
 if (wanted.includes('no-op')) {
   const tries = await repeat('no-op')
   report(
