@@ -64,6 +64,8 @@ export class Probing {
   readonly #open = new Map<number, Probe>()
   /** Cycles that are over and may still get an answer, by sequence number, the oldest first. */
   readonly #closed = new Map<number, Probe>()
+  /** Members that were alive while their ports seemed closed: a firewall rejects this agent's packets to them. */
+  readonly #rejecting = new WeakSet<Member>()
   #cycle = 0
   /** When the next cycle is due. */
   #intendedMs = 0
@@ -160,6 +162,7 @@ export class Probing {
     this.#core.timers.cancel(probe.timer)
     this.#remember(probe)
     if (probe.ack === undefined) this.#fail(probe, nowMs)
+    else if (probe.tcp?.result === 'port-closed') this.#markRejecting(probe.target, true)
     this.#report(probe, nowMs)
   }
 
@@ -199,7 +202,21 @@ export class Probing {
     if (probe.ack !== undefined || !this.#open.has(probe.sequence)) return
     if (probe.tcp?.result === 'ack') {
       this.#succeed(probe, { atMs: nowMs, outcome: 'acked-indirect', arrival: undefined })
-    } else if (portOf(probe) === 'closed') this.deadlineReached(probe.sequence, nowMs)
+    } else if (this.#portOf(probe) === 'closed') this.deadlineReached(probe.sequence, nowMs)
+  }
+
+  #portOf({ target, tcp, relays }: Probe): PortState | undefined {
+    if (tcp?.connectedMs !== undefined) return 'open'
+    const isClosed = tcp?.result === 'port-closed' && relays.some(({ answer }) => answer === 'nack')
+    const member = isClosed ? this.#membership.list.get(target) : undefined
+    return member === undefined || this.#rejecting.has(member) ? undefined : 'closed'
+  }
+
+  #markRejecting(target: Address, isRejecting: boolean): void {
+    const member = this.#membership.list.get(target)
+    if (member === undefined) return
+    if (isRejecting) this.#rejecting.add(member)
+    else this.#rejecting.delete(member)
   }
 
   #schedule(atMs: number): void {
@@ -276,8 +293,9 @@ export class Probing {
   }
 
   #succeed(probe: Probe, ack: Ack): void {
-    const { counters, timers } = this.#core
+    const { config, counters, timers } = this.#core
     probe.ack = ack
+    if (config.trustClosedPort && ack.outcome === 'acked') this.#markRejecting(probe.target, false)
     if (ack.outcome === 'acked') counters.probesAcked++
     else counters.probesAckedIndirect++
     this.#core.adjustHealth(-1, ack.atMs)
@@ -291,7 +309,7 @@ export class Probing {
     const { config, counters } = this.#core
     counters.probesTimedOut++
     const silent = config.nack ? probe.relays.filter((relay) => relay.answer === undefined) : []
-    const port = portOf(probe)
+    const port = this.#portOf(probe)
     // A closed port explains the failure, and the cycle did not wait for the other relays.
     if (port !== 'closed') this.#core.adjustHealth(1 + silent.length, nowMs)
     this.#membership.accuse(
@@ -345,10 +363,4 @@ export class Probing {
     }
     this.#core.report(probe.tcp === undefined ? event : { ...event, tcp: { ...probe.tcp } })
   }
-}
-
-function portOf({ tcp, relays }: Probe): PortState | undefined {
-  if (tcp?.connectedMs !== undefined) return 'open'
-  const isClosed = tcp?.result === 'port-closed' && relays.some(({ answer }) => answer === 'nack')
-  return isClosed ? 'closed' : undefined
 }

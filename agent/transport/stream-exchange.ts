@@ -35,6 +35,7 @@ export type StreamOptions = {
 
 export class StreamExchange {
   readonly #server: Server
+  readonly #host: string
   readonly #options: StreamOptions
   readonly #admission = new Admission()
   /** Inbound streams that wait for our reply, by number. */
@@ -57,10 +58,11 @@ export class StreamExchange {
         resolve()
       })
     })
-    return new StreamExchange(server, options)
+    return new StreamExchange(server, host, options)
   }
 
-  private constructor(server: Server, options: StreamOptions) {
+  private constructor(server: Server, host: string, options: StreamOptions) {
+    this.#host = host
     this.#server = server
     this.#options = options
   }
@@ -98,7 +100,7 @@ export class StreamExchange {
         const isRefused = reasonOf(error) === 'ECONNREFUSED'
         if (!isOpen()) return
         if (isRefused && ping.checksUdpPort) {
-          closers.push(checkUdpPort(endpoint, () => ping.progressed('port-closed')))
+          closers.push(checkUdpPort(this.#host, endpoint, () => ping.progressed('port-closed')))
         }
         ping.progressed(isRefused ? 'refused' : 'failed')
       },

@@ -6,13 +6,18 @@ import { createSocket } from 'node:dgram'
 import type { Endpoint } from './address-book.ts'
 import { codeOf } from './datagram-socket.ts'
 
-/** Returns a function that ends the check and frees its socket. */
-export function checkUdpPort({ host, port, family }: Endpoint, closed: () => void): () => void {
+/** Sends from the agent's own host, which a firewall may require. Returns a function that ends the check. */
+export function checkUdpPort(
+  ownHost: string,
+  { host, port, family }: Endpoint,
+  closed: () => void,
+): () => void {
   const socket = createSocket(family === 6 ? 'udp6' : 'udp4')
   socket.on('error', (error) => {
     if (codeOf(error) === 'ECONNREFUSED') closed()
   })
   socket.once('connect', () => socket.send(new Uint8Array(0)))
+  socket.bind({ address: ownHost, exclusive: true })
   socket.connect(port, host)
   return () => socket.close()
 }

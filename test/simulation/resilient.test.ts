@@ -126,6 +126,21 @@ test('a firewall that rejects everything on one link kills no member, despite lo
   })
 })
 
+test('a firewall that rejects everything on one link does not make short pauses fatal', () => {
+  forClusters([4, 10], ({ cluster, victim, others: [peer], disturb }) => {
+    const cut = (from, to) => between(victim)(from, to) && between(peer)(from, to)
+    disturb({ cut, tcpPath: (from, to) => (cut(from, to) ? 'all-rejected' : 'open') })
+    cluster.run(20_000)
+    for (let count = 0; count < 15; count++) {
+      const resume = cluster.pause(victim)
+      cluster.run(2000)
+      resume()
+      cluster.run(2300)
+    }
+    assert.deepEqual(changes(cluster, 'dead'), [])
+  })
+})
+
 test('a member without UDP is never suspected', () => {
   forClusters([2, 10], ({ cluster, victim, disturb }) => {
     disturb({ cut: between(victim), tcpPath: () => 'open' })
