@@ -249,15 +249,22 @@ export function resumeField(stored: Field, fresh: Field): Field {
     }
     return { version, fingerprint, warmupS, ...settings }
   }
+  const storedAs = (entry: Entry): Entry =>
+    stored.entries.find(({ name }) => name === entry.name) ?? entry
+  // Our version is the checkout's commit, which --publish alone makes dirty. `pinConditions` covers the agent's files.
+  const planned = fresh.entries.map((entry) =>
+    entry.isOurs ? { ...entry, version: storedAs(entry).version } : entry,
+  )
   refuseChanges('the stored field comparison', [
     ...differences({ ...stored.machine, swimbench: fresh.machine.swimbench }, fresh.machine),
     ...differences(stored.design, fresh.design),
-    ...fresh.entries.flatMap((entry) => {
-      const before = stored.entries.find(({ name }) => name === entry.name) ?? entry
-      return differences(decisive(before), decisive(entry)).map((text) => `${entry.name} ${text}`)
-    }),
+    ...planned.flatMap((entry) =>
+      differences(decisive(storedAs(entry)), decisive(entry)).map(
+        (text) => `${entry.name} ${text}`,
+      ),
+    ),
   ])
-  const entries = lastByName([...stored.entries, ...fresh.entries])
+  const entries = lastByName([...stored.entries, ...planned])
   const unavailable = lastByName([...stored.unavailable, ...fresh.unavailable]).filter(
     ({ name }) => !entries.some((entry) => entry.name === name),
   )

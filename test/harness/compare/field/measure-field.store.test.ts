@@ -44,6 +44,11 @@ test('resuming refuses another method, machine, design, version, adapter or sett
     assert.throws(() => resumeField(stored, { ...stored, ...change }), { exitCode: 2 })
 })
 
+test('resuming keeps our version when only the checkout has changed', () => {
+  const entries = stored.entries.map((one) => (one.isOurs ? { ...one, version: 'x-dirty' } : one))
+  assert.deepEqual(resumeField(stored, { ...stored, entries }).entries, stored.entries)
+})
+
 test('stored messages contain no folders or URLs', () => {
   assert.equal(
     publishable('/usr/local/bin/go: push/pull https://proxy.example/x failed\nlog'),
