@@ -116,7 +116,8 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
           name:
             variant === 'tuned' && entry.tuned === 'untunable'
               ? 'cannot be tuned'
-              : barLabel(of, metric, max, timeoutS),
+              : barLabel(of, metric, max, timeoutS) +
+                (variant === 'tuned' && entry.tuned === 'preset' ? ' (not tuned)' : ''),
           value: [hasBar(of) ? round(Math.min(highOf(of), max)) : 0, row],
           label: { color: color(of?.missed ? 'dead' : 'ink') },
         })),
@@ -191,9 +192,9 @@ function barLabel(of: Estimate | undefined, metric: Metric, max: number, timeout
   return `${highOf(of) > max ? '› ' : ''}${valueText(of.value, timeoutS)}${of.interval ? '' : '*'}`
 }
 
-/** An SVG of the main metrics. Its own background keeps it readable on dark pages. */
+/** An SVG of all ranked metrics. Its own background keeps it readable on dark pages. */
 export async function fieldOverview(field: Field, variant: Variant): Promise<string> {
-  const metrics = panelMetrics(field, variant).filter(({ heading }) => heading !== undefined)
+  const metrics = panelMetrics(field, variant)
   const width = COLUMNS * PANEL_PX
   const page = new Column(0, 14, width)
   page.write(`${variantTitle(field, variant)}: shorter bars are better`, 'title')
