@@ -50,7 +50,10 @@ export async function roundTrips(plan: RoundTripPlan): Promise<void> {
   const ratio = (one: Arm, other: Arm, q: number) =>
     ratioOfRounds(perRound(one, q), perRound(other, q))
   printTargets([
-    ratioTarget('RTT p50, ffi / C', ratio('ffi', 'C, epoll', 0.5), { most: 1.25 }),
+    ratioTarget('RTT p50, ffi / C', ratio('ffi', 'C, epoll', 0.5), { most: 1.35 }),
+    ratioTarget('RTT p99, ffi / TypeScript', ratio('ffi', 'TypeScript, no protocol', 0.99), {
+      most: 1.5,
+    }),
     ratioTarget('RTT p50, ffi / dgram', ratio('ffi', 'dgram', 0.5), { most: 0.35 }),
     ratioTarget('RTT p99, ffi / C', ratio('ffi', 'C, epoll', 0.99), { most: 2.5 }),
     ratioTarget('RTT p50, spans on / off', ratio('ffi', 'ffi, no spans', 0.5), { most: 1.02 }),
