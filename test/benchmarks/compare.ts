@@ -1,7 +1,7 @@
 /**
  * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
  *
- *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,serial,resample]
+ *   npm run bench:compare -- --subject agent|native --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
  *
  * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
  * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
@@ -20,6 +20,8 @@ import { resample } from './compare/resample.ts'
 
 const SLOWDOWN = 0.15
 const SERIAL_BLOCKS = '12'
+/** The verdict and the changes stand above this line of the summary. */
+const TABLE_HEAD = /^ +base +candidate +change/m
 const CLI = resolve(import.meta.dirname, '../../dist/harness/cli/main.js')
 
 const { values } = parseArgs({
@@ -28,7 +30,7 @@ const { values } = parseArgs({
     out: { type: 'string', default: 'results/compare-benchmark' },
     'delay-us': { type: 'string' },
     tries: { type: 'string', default: '10' },
-    only: { type: 'string', default: 'no-op,slowdown,named,serial,resample' },
+    only: { type: 'string', default: 'no-op,slowdown,named,together,serial,resample' },
   },
 })
 const subject = SUBJECTS[values.subject] ?? fail('--subject is agent or native')
@@ -62,10 +64,12 @@ if (wanted.includes('slowdown')) {
     (one) => p50Of(one).verdict === 'regression' && one.seconds <= 180,
   )
 }
-for (const [name, pattern] of wanted.includes('named') ? Object.entries(subject.names) : []) {
-  const one = await compare(name as Plant, 1)
-  const [summary = ''] = one.summary.split('\n\n')
-  report(`${name}: named in the summary`, [one], () => pattern.test(summary))
+for (const [name, pattern] of Object.entries(subject.names)) {
+  const isNamed = ({ summary }: Try): boolean => pattern.test(summary.split(TABLE_HEAD)[0] ?? '')
+  if (wanted.includes('named') || wanted.includes(name))
+    report(`${name}: named in the summary`, [await compare(name as Plant, 1)], isNamed)
+  if (wanted.includes('together') && subject.together.some((one) => one === name))
+    report(`${name}, with the others: named`, [await compare('together', 1)], isNamed)
 }
 if (wanted.includes('serial')) {
   const one = await compare('slowdown', 0, '--serial', '--blocks', SERIAL_BLOCKS, '--no-explain')

@@ -3,15 +3,18 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 
-export type Plant = 'no-op' | 'slowdown' | 'function' | 'syscall' | 'leak' | 'message'
+type Single = 'no-op' | 'slowdown' | 'function' | 'syscall' | 'leak' | 'message'
+export type Plant = Single | 'together'
 type Edit = readonly [file: string, before: string, after: string]
 
 export type PlantedSubject = {
   /** What `compare` needs to build and start it. */
   readonly flags: readonly string[]
-  readonly edits: (delayUs: number) => Readonly<Record<Plant, Edit>>
+  readonly edits: (delayUs: number) => Readonly<Record<Single, Edit>>
   /** What the summary must name. */
   readonly names: Readonly<Partial<Record<Plant, RegExp>>>
+  /** The changes of the plant `together`, which is one commit. */
+  readonly together: readonly Single[]
   copyTo(folder: string): void
 }
 
@@ -26,6 +29,8 @@ const defining = (name: string): Edit => ['member.c', '#include', `#define ${nam
 export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
   agent: {
     flags: [],
+    // A ping with trace context bypasses the code that has the other changes.
+    together: ['function', 'syscall', 'leak'],
     names: { function: /validatePing/, syscall: /getrusage/, leak: /grows/, message: /ping/ },
     copyTo(folder) {
       const archive = execFileSync('git', ['-C', ROOT, 'archive', 'HEAD'], { maxBuffer: 2 ** 30 })
@@ -54,6 +59,7 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
     }),
   },
   native: {
+    together: ['function', 'syscall', 'leak', 'message'],
     flags: [
       ...['--build', 'cc -O2 -o member member.c'],
       ...['--start', './member {address} {probeIntervalMs} {seeds}'],
@@ -109,10 +115,12 @@ export function plant(subject: PlantedSubject, folder: string, name: Plant, dela
   }
   if (git('tag', '--list', name) !== '') return name
   git('checkout', '--quiet', '--detach', 'base')
-  const [file, before, after] = subject.edits(delayUs)[name]
-  const text = readFileSync(join(folder, file), 'utf8')
-  if (!text.includes(before)) throw new Error(`cannot plant ${name}: ${file} has changed`)
-  writeFileSync(join(folder, file), text.replace(before, after))
+  for (const single of name === 'together' ? subject.together : [name]) {
+    const [file, before, after] = subject.edits(delayUs)[single]
+    const text = readFileSync(join(folder, file), 'utf8')
+    if (!text.includes(before)) throw new Error(`cannot plant ${single}: ${file} has changed`)
+    writeFileSync(join(folder, file), text.replace(before, after))
+  }
   commit(name)
   return name
 }
