@@ -12,6 +12,7 @@ import { idOf } from './comparison-runs.ts'
 export function blocksChart(metric: MetricComparison): Chart | undefined {
   const { blocks, change, interval, margin, scale } = metric
   if (blocks.length === 0 || scale !== 'ratio') return undefined
+  const isWeighted = blocks.some(({ weight }) => weight !== undefined)
   const higher = blocks.filter((block) => block.change > 0).length
   const { min: _, ...fromAnywhere } = linearAxis('percent-short')
   const band: Json[] =
@@ -67,8 +68,12 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
       },
     ),
     table: {
-      columns: ['block', 'change'],
-      rows: blocks.map((block) => [String(block.block), changeText(metric, block.change)]),
+      columns: ['block', 'change', ...(isWeighted ? ['weight'] : [])],
+      rows: blocks.map((block) => [
+        String(block.block),
+        changeText(metric, block.change),
+        ...(isWeighted ? [(block.weight ?? 1).toFixed(2)] : []),
+      ]),
     },
   }
 }

@@ -117,7 +117,7 @@ export function fieldPanel(field: Field, variant: Variant, metric: Metric): Char
             variant === 'tuned' && entry.tuned === 'untunable'
               ? 'cannot be tuned'
               : barLabel(of, metric, max, timeoutS) +
-                (variant === 'tuned' && entry.tuned === 'preset' ? ' (not tuned)' : ''),
+                (variant === 'tuned' && entry.tuned === 'preset' ? ' †' : ''),
           value: [hasBar(of) ? round(Math.min(highOf(of), max)) : 0, row],
           label: { color: color(of?.missed ? 'dead' : 'ink') },
         })),
@@ -199,7 +199,8 @@ export async function fieldOverview(field: Field, variant: Variant): Promise<str
   const page = new Column(0, 14, width)
   page.write(`${variantTitle(field, variant)}: shorter bars are better`, 'title')
   page.write(`${INTERVALS}.`)
-  page.write(`${MARKS}.`)
+  const hasPreset = variant === 'tuned' && field.entries.some(({ tuned }) => tuned === 'preset')
+  page.write(`${MARKS}${hasPreset ? '; † a preset, not tuned' : ''}.`)
   for (let first = 0; first < metrics.length; first += COLUMNS) {
     const panels = metrics.slice(first, first + COLUMNS).map((metric, index) => {
       const column = new Column(index * PANEL_PX, page.y + LINE_PX, PANEL_PX)

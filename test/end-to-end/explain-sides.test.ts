@@ -68,6 +68,27 @@ describe('untimed trials', () => {
     )
   })
 
+  test('are repeated if a tool was missing, and reused otherwise', async () => {
+    await using folder = await temporaryFolder()
+    const { signal, observer } = mockContext()
+    // Trials on other hosts end at once, with no clusters.
+    const sides = { folder: folder.path, runOptions: { hosts: [] } }
+    const clustersAfter = async (warnings) => {
+      const stored = {
+        schemaVersion: 1,
+        base: [[]],
+        candidate: [[]],
+        frames: [],
+        stacks: [],
+        warnings,
+      }
+      await writeFile(join(folder.path, 'explanation.json'), JSON.stringify(stored))
+      return (await explainSides(sides, { signal, observer })).base.length
+    }
+    assert.equal(await clustersAfter([]), 1)
+    assert.equal(await clustersAfter([{ code: 'not-explained', message: '', advice: null }]), 0)
+  })
+
   test('read instructions as perf stat prints them, also for a hybrid CPU', () => {
     assert.equal(
       instructionsIn('# started on Mon\n\n48211,,instructions:u,90211,100.00,,\n'),

@@ -148,10 +148,12 @@ function noisyBlocks(compared: Compared): Warning[] {
 
 function outliers(compared: Compared): Warning[] {
   return primaryOf(compared).flatMap((metric) => {
-    if (metric.blocks.some(isNoisy)) return []
+    const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
     const read = valueReader(metric, compared.options)
     const odd = [compared.base, compared.candidate].flatMap(({ runs }) => {
-      const known = runs.filter((run) => read(run) !== null)
+      const known = runs.filter(
+        (run) => read(run) !== null && !noisy.some((one) => one === run.block),
+      )
       const values = known.map((run) => read(run) ?? 0)
       const scaled = metric.scale === 'ratio' ? values.map(Math.log) : values
       return outliersOf(scaled).flatMap((index) => known[index] ?? [])

@@ -50,8 +50,11 @@ export function pairedEffect(
     interval: count < 2 ? null : around(estimate, error, degrees, alpha),
     p: flips.p,
     test: flips.sampled ? 'sign-flip-sampled' : 'sign-flip',
-    reachOf: (blocks) =>
-      (deviation * (studentTQuantile(1 - alpha, blocks - 1) + POWER_Z)) / Math.sqrt(blocks),
+    reachOf(blocks) {
+      // Further blocks are taken to be as uneven in weight as these.
+      const later = Math.max(1, Math.floor((blocks * (degrees + 1)) / Math.max(2, count)) - 1)
+      return (deviation * (studentTQuantile(1 - alpha, later) + POWER_Z)) / Math.sqrt(blocks)
+    },
   }
 }
 

@@ -50,7 +50,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
         asideOf(
           others === undefined
             ? ''
-            : 'Base and candidate are means over runs. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.',
+            : 'Base and candidate are means over runs; for the RTT of simultaneous runs, noisy blocks count less. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.',
         ),
       ]),
     ]),

@@ -35,6 +35,8 @@ import {
 import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
+const NOT_EXPLAINED = 'not-explained'
+const TO_REPEAT = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
 /**
@@ -52,8 +54,8 @@ type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 }
 
 /**
- * Stores the result beside the runs, unless an earlier call did. A failure leaves a result with only a warning, which
- * is not stored. Undefined if it was interrupted.
+ * Stores the result beside the runs, unless an earlier call stored a complete one. A failure leaves a result with only
+ * a warning, which is not stored. Undefined if it was interrupted.
  */
 export async function explainSides(
   sides: Sides,
@@ -63,7 +65,7 @@ export async function explainSides(
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
-  if (stored !== undefined && stored.base.length > 0) return stored
+  if (stored?.warnings.every(({ code }) => code !== NOT_EXPLAINED)) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   observer.note(
@@ -86,8 +88,7 @@ export async function storedExplanation(folder: string): Promise<Explanation | u
   if (!existsSync(path)) return undefined
   const parsed = parseExplanation(await readText(path).catch(() => ''))
   if (parsed.ok) return parsed.value
-  const advice = 'To repeat the untimed trials, resume the measurement with --resume.'
-  return unexplained(`${path} is not valid (${parsed.problem})`, advice)
+  return unexplained(`${path} is not valid (${parsed.problem})`, TO_REPEAT)
 }
 
 function unexplained(reason: string, advice: string | null): Explanation {
@@ -96,7 +97,7 @@ function unexplained(reason: string, advice: string | null): Explanation {
 }
 
 function missing(what: string, reason: string, advice: string | null): Warning {
-  return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
+  return { code: NOT_EXPLAINED, message: `${what} were not compared: ${reason}`, advice }
 }
 
 type Started = { readonly side: SideName; readonly cluster: TrialCluster }
@@ -143,7 +144,9 @@ async function runTrials(
   const attempt = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
       if (signal.aborted || !(error instanceof UserError)) throw error
-      into.warnings.push(missing(what, error.message, error.suggestion ?? null))
+      into.warnings.push(
+        missing(what, error.message, `${error.suggestion ?? ''} ${TO_REPEAT}`.trim()),
+      )
       return () => ({})
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
