@@ -2,7 +2,12 @@
 import type { MemberLine } from '../../agent/contract.ts'
 import type { MemberState } from '../../agent/protocol/event.ts'
 
-type Lives = { readonly states: Map<string, MemberState>; shown?: MemberState }
+type Lives = {
+  readonly states: Map<string, MemberState>
+  shown?: MemberState
+  /** For this observer, a new identity has succeeded the one that the peer announced last. */
+  renewal?: { readonly announced: string; readonly id: string }
+}
 
 /** Per address. The life that was mentioned longest ago is forgotten first. */
 const LIVES_MAX = 64
@@ -16,10 +21,10 @@ export class PeerLives {
   readonly #byPeer = new Map<string, Lives>()
 
   /**
-   * Returns the change in the address's state, if any. Once the observer has mentioned `currentId`, the identity that
+   * Returns the change in the address's state, if any. Once the observer has mentioned `announcedId`, the identity that
    * the peer itself announced last, only that life counts. Otherwise the address is as healthy as its healthiest life.
    */
-  take(line: MemberLine, currentId?: string): MemberLine | undefined {
+  take(line: MemberLine, announcedId?: string): MemberLine | undefined {
     if (line.id === undefined) {
       if (this.#byPeer.size > 0) this.#byPeer.delete(keyOf(line.agent, line.peer))
       return line
@@ -28,6 +33,7 @@ export class PeerLives {
     const lives: Lives = this.#byPeer.get(key) ?? { states: new Map() }
     this.#byPeer.set(key, lives)
     const { states, shown } = lives
+    const currentId = currentIdOf(lives, line, announcedId)
     if (line.replaces !== undefined) states.set(line.replaces, 'reaped')
     // Programs written before identities existed may number their events with `id`. Their deaths must still count.
     const isUnrelated = currentId !== undefined && !states.has(currentId) && !states.has(line.id)
@@ -50,6 +56,20 @@ export class PeerLives {
     const states = this.#byPeer.get(keyOf(agent, peer))?.states.values() ?? []
     return [...states].filter(isLiving).length > 1
   }
+}
+
+/** Each process has its own pipe, so an observer's report of a renewal can be read before the peer's announcement. */
+function currentIdOf(
+  lives: Lives,
+  { id, state, replaces }: MemberLine,
+  announced: string | undefined,
+): string | undefined {
+  if (announced === undefined) return undefined
+  const current = lives.renewal?.announced === announced ? lives.renewal.id : announced
+  const hasEnded = replaces === current || !isLiving(lives.states.get(current) ?? 'alive')
+  if (id === undefined || !hasEnded || !isLiving(state) || lives.states.has(id)) return current
+  lives.renewal = { announced, id }
+  return id
 }
 
 function keyOf(agent: string, peer: string): string {

@@ -39,3 +39,15 @@ test('deaths count if a program uses id as an event number', () => {
   assert.equal(statesAfter('2 alive, 5 dead, 6 alive, 9 left', '1'), 'alive dead alive left')
   assert.equal(statesAfter('new alive, unseen dead', 'new'), 'alive -')
 })
+
+test('a renewal counts even if it is read before the peer announces it', () => {
+  assert.equal(
+    statesAfter('old alive, new alive old, new suspect, third alive new, third dead', 'old'),
+    'alive alive suspect alive dead',
+  )
+  assert.equal(statesAfter('old alive, old dead, new alive', 'old'), 'alive dead alive')
+})
+
+test('an earlier identity that replaces the current one is no renewal', () => {
+  assert.equal(statesAfter('old alive, new alive old, old alive new', 'new'), 'alive alive reaped')
+})
