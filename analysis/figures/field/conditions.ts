@@ -146,6 +146,9 @@ export function limitsOf(field: Field): string[] {
       'An earlier method produced these results. It timed the detection of killed processes only, and none under loss.',
     isOld &&
       "Partitions healed at a few random moments, which can favour a periodic timer. Our agent's recovery averaged 2.7 s over 19 further partitions.",
+    isOld &&
+      field.entries.some(({ name }) => name === 'foca') &&
+      "foca's false positives may be overstated: a renewed identity was sometimes recorded as a removal.",
     field.entries.some(({ name }) => name === 'swimbench:resilient') &&
       'No fault cuts a member off for only a few seconds. The resilient preset tolerates shorter network outages than memberlist, which is part of why it detects a silent host sooner.',
     'Few false positives can also mean slow detection. Read the two together.',
