@@ -50,7 +50,7 @@ export function storedComparisonDocument(comparison: Comparison, noise = ''): Do
         asideOf(
           others === undefined
             ? ''
-            : 'Base and candidate are means over runs; for the RTT of simultaneous runs, noisy blocks count less. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.',
+            : `Base and candidate are means over runs${weighting(comparison.metrics)}. p is Holm-adjusted across the primary metrics; q is the false discovery rate across the others, whose verdicts come from a separate test.`,
         ),
       ]),
     ]),
@@ -85,6 +85,11 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
       ]),
     ]),
   }
+}
+
+function weighting(metrics: ComparisonFindings['comparison']['metrics']): string {
+  const isWeighted = metrics.some(({ blocks }) => blocks.some(({ weight = 1 }) => weight < 1))
+  return isWeighted ? '; for RTT, noisy blocks count less' : ''
 }
 
 function runByRun({ comparison, sides }: ComparisonFindings): Part | undefined {
