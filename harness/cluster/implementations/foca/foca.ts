@@ -72,7 +72,7 @@ const simulator: LibrarySimulator = {
   notes: [
     'Simulated members take no CPU time, and their timers fire 0.1 ms late.',
     'A paused member buffers 256 datagrams. Datagrams are never fragmented.',
-    'Mean detection time was 12 % below that of real processes at 10 members with pauses, and 28 % below at 32 without faults. The samples are too small to show either agreement or a difference.',
+    'At 32 members without loss, mean detection time was 13 % above that of real processes. The sample is too small to show either agreement or a difference.',
   ],
   // Each member has two lists of all the others, and under loss or delay an update and a link for each.
   memoryBytes: (nodes) => 16 * 2 ** 20 + 100_000 * nodes + 400 * nodes ** 2,

@@ -28,7 +28,7 @@ const DISAGREEMENTS: readonly Disagreement[] = [
     kind: 'loss',
     amountMin: HEAVY_LOSS,
     message:
-      'under heavy loss, simulated detection time may be too short: in a small sample at 40 %, real memberlist processes were up to 57 % slower',
+      'under heavy loss, simulated detection time may be too short: in a small sample at 40 %, real memberlist processes were up to 34 % slower',
   },
 ]
 
