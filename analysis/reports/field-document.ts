@@ -203,7 +203,7 @@ function results(field: Field, variant: Variant): Block | undefined {
         'Predicted to meet the target at their defaults, and shown with the same runs',
         'on-target',
       ),
-      named('Presets that are not tuned, and shown with the same runs', 'preset'),
+      named('Presets that are not tuned (†), and shown with the same runs', 'preset'),
       named('No setting is known to reach the target', 'untunable'),
     ),
     chartsOf(

@@ -9,7 +9,7 @@ const QUIET = 0.012
 const NOISY = 0.12
 
 /** Each block is [log ratio, error of the base, error of the candidate]. */
-function compared(blocks, margin = 0.05) {
+function compared(blocks) {
   const side = (label, isCandidate) => ({
     label,
     runs: blocks.map(([change, ...errors], block) => ({
@@ -21,7 +21,7 @@ function compared(blocks, margin = 0.05) {
       rttError: errors[Number(isCandidate)],
     })),
   })
-  const options = { margin, primary: ['rtt.p50'], normalizeBy: 'none', design: 'interleaved' }
+  const options = { margin: 0.05, primary: ['rtt.p50'], normalizeBy: 'none', design: 'interleaved' }
   return compareSides(side('base', false), side('candidate', true), { ...options, seed: 1 })
 }
 
