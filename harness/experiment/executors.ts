@@ -36,8 +36,7 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
     width,
     async run(asked, observer, rejected) {
       const options = { ...asked, ...(isParallel && IN_PARALLEL) }
-      const neighbours = rejected?.cpuDelay?.isShort ? rejected.parallel?.clusters : undefined
-      const clustersMax = neighbours === undefined ? width : Math.max(1, Math.floor(neighbours / 2))
+      const clustersMax = clustersForRepeat(rejected) ?? width
       using monitor = new RunMonitor(options, isParallel)
       const isRepeat = rejected !== undefined
       using _place = await queue.enter({ options, monitor, clustersMax, isRepeat })
@@ -45,6 +44,19 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
     },
     [Symbol.asyncDispose]: async () => queue[Symbol.dispose](),
   }
+}
+
+/**
+ * A run that was short of CPU is repeated among half as many clusters, unless the hypervisor stalled it.
+ * Such a stall spoils every run at once, and fewer clusters would not prevent it.
+ */
+function clustersForRepeat(rejected: RunRecord | undefined): number | undefined {
+  const { cpuDelay, parallel } = rejected ?? {}
+  if (!cpuDelay?.isShort || parallel === undefined) return undefined
+  const { delays, limits } = cpuDelay
+  if (delays.some(({ source, peakS }) => source === 'steal' && peakS > limits.peakS))
+    return undefined
+  return Math.max(1, Math.floor(parallel.clusters / 2))
 }
 
 /** One thread per core, started on demand. */

@@ -95,6 +95,11 @@ export class VirtualNetwork implements AsyncDisposable {
     return made
   }
 
+  /** The switch processes on this machine. */
+  get pids(): number[] {
+    return this.#wires.flatMap(({ pid }) => pid ?? [])
+  }
+
   /** The number of the wire that a host is on. */
   wireOf(address: string): number | undefined {
     return this.#hosts.get(address)

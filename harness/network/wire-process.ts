@@ -64,6 +64,10 @@ export class WireProcess implements Wire {
     void this.#listen()
   }
 
+  get pid(): number {
+    return this.#command.pid
+  }
+
   get packets(): Readable {
     return this.#command.fourth as Readable
   }

@@ -9,6 +9,8 @@ export interface Wire extends AsyncDisposable {
   readonly packets: AsyncIterable<Buffer>
   /** Whether its machine is this one, and its clock ours. */
   readonly isHere: boolean
+  /** Its process, if that is on this machine. */
+  readonly pid?: number
   /** Its machine is out of reach for good, and whatever ran there is gone: the others go on. */
   readonly isLost: boolean
   ask<Ask extends Request['ask']>(request: Extract<Request, { ask: Ask }>): Promise<Replies[Ask]>

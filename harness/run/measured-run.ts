@@ -151,7 +151,7 @@ export class MeasuredRun {
     const open = async () => {
       this.#cluster = await parts.open(observer, stop)
       this.#cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
-      this.monitor?.watch(() => (parts.hosts === undefined ? this.pids : []))
+      this.monitor?.watch(() => (parts.hosts === undefined ? this.pids : []), parts.network?.pids)
       return this.#cluster
     }
     await using cluster = await formation.form(open, phases, stop)

@@ -5,6 +5,7 @@
 
 /** What the members of one cluster use together. */
 export type Cost = {
+  /** Includes the cluster's virtual switch. */
   readonly cores: number
   readonly rssBytes: number
   readonly startupCpuS: number
@@ -34,7 +35,7 @@ export type Capacity = {
 }
 
 const MIB = 2 ** 20
-/** The rest is for the virtual switches, start-ups, and bursts of gossip. */
+/** The rest is for start-ups and bursts of gossip. */
 const CPU_SHARE_MAX = 0.6
 /** However many cores there are, the harness has one event loop. */
 const HARNESS_CORES_MAX = 0.6

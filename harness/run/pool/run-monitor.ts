@@ -36,6 +36,8 @@ export class RunMonitor implements Disposable {
   #log = new DelayLog()
   #pids: () => readonly number[] = () => []
   #schedules: Schedules = new Map()
+  #switchPids: readonly number[] = []
+  #switchSchedules: Schedules = new Map()
   /** By pid: from when its delays count. */
   #settlesAtMs = new Map<number, number>()
   #startupCpuS = 0
@@ -61,8 +63,9 @@ export class RunMonitor implements Disposable {
   }
 
   /** The members have started. `pids` is called for each sample, because processes come and go. */
-  watch(pids: () => readonly number[]): void {
+  watch(pids: () => readonly number[], switchPids: readonly number[] = []): void {
     this.#pids = pids
+    this.#switchPids = switchPids
     this.#settlesAtMs = new Map(pids().map((pid) => [pid, 0]))
     this.#read()
     this.#startupCpuS = this.#clusterCpuS(new Map())
@@ -99,8 +102,10 @@ export class RunMonitor implements Disposable {
 
   #sample(): void {
     const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
+    const switchBefore = this.#switchSchedules
     this.#read()
-    const cores = (this.#clusterCpuS(before) * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
+    const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
+    const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
     this.cost = {
       cores: SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores),
       rssBytes: this.cost?.rssBytes ?? readTreeRssBytes(this.#pids()),
@@ -121,6 +126,7 @@ export class RunMonitor implements Disposable {
     const delay = runQueueDelay(this.#schedules, settled, this.isParallel ? 1 : SERIAL_BUSY_FACTOR)
     this.#settlesAtMs = new Map(pids.map((pid) => [pid, settlesAtMs(pid)]))
     this.#schedules = new Map([...settled, ...starting])
+    this.#switchSchedules = readTreeSchedules(this.#switchPids)
     this.#sampledAtMs = nowMs
     if (delay !== undefined) this.add(delay)
   }

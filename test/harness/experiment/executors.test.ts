@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../agent/protocol/presets.ts'
+import type { Delay } from '../../../analysis/records/cpu-delay.ts'
 import { clusterExecutor } from '../../../harness/experiment/executors.ts'
 import type { recordRun } from '../../../harness/run/run.ts'
 import { sampleRun } from '../../support/sample-run.ts'
@@ -13,10 +14,13 @@ const { record } = sampleRun({ agents: 2, durationS: 1 })
 const named = (name: string) => ({ ...shortRun('.', { protocol }), name })
 
 /** Stands in for a cluster. `script` returns whether the run stalled. */
-function scripted(script: (id: string) => Promise<boolean>): typeof recordRun {
+function scripted(
+  script: (id: string) => Promise<boolean>,
+  source: Delay['source'] = 'members',
+): typeof recordRun {
   return async ({ name: id = '' }, _, monitor) => {
     monitor?.watch(() => [])
-    if (await script(id)) monitor?.add({ source: 'steal', peakS: 1e4, typicalS: null })
+    if (await script(id)) monitor?.add({ source, peakS: 1e4, typicalS: null })
     return { ...record, id, ...monitor?.finish() }
   }
 }
@@ -37,21 +41,29 @@ test('serial runs are checked for CPU shortage, unless the environment turns tha
   assert.deepEqual([await isShort(''), await isShort('off')], [true, undefined])
 })
 
-test('clusters run side by side, and one that was short of CPU is repeated with fewer neighbours', async () => {
-  const bothRunning = Promise.withResolvers<void>()
-  await using executor = clusterExecutor(
-    2,
-    scripted(async (id) => {
-      if (id === 'b') bothRunning.resolve()
-      await bothRunning.promise
-      return id === 'a'
-    }),
-  )
-  const [short] = await Promise.all(['a', 'b'].map((name) => executor.run(named(name), SILENT)))
-  assert.deepEqual([short?.parallel?.clusters, short?.cpuDelay?.isShort], [2, true])
-  const others = [executor.run(named('a-2'), SILENT, short), executor.run(named('c'), SILENT)]
-  assert.equal((await Promise.all(others))[0]?.parallel?.clusters, 1)
-})
+for (const [source, clusters] of [
+  ['members', 1],
+  ['steal', 2],
+] as const) {
+  test(`of two clusters, one that was delayed by ${source} is repeated among ${clusters}`, async () => {
+    const bothRunning = Promise.withResolvers<void>()
+    const repeated = Promise.withResolvers<void>()
+    await using executor = clusterExecutor(
+      2,
+      scripted(async (id) => {
+        if (id === 'b') bothRunning.resolve()
+        if (id === 'c') repeated.resolve()
+        await bothRunning.promise
+        if (id === 'a-2' && clusters === 2) await repeated.promise
+        return id === 'a'
+      }, source),
+    )
+    const [short] = await Promise.all(['a', 'b'].map((name) => executor.run(named(name), SILENT)))
+    assert.deepEqual([short?.parallel?.clusters, short?.cpuDelay?.isShort], [2, true])
+    const others = [executor.run(named('a-2'), SILENT, short), executor.run(named('c'), SILENT)]
+    assert.equal((await Promise.all(others))[0]?.parallel?.clusters, clusters)
+  })
+}
 
 test('a run that is still queued is cancelled by its signal', async () => {
   const release = Promise.withResolvers<boolean>()
