@@ -63,7 +63,10 @@ const NODE_FLAGS = [
 let failedBatches = 0
 async function work(): Promise<void> {
   for (let batch = queue.shift(); batch !== undefined; batch = queue.shift()) {
-    const child = spawn(process.execPath, [...NODE_FLAGS, ...batch], { stdio: 'inherit', env })
+    const child = spawn(process.execPath, [...NODE_FLAGS, 'test/support/load-batch.ts'], {
+      stdio: 'inherit',
+      env: { ...env, TEST_BATCH: JSON.stringify(batch) },
+    })
     const [exitCode] = await once(child, 'exit')
     if (exitCode !== 0) failedBatches += 1
   }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { describe, it } from 'node:test'
+import { describe, it, test } from 'node:test'
 import { delayLimits, judgeCpuDelay } from '../../../../analysis/figures/cpu-shortage.ts'
 import { DelayLog, runQueueDelay } from '../../../../harness/run/pool/member-load.ts'
 
