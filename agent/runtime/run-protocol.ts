@@ -46,15 +46,17 @@ async function host(
   post: GroupParts['post'],
 ): Promise<void> {
   const taken = new Int32Array(options.taken)
-  if (transport === 'ffi' && !options.isCold) await warmUp(options, driver)
   const pauses: GcPause[] = []
+  // Before the warm-up: the first entry changes a hidden class that messages share, and V8 then discards their code.
   observeGarbageCollection((pause) => pauses.push(pause))
+  if (transport === 'ffi' && !options.isCold) await warmUp(options, driver)
   const group = await AgentGroup.open(options, {
     driver,
     taken: () => Atomics.load(taken, 0),
     gc: () => pauses.splice(0),
     post,
   })
+  pauses.length = 0
   const { addresses } = group
   post({ kind: 'ready', atMs: driver.clock.nowMs(), transport, fallback, addresses })
   port.on('message', (command: ToProtocolThread) => group.obey(command))

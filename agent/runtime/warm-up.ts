@@ -1,12 +1,10 @@
 /**
- * Runs the code of a round trip some thousand times before the agents start: agents of a private cluster probe
- * each other over loopback, so that the first real probe finds compiled code. None of it reaches the network,
- * a counter or a report.
+ * Runs a few thousand round trips before the agents start, in a private cluster on loopback, so that the first real
+ * probe finds compiled code. None of it reaches the network, a counter or a report.
  *
- * It takes several rounds with fresh agents. V8 throws the code away that it compiled for the first objects
- * of a kind when it sees the next ones, and an agent that probes once a second would not get it to compile
- * again.
- * To check: put `return` first in `warmUp`, then `swimbench compare HEAD --probe-interval 1s`.
+ * Each round has fresh agents, because V8 discards code that it specialized for the first objects of a kind.
+ * To check: put `return` first in `warmUp`, then `swimbench compare HEAD --probe-interval 1s`. Node's `--trace-opt` and
+ * `--trace-deopt` show what is still compiled or discarded after an agent is ready.
  */
 
 import { randomUUID } from 'node:crypto'
@@ -19,29 +17,24 @@ import type { AgentPlace } from './thread-messages.ts'
 
 type Round = {
   readonly knobs: Partial<ProtocolConfig>
-  /** How often to look whether there were enough round trips. */
-  readonly lookMs: number
-  /** A round ends after this long, with however many round trips there were. */
+  /** How often the agents report their counters, and the round checks them. */
+  readonly reportMs: number
+  /** A round ends after this long, or after `ROUND_TRIPS`. */
   readonly durationMsMax: number
 }
 
-/** Per round. */
-const ROUND_TRIPS = 1000
+/** Per round. Only steady rounds reach it. */
+const ROUND_TRIPS = 1500
 const PLACE: AgentPlace = { host: '127.0.0.1', port: 0, advertise: undefined }
-/** Slow enough that the thread sleeps between probes, as it will later: that takes code of its own. */
+const PROBES_ONLY = { gossipIntervalMs: 0, antiEntropyMs: 0, leaveMs: 0 }
+/** Slow enough that the thread sleeps between probes, as it will later. That is a separate code path. */
 const SLOW: Round = {
-  knobs: {
-    probeIntervalMs: 20,
-    probeTimeoutMs: 10,
-    gossipIntervalMs: 0,
-    antiEntropyMs: 0,
-    leaveMs: 0,
-  },
-  lookMs: 100,
+  knobs: { ...PROBES_ONLY, probeIntervalMs: 20, probeTimeoutMs: 10 },
+  reportMs: 50,
   durationMsMax: 100,
 }
-/** Quick, and with gossip and exchanges. */
-const QUICK: Round = {
+/** Timeouts, gossip and state syncs. V8 must have seen them before it compiles, or the first real one discards the code. */
+const MIXED: Round = {
   knobs: {
     probeIntervalMs: 0.2,
     probeTimeoutMs: 0.15,
@@ -49,10 +42,21 @@ const QUICK: Round = {
     antiEntropyMs: 20,
     leaveMs: 0,
   },
-  lookMs: 5,
-  durationMsMax: 150,
+  reportMs: 5,
+  durationMsMax: 100,
 }
-const ROUNDS = [SLOW, QUICK, QUICK, QUICK, QUICK]
+/**
+ * The path of a healthy cluster, until all of it is compiled. V8 compiles a function after several hundred calls, and
+ * whatever remains would be compiled during a real round trip, which then takes milliseconds. No probe may time out:
+ * that would slow the agents down and exercise other code.
+ */
+const STEADY: Round = {
+  knobs: { ...PROBES_ONLY, probeIntervalMs: 0.1, probeTimeoutMs: 1000 },
+  reportMs: 0.5,
+  durationMsMax: 600,
+}
+/** V8 records types only in functions that have run for a while, so the rare paths come again after a steady round. */
+const ROUNDS = [MIXED, STEADY, MIXED, SLOW, STEADY]
 
 export async function warmUp(options: GroupOptions, driver: Driver): Promise<void> {
   try {
@@ -66,11 +70,8 @@ export async function warmUp(options: GroupOptions, driver: Driver): Promise<voi
   if (loaded.ok) loaded.libc.mallocTrim?.(0)
 }
 
-async function probeForAWhile(
-  options: GroupOptions,
-  driver: Driver,
-  { knobs, lookMs, durationMsMax }: Round,
-): Promise<void> {
+async function probeForAWhile(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
+  const { knobs, reportMs, durationMsMax } = round
   let roundTrips = 0
   let taken = 0
   const group = await AgentGroup.open(
@@ -78,6 +79,7 @@ async function probeForAWhile(
       ...options,
       agents: [PLACE, PLACE, PLACE],
       seeds: [],
+      reportMs,
       cluster: `warm-up ${randomUUID()}`,
       // At these intervals many probes time out, and each would open a connection.
       config: { ...options.config, ...knobs, ...(options.config.tcpPing && { tcpPing: false }) },
@@ -98,13 +100,12 @@ async function probeForAWhile(
   )
   const endMs = driver.clock.nowMs() + durationMsMax
   const alarm = driver.alarm(() => {
-    group.obey({ kind: 'report' })
-    group.obey({ kind: 'set-metadata', agent: 0, metadata: `${roundTrips}` })
+    if (round === MIXED) group.obey({ kind: 'set-metadata', agent: 0, metadata: `${roundTrips}` })
     const nowMs = driver.clock.nowMs()
-    if (roundTrips < ROUND_TRIPS && nowMs < endMs) alarm.set(nowMs + lookMs)
+    if (roundTrips < ROUND_TRIPS && nowMs < endMs) alarm.set(nowMs + reportMs)
     else void group.close()
   })
-  alarm.set(driver.clock.nowMs() + lookMs)
+  alarm.set(driver.clock.nowMs() + reportMs)
   group.start()
   await group.ended
 }
