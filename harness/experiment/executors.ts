@@ -1,5 +1,6 @@
 /** The backends that perform one attempt at a trial: clusters of processes, or simulations in worker threads. */
 import { availableParallelism } from 'node:os'
+import { judgeCpuDelay } from '../../analysis/figures/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
 import { RunQueue } from '../run/pool/run-queue.ts'
@@ -47,15 +48,16 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
 }
 
 /**
- * A run that was short of CPU is repeated among half as many clusters, unless the hypervisor stalled it.
- * Such a stall spoils every run at once, and fewer clusters would not prevent it.
+ * A run whose own processes were short of CPU is repeated among half as many clusters. A stall of the hypervisor or of
+ * the harness spoils every run at once, and fewer clusters would not prevent it.
  */
 function clustersForRepeat(rejected: RunRecord | undefined): number | undefined {
   const { cpuDelay, parallel } = rejected ?? {}
   if (!cpuDelay?.isShort || parallel === undefined) return undefined
-  const { delays, limits } = cpuDelay
-  if (delays.some(({ source, peakS }) => source === 'steal' && peakS > limits.peakS))
-    return undefined
+  const sources = cpuDelay.delays
+    .filter((delay) => judgeCpuDelay([delay], cpuDelay.limits).isShort)
+    .map(({ source }) => source)
+  if (sources.includes('steal') || sources.every((source) => source === 'harness')) return undefined
   return Math.max(1, Math.floor(parallel.clusters / 2))
 }
 

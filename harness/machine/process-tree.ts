@@ -68,7 +68,8 @@ export class ProcessTree {
     }
     // Stopping first keeps a supervisor from restarting a killed child, and children from escaping as orphans.
     if (signal === 'SIGSTOP' || signal === 'SIGKILL') this.#stopAll()
-    else ProcessTree.#scan()
+    // Whatever was stopped is known already.
+    else if (signal !== 'SIGCONT') ProcessTree.#scan()
     if (signal === 'SIGSTOP') return
     // Children first: a wrapper with job control must not wake up to find its child stopped.
     for (const one of [...this.#processes.values()].reverse()) killProcess(one, signal)

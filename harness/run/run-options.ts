@@ -108,6 +108,8 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   /** Measure beyond `durationMs` until so many probes were answered, for `maxMs` in all. */
   readonly untilSamples?: { readonly samples: number; readonly maxMs: number }
   readonly warmupMs: number
+  /** Our agents skip their JIT warm-up, which is most of their start-up. For runs that time nothing below a second. */
+  readonly isCold?: boolean
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig

@@ -204,7 +204,7 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
     ...(hosts && settingsOfTelemetry(process.env)),
     ...(receiver && options.spans && receiver.environment(await place.reach(receiver.port))),
     ...(commit && { SWIMBENCH_COMMIT: commit.sha }),
-    ...(options.warmupMs === 0 && { SWIMBENCH_COLD: '1' }),
+    ...((options.warmupMs === 0 || options.isCold) && { SWIMBENCH_COLD: '1' }),
   }
   const { id } = folders
   const note = (text: string) => observer.note(text)

@@ -44,7 +44,7 @@ export function costValues(record: RunRecord): Values {
 
 export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values {
   const values: Values = {}
-  const transitions = transitionsOf(timeline, Number.POSITIVE_INFINITY)
+  const transitions = Map.groupBy(transitionsOf(timeline, Number.POSITIVE_INFINITY), keyOf)
   const add = (key: SampleKey, value: number | null) => {
     values[key] = [...(values[key] ?? []), value === null ? null : rounded(value)]
   }
@@ -60,7 +60,7 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
     const subject = lives.find(({ member }) => from.members.includes(member))
     const lengthS = to.atS - from.atS
     const changes = (pairs: readonly Pair[]) =>
-      pairs.map((pair) => changesOf(timeline, transitions, pair, window))
+      pairs.map((pair) => changesOf(timeline, transitions.get(keyOf(pair)) ?? [], pair, window))
     const removals = (healthy: readonly string[]): number =>
       changes(pairsOf(members, healthy))
         .flat()
@@ -102,7 +102,11 @@ export function fieldValues(timeline: Timeline, marks: readonly Mark[]): Values 
   return values
 }
 
-/** Covers the observer's current life until the window ends. */
+function keyOf({ agent, member }: Pair): string {
+  return `${agent} ${member}`
+}
+
+/** From the pair's transitions. Covers the observer's current life until the window ends. */
 function changesOf(
   timeline: Timeline,
   transitions: readonly Transition[],
@@ -111,8 +115,8 @@ function changesOf(
 ): Change[] {
   const sinceS = lifeAt(timeline, pair.agent, from.atS)?.startedAtS ?? from.atS
   const changes: Change[] = [{ atS: sinceS, isListed: false }]
-  for (const { agent, member, atS, after } of transitions) {
-    if (agent !== pair.agent || member !== pair.member || atS < sinceS || atS > to.atS) continue
+  for (const { atS, after } of transitions) {
+    if (atS < sinceS || atS > to.atS) continue
     // One identity replacing another in the same instant is not a death.
     if (changes.length > 1 && changes.at(-1)?.atS === atS) changes.pop()
     const change = { atS, isListed: isListed(after) }

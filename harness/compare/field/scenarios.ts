@@ -134,10 +134,10 @@ export function initialCluster(
   kind: RunKind,
   design: Design,
   warmupS: number,
-): Pick<RunOptions, 'nodes' | 'warmupMs'> {
+): Pick<RunOptions, 'nodes' | 'warmupMs' | 'isCold'> {
   if (kind === 'join') return { nodes: design.nodes - design.joins, warmupMs: 1000 }
-  const limitS = kind === 'cost' ? COST_WARMUP_S_MAX : warmupS
-  return { nodes: design.nodes, warmupMs: 1000 * Math.min(warmupS, limitS) }
+  if (kind !== 'cost') return { nodes: design.nodes, warmupMs: 1000 * warmupS, isCold: true }
+  return { nodes: design.nodes, warmupMs: 1000 * Math.min(warmupS, COST_WARMUP_S_MAX) }
 }
 
 /** Fails a member, waits until no survivor lists it, and restarts it. */

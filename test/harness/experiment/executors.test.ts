@@ -44,6 +44,7 @@ test('serial runs are checked for CPU shortage, unless the environment turns tha
 for (const [source, clusters] of [
   ['members', 1],
   ['steal', 2],
+  ['harness', 2],
 ] as const) {
   test(`of two clusters, one that was delayed by ${source} is repeated among ${clusters}`, async () => {
     const bothRunning = Promise.withResolvers<void>()
