@@ -110,6 +110,8 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly warmupMs: number
   /** Our agents skip their JIT warm-up, which is most of their start-up. For runs that time nothing below a second. */
   readonly isCold?: boolean
+  /** The scenario multiplies the members' CPU use, so a pool must keep room for that. */
+  readonly isBursty?: boolean
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig

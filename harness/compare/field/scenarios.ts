@@ -134,10 +134,11 @@ export function initialCluster(
   kind: RunKind,
   design: Design,
   warmupS: number,
-): Pick<RunOptions, 'nodes' | 'warmupMs' | 'isCold'> {
+): Pick<RunOptions, 'nodes' | 'warmupMs' | 'isCold' | 'isBursty'> {
   if (kind === 'join') return { nodes: design.nodes - design.joins, warmupMs: 1000 }
-  if (kind !== 'cost') return { nodes: design.nodes, warmupMs: 1000 * warmupS, isCold: true }
-  return { nodes: design.nodes, warmupMs: 1000 * Math.min(warmupS, COST_WARMUP_S_MAX) }
+  const { nodes } = design
+  if (kind === 'cost') return { nodes, warmupMs: 1000 * Math.min(warmupS, COST_WARMUP_S_MAX) }
+  return { nodes, warmupMs: 1000 * warmupS, isCold: true, isBursty: kind !== 'failures' }
 }
 
 /** Fails a member, waits until no survivor lists it, and restarts it. */

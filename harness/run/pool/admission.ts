@@ -15,6 +15,7 @@ export type Candidate = {
   readonly nodes: number
   /** Measured on this run or a similar one; undefined if there has been none. */
   readonly cost: Cost | undefined
+  readonly isBursty?: boolean | undefined
   /** The most clusters that may run while this one does. */
   readonly clustersMax: number
 }
@@ -44,6 +45,8 @@ const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
 /** Heaps grow after start-up, when memory is measured. */
 const MEMORY_GROWTH = 2
+/** Heavy loss raises a cluster's CPU use long after it was admitted. */
+const BURST_FACTOR = 2
 const CHEAP_STARTUP_CPU_S = 1
 /** A cluster starts several members at a time. */
 const EXPENSIVE_STARTUP_CORES = 4
@@ -59,13 +62,17 @@ export function mayStart(
   if (running.some(({ cost, isStrained }) => cost === undefined || isStrained)) return false
   const starting = [...running.filter(({ isStarting }) => isStarting), next]
   if (starting.length > 1 && total(starting, startupCores) > capacity.cores) return false
-  const cores = capacity.harnessCores + total(all, ({ cost }) => cost?.cores ?? 0)
+  const cores = capacity.harnessCores + total(all, expectedCores)
   return (
     capacity.harnessCores <= HARNESS_CORES_MAX &&
     cores <= capacity.cores * CPU_SHARE_MAX &&
     total(all, expectedBytes) <= capacity.quotaBytes &&
     total(starting, expectedBytes) <= capacity.availableBytes - MEMORY_RESERVE_BYTES
   )
+}
+
+function expectedCores({ cost, isBursty }: Candidate): number {
+  return (cost?.cores ?? 0) * (isBursty ? BURST_FACTOR : 1)
 }
 
 function startupCores({ cost }: Candidate): number {

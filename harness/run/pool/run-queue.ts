@@ -85,7 +85,7 @@ export class RunQueue implements Disposable {
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {
     const cost = monitor.cost ?? this.#costs.get(kindOf(options))
-    return { nodes: options.nodes, cost, clustersMax }
+    return { nodes: options.nodes, cost, clustersMax, isBursty: options.isBursty }
   }
 }
 
