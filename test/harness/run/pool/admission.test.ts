@@ -21,6 +21,10 @@ describe('admission to a pool', () => {
     assert.equal(admitted({ ...light, clustersMax: 3 }), 3)
   })
 
+  it('keeps room for runs whose faults will raise their CPU use', () => {
+    assert.equal(admitted({ ...light, isBursty: true }), 2)
+  })
+
   it('respects free memory and the cgroup limit, but always admits one run', () => {
     assert.equal(admitted(light, { ...machine, availableBytes: 0 }), 1)
     assert.equal(admitted(light, { ...machine, quotaBytes: 2 * GIB }), 3)
