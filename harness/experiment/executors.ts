@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../analysis/figures/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { raisePriority } from '../run/pool/pool-priority.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
 import { RunQueue } from '../run/pool/run-queue.ts'
 import { recordRun } from '../run/run.ts'
@@ -32,7 +33,9 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
   const width = jobs === 'auto' ? AUTO_CLUSTERS_MAX : jobs
   const isParallel = width > 1
   const isMonitored = isParallel || process.env['SWIMBENCH_CPU_CHECK'] !== 'off'
-  const queue = new RunQueue()
+  const resources = new DisposableStack()
+  const queue = resources.use(new RunQueue())
+  if (isParallel) resources.use(raisePriority())
   return {
     width,
     async run(asked, observer, rejected) {
@@ -43,12 +46,12 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
       using _place = await queue.enter({ options, monitor, clustersMax, isRepeat })
       return await record(options, observer, isMonitored ? monitor : undefined)
     },
-    [Symbol.asyncDispose]: async () => queue[Symbol.dispose](),
+    [Symbol.asyncDispose]: async () => resources.dispose(),
   }
 }
 
 /**
- * A run whose own processes were short of CPU is repeated among half as many clusters. A stall of the hypervisor or of
+ * A run whose own processes were short of CPU is repeated among a quarter fewer clusters. A stall of the hypervisor or of
  * the harness spoils every run at once, and fewer clusters would not prevent it.
  */
 function clustersForRepeat(rejected: RunRecord | undefined): number | undefined {
@@ -58,7 +61,7 @@ function clustersForRepeat(rejected: RunRecord | undefined): number | undefined 
     .filter((delay) => judgeCpuDelay([delay], cpuDelay.limits).isShort)
     .map(({ source }) => source)
   if (sources.includes('steal') || sources.every((source) => source === 'harness')) return undefined
-  return Math.max(1, Math.floor(parallel.clusters / 2))
+  return Math.max(1, Math.floor(0.75 * parallel.clusters))
 }
 
 /** One thread per core, started on demand. */
