@@ -45,7 +45,7 @@ const sizes = optionType((list) => list.split(',').map((one) => size.parse([one.
 
 const fieldOptions = {
   rounds: integer('Runs per implementation and fault. Raise it to extend a comparison.', {
-    default: 5,
+    default: 3,
     min: 1,
     max: 100,
   }),
