@@ -1,6 +1,6 @@
 /**
  * Holds `--preset resilient` to its performance targets: a field comparison with memberlist v0.7.0 at its LAN defaults,
- * without partitions and cost runs. It is planned for 15 minutes on two cores, and exits with 1 unless every target is met.
+ * without partitions and cost runs. It takes about ten minutes per round on two cores, and exits with 1 unless every target is met.
  * Repeat the command to resume; after changing the agent, pass another `--out`. `--from FIELD.JSON` only judges.
  */
 import { parseArgs } from 'node:util'
