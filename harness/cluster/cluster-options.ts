@@ -28,6 +28,8 @@ export type ClusterOptions = {
   readonly reportMs?: number
   /** Keeps the members from probing in step. */
   readonly phasePosition?: PhasePosition
+  /** Members start only as fast as the machine has CPU for them, because other clusters are being measured. */
+  readonly startsGradually?: boolean
   /** Added to the agents' environment. */
   readonly environment: Readonly<Record<string, string>>
   readonly signal: AbortSignal

@@ -1,4 +1,5 @@
 /** The order in which a cluster's first processes start. */
+import { untilCpuFree } from '../machine/runnable-threads.ts'
 import { waitFor } from '../machine/wait.ts'
 import { type ClusterOptions, takesProbeInterval } from './cluster-options.ts'
 import { inParallel } from './in-parallel.ts'
@@ -25,7 +26,10 @@ export async function startInOrder(
       : new StartSlots(groups.length, phasePosition)
   const start = async (group: readonly string[]) => {
     if (slots !== undefined) await waitFor(slots.take(performance.now()), signal)
+    const startedAtMs = performance.now()
     await startProcess(group, addresses.slice(0, 1))
+    // A program that is slow to start, such as a JVM, stays busy for a while after it is ready.
+    if (options.startsGradually) await untilCpuFree(2 * (performance.now() - startedAtMs), signal)
   }
   // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
   if (program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {

@@ -112,6 +112,8 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly isCold?: boolean
   /** The scenario multiplies the members' CPU use, so a pool must keep room for that. */
   readonly isBursty?: boolean
+  /** Members start only as fast as the machine has CPU for them. */
+  readonly startsGradually?: boolean
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig

@@ -210,7 +210,14 @@ function trialsOf(
           key,
           label: labelOf(key),
           name: `run-${labelOf(key).replace(/\W+/g, '-')}`,
-          options: { ...SCRIPTED, ...setup, ...cluster, scenario, seed: 100 * nodes + key.round },
+          options: {
+            ...SCRIPTED,
+            ...setup,
+            ...cluster,
+            scenario,
+            seed: 100 * nodes + key.round,
+            startsGradually: kind !== 'cost',
+          },
         }
       })
     }),

@@ -7,6 +7,8 @@
 export type Cost = {
   /** Includes the cluster's virtual switch. */
   readonly cores: number
+  /** The median of `cores` so far, which leaves out start-up and short bursts. */
+  readonly typicalCores?: number
   readonly rssBytes: number
   readonly startupCpuS: number
 }
@@ -72,7 +74,8 @@ export function mayStart(
 }
 
 function expectedCores({ cost, isBursty }: Candidate): number {
-  return (cost?.cores ?? 0) * (isBursty ? BURST_FACTOR : 1)
+  const { cores = 0, typicalCores = cores } = cost ?? {}
+  return isBursty ? Math.max(cores, BURST_FACTOR * typicalCores) : cores
 }
 
 function startupCores({ cost }: Candidate): number {

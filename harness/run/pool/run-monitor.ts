@@ -1,4 +1,5 @@
 /** Follows one run of a pool: its cost, which decides what else may start, and the delays for its record. */
+import { median } from 'simple-statistics'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { delayLimits, judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
 import type { CpuDelay, Delay } from '../../../analysis/records/cpu-delay.ts'
@@ -15,6 +16,8 @@ const SAMPLE_MS = 1000
 const SAMPLED_MEMBERS = 5
 /** The weight of the newest sample in the moving average of CPU use. */
 const SMOOTHING = 0.5
+/** The typical CPU use is the median of this many first samples. */
+const TYPICAL_SAMPLES = 120
 /** How long a delay near its limit keeps further runs from starting. */
 const STRAIN_MS = 2000
 /** The threads of a member that starts during the run compete with each other for about this long. */
@@ -40,6 +43,7 @@ export class RunMonitor implements Disposable {
   #switchSchedules: Schedules = new Map()
   /** By pid: from when its delays count. */
   #settlesAtMs = new Map<number, number>()
+  readonly #cores: number[] = []
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
@@ -106,8 +110,11 @@ export class RunMonitor implements Disposable {
     this.#read()
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
+    const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
+    if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
     this.cost = {
-      cores: SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores),
+      cores: smoothed,
+      typicalCores: median(this.#cores),
       rssBytes: this.cost?.rssBytes ?? readTreeRssBytes(this.#pids()),
       startupCpuS: this.#startupCpuS,
     }

@@ -21,7 +21,7 @@ const POLL_MS = 100
 export class RunQueue implements Disposable {
   #waiting: Waiting[] = []
   readonly #running = new Set<Entry>()
-  /** The latest cost of each kind of cluster. */
+  /** The typical cost of each kind of cluster. After a burst, the latest would keep it waiting for an empty pool. */
   readonly #costs = new Map<string, Cost>()
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
   readonly #machine = new MachineMonitor((delay) => {
@@ -51,7 +51,9 @@ export class RunQueue implements Disposable {
   #admit(): void {
     this.#dropCancelled()
     for (const { options, monitor } of this.#running) {
-      if (monitor.cost !== undefined) this.#costs.set(kindOf(options), monitor.cost)
+      const { cost } = monitor
+      if (cost)
+        this.#costs.set(kindOf(options), { ...cost, cores: cost.typicalCores ?? cost.cores })
     }
     const [next] = this.#waiting
     if (next === undefined || !this.#hasRoomFor(next)) return

@@ -23,6 +23,8 @@ describe('admission to a pool', () => {
 
   it('keeps room for runs whose faults will raise their CPU use', () => {
     assert.equal(admitted({ ...light, isBursty: true }), 2)
+    const inBurst = { ...cost, typicalCores: 0.05 }
+    assert.equal(admitted({ ...light, isBursty: true, cost: inBurst }), 5)
   })
 
   it('respects free memory and the cgroup limit, but always admits one run', () => {
