@@ -5,8 +5,8 @@ import type { MemberState } from '../../agent/protocol/event.ts'
 type Lives = {
   readonly states: Map<string, MemberState>
   shown?: MemberState
-  /** For this observer, a new identity has succeeded the one that the peer announced last. */
-  renewal?: { readonly announced: string; readonly id: string }
+  /** For this observer, `id` has succeeded these identities, among them the one that the peer announced last. */
+  renewal?: { readonly succeeded: readonly string[]; readonly id: string } | undefined
 }
 
 /** Per address. The life that was mentioned longest ago is forgotten first. */
@@ -65,10 +65,14 @@ function currentIdOf(
   announced: string | undefined,
 ): string | undefined {
   if (announced === undefined) return undefined
-  const current = lives.renewal?.announced === announced ? lives.renewal.id : announced
+  // The announced identity has refuted its death, so its apparent successor was stale gossip.
+  const isBack = id === announced && isLiving(state) && lives.states.get(id) === 'dead'
+  if (isBack || !lives.renewal?.succeeded.includes(announced)) lives.renewal = undefined
+  const current = lives.renewal?.id ?? announced
   const hasEnded = replaces === current || !isLiving(lives.states.get(current) ?? 'alive')
   if (id === undefined || !hasEnded || !isLiving(state) || lives.states.has(id)) return current
-  lives.renewal = { announced, id }
+  const succeeded = [...(lives.renewal?.succeeded ?? []), current].slice(-LIVES_MAX)
+  lives.renewal = { succeeded, id }
   return id
 }
 

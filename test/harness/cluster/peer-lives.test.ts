@@ -2,13 +2,16 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PeerLives } from '../../../harness/cluster/peer-lives.ts'
 
-/** Reports are `id state [replaces]`. A dash in the result means that the address did not change. */
-function statesAfter(reports: string, currentId?: string): string {
+/**
+ * Reports are `id state [replaces]`. A dash in the result means that the address did not change. `currentId` is the
+ * announced identity, or one for each report.
+ */
+function statesAfter(reports: string, currentId?: string | string[]): string {
   const lives = new PeerLives()
   const states = reports.split(', ').map((report, timeNs) => {
     const [id, state, replaces] = report.split(' ')
     const line = { event: 'member', agent: 'a:1', peer: 'b:1', timeNs, id, state, replaces }
-    return lives.take(line, currentId)?.state ?? '-'
+    return lives.take(line, Array.isArray(currentId) ? currentId[timeNs] : currentId)?.state ?? '-'
   })
   return states.join(' ')
 }
@@ -46,6 +49,19 @@ test('a renewal counts even if it is read before the peer announces it', () => {
     'alive alive suspect alive dead',
   )
   assert.equal(statesAfter('old alive, old dead, new alive', 'old'), 'alive dead alive')
+})
+
+test('two renewals survive the late announcement of the first', () => {
+  assert.equal(
+    statesAfter('a alive, b alive a, c alive b, c suspect, c alive', [...'aaabb']),
+    'alive alive alive suspect alive',
+  )
+})
+
+test('a stale identity stops counting once the announced one has refuted its death', () => {
+  const refuted = 'new alive, new dead, old alive, new alive'
+  assert.equal(statesAfter(`${refuted}, old dead`, 'new'), 'alive dead alive alive -')
+  assert.equal(statesAfter(`${refuted}, new dead`, 'new'), 'alive dead alive alive dead')
 })
 
 test('an earlier identity that replaces the current one is no renewal', () => {
