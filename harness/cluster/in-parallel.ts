@@ -1,4 +1,5 @@
 /** Does many things, but only so many of them at the same time. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 
 /** Calls `work` for every item, `width` of them at a time. After a failure no further item is begun. */
 export async function inParallel<T>(
@@ -19,4 +20,18 @@ export async function inParallel<T>(
   }
   const outcomes = await Promise.allSettled(Array.from({ length: width }, worker))
   for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
+}
+
+/** Begins the work for one item in each turn of the event loop, so that other clusters' events are read in between. */
+export async function onePerTurn<T>(
+  items: readonly T[],
+  work: (item: T) => Promise<unknown>,
+): Promise<void> {
+  let turn: Promise<void> = Promise.resolve()
+  await Promise.all(
+    items.map((item) => {
+      turn = turn.then(() => nextTurn())
+      return turn.then(() => work(item))
+    }),
+  )
 }

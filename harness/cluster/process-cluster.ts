@@ -2,13 +2,14 @@
  * A cluster whose members are processes, here or on other hosts: started, watched, disturbed and ended. Use it with `await
  * using`: when it is disposed of, none of its processes is left.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises'
+
 import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
 import type { Cluster, JoinOptions, MemberLife } from './cluster.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import { hostOf } from './implementations/identity.ts'
 import type { MemberOverrides } from './implementations/implementation.ts'
+import { onePerTurn } from './in-parallel.ts'
 import { Incarnations } from './incarnations.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
 import { MemberDirectory } from './member-directory.ts'
@@ -245,15 +246,7 @@ export class ProcessCluster implements Cluster {
 
   /** Ends all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
-    // One per turn of the event loop, which other clusters may share: an exiting process competes for the CPU.
-    let turn: Promise<void> = Promise.resolve()
-    await Promise.all(
-      this.#runningProcesses().map(async (one) => {
-        turn = turn.then(() => nextTurn())
-        await turn
-        await one.stop()
-      }),
-    )
+    await onePerTurn(this.#runningProcesses(), (one) => one.stop())
     await this.#directory[Symbol.asyncDispose]()
   }
 

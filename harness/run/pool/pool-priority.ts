@@ -2,6 +2,7 @@
  * One thread timestamps the events and injects the faults of all clusters in a pool. At ordinary priority, a burst in
  * one cluster delays it enough to spoil every run.
  */
+import { availableParallelism } from 'node:os'
 import { SCHED_FIFO, SCHED_FLAG_RESET_ON_FORK } from '../../../agent/transport/linux/constants.ts'
 import { loadLibc } from '../../../agent/transport/linux/libc.ts'
 import { type Scheduling, schedule } from '../../../agent/transport/linux/schedule.ts'
@@ -14,17 +15,18 @@ const REALTIME: Scheduling = { policy: SCHED_FIFO, flags: SCHED_FLAG_RESET_ON_FO
 
 /**
  * Gives the main thread real-time priority until the result is disposed of. Does nothing without the privilege, in a
- * program that uses swimbench as a library, or if the thread has another policy already.
+ * program that uses swimbench as a library, if the user has set a policy or a nice value, or on a single core, where it
+ * would stall the members.
  */
 export function raisePriority(): Disposable | undefined {
   const { pid } = process
   const before = readScheduling(pid, pid)
-  if (isHostProcess() || before?.policy !== SCHED_OTHER) return undefined
+  const isOrdinary = before?.policy === SCHED_OTHER && before.nice === 0
+  if (!isOrdinary || isHostProcess() || availableParallelism() < 2) return undefined
   const loaded = loadLibc()
   const ask = (scheduling: Scheduling): boolean =>
     loaded.ok && schedule(loaded.libc, loaded.addressOf, pid, scheduling)
   if (!ask(REALTIME)) return undefined
   // Without CAP_SYS_NICE, a thread may not clear the flag again.
-  const ordinary: Scheduling = { nice: before.nice, flags: SCHED_FLAG_RESET_ON_FORK }
-  return { [Symbol.dispose]: () => void (ask({ nice: before.nice }) || ask(ordinary)) }
+  return { [Symbol.dispose]: () => void (ask({}) || ask({ flags: SCHED_FLAG_RESET_ON_FORK })) }
 }
