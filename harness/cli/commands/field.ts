@@ -102,7 +102,7 @@ export default class Field extends ReportCommand {
   static override description =
     'Measures detection time, false positives, partition recovery, join time, traffic, CPU and ' +
     'memory, at two cluster sizes and also tuned to the same detection time. Without arguments it ' +
-    'measures all built-in implementations, which is planned for about an hour. Ctrl-C reports the ' +
+    'measures all built-in implementations, which takes an hour or more on two cores. Ctrl-C reports the ' +
     'finished rounds; repeat the command to continue.'
   static override usage = 'field [IMPLEMENTATION...] [FLAGS]'
   static override args = {
