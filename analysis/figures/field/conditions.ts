@@ -112,7 +112,11 @@ const CAUSES: readonly Cause[] = [
 
 /** Lines such as `memberlist: leaves rejoining to the application`. */
 export function causesOf(field: Field, group: Group, metric: Metric): string[] {
-  const measured = field.entries.filter((entry) => estimateOf(field, entry, group, metric))
+  // At any size, so that a panel with several sizes names each cause once.
+  const sizes = groupsOf(field, [group.variant])
+  const measured = field.entries.filter((entry) =>
+    sizes.some((size) => estimateOf(field, entry, size, metric)),
+  )
   const known = CAUSES.flatMap(({ names, keys, text, isOfDefaults }) => {
     const entries = measured.filter(
       (entry) =>
