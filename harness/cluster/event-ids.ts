@@ -29,6 +29,10 @@ export class ClusterIds {
     remember(this.#at(address).announced, id)
   }
 
+  wasAnnounced(address: string, id: string): boolean {
+    return this.#at(address).announced.has(id)
+  }
+
   reportedAlive(observer: string, peer: string, id: string): void {
     const { starts, seenAlive, firstIds } = this.#at(peer)
     remember(seenAlive, id)

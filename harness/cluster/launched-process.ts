@@ -75,7 +75,7 @@ export class LaunchedProcess {
   readonly #adapted: AdaptedMember | undefined
   readonly #speaksContract: boolean
   readonly #redact: (text: string) => string
-  readonly #lives = new PeerLives()
+  readonly #lives = new PeerLives((peer, id) => this.#directory.ids.wasAnnounced(peer, id))
   readonly #ids: ObserverIds
   /** The end of the log of a program that does not speak the contract. */
   #lastLines: readonly string[] = []

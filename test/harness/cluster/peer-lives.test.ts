@@ -4,10 +4,10 @@ import { PeerLives } from '../../../harness/cluster/peer-lives.ts'
 
 /**
  * Reports are `id state [replaces]`. A dash in the result means that the address did not change. `currentId` is the
- * announced identity, or one for each report.
+ * announced identity, or one for each report. `earlier` are the identities that the peer has announced before.
  */
-function statesAfter(reports: string, currentId?: string | string[]): string {
-  const lives = new PeerLives()
+function statesAfter(reports: string, currentId?: string | string[], earlier?: string[]): string {
+  const lives = new PeerLives(earlier && ((_, id) => earlier.includes(id)))
   const states = reports.split(', ').map((report, timeNs) => {
     const [id, state, replaces] = report.split(' ')
     const line = { event: 'member', agent: 'a:1', peer: 'b:1', timeNs, id, state, replaces }
@@ -49,6 +49,18 @@ test('a renewal counts even if it is read before the peer announces it', () => {
     'alive alive suspect alive dead',
   )
   assert.equal(statesAfter('old alive, old dead, new alive', 'old'), 'alive dead alive')
+})
+
+test("so does one without `replaces`, if the old life's death is read before the announcement", () => {
+  const reports = 'old alive, new alive, old dead, new suspect, new dead'
+  for (const announced of ['old', ['old', 'old', 'old', 'new', 'new']])
+    assert.equal(statesAfter(reports, announced, []), 'alive - - suspect dead')
+})
+
+test('an identity that is earlier or already dead does not hide the death of the current one', () => {
+  assert.equal(statesAfter('new alive, old alive, new dead', 'new', ['old']), 'alive - dead')
+  assert.equal(statesAfter('old alive, new alive, new dead', 'new', []), 'alive alive dead')
+  assert.equal(statesAfter('a alive, b alive, b dead, a dead', 'a', []), 'alive - - dead')
 })
 
 test('two renewals survive the late announcement of the first', () => {
