@@ -109,10 +109,20 @@ function validated(
     throw new UserError(message, { suggestion, exitCode: 2 })
   }
   const given = changed.map(flagOf).join(' and ')
-  throw new UserError(message, {
-    suggestion: `Change ${given}, or set ${unset.map(flagOf).join(' and ')} too, instead of the default.`,
-    exitCode: 2,
-  })
+  const switches = problems.flatMap((problem) => switchOff(problem, unset) ?? [])
+  const remedy =
+    switches.length === problems.length
+      ? `add ${[...new Set(switches)].join(' ')}`
+      : `set ${unset.map(flagOf).join(' and ')} too, instead of the default`
+  throw new UserError(message, { suggestion: `Change ${given}, or ${remedy}.`, exitCode: 2 })
+}
+
+/** The flag that turns off a mechanism of the preset whose prerequisite the user has turned off. */
+function switchOff(problem: string, unset: readonly Setting[]): string | undefined {
+  const mechanism = unset.find((key) => problem.startsWith(`${key} needs `))
+  if (mechanism === undefined) return undefined
+  const isNumber = /(?:Ms|Count)$/.test(mechanism)
+  return isNumber ? `${flagOf(mechanism)} 0` : `--no-${SETTING_FLAGS[mechanism]}`
 }
 
 /** The limits are those of our agent. They do not bind a setting that another program derives or lacks. */

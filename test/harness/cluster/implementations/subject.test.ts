@@ -40,6 +40,18 @@ describe('the settings of a subject', () => {
     })
   })
 
+  test("that turn off what a preset's mechanism needs name the flags that turn the mechanism off", () => {
+    for (const [changed, flags] of [
+      [{ relayCount: 0 }, '--no-trust-closed-port'],
+      [{ tcpPing: false }, '--no-trust-closed-port --pause-grace 0'],
+      [{ nack: false }, '--no-trust-closed-port --witnesses 0'],
+    ]) {
+      assert.throws(() => settingsOf('swimbench', { preset: 'resilient', changed }), {
+        suggestion: new RegExp(`or add ${flags}\\.$`),
+      })
+    }
+  })
+
   test('take preferences only where the subject has them and the user did not choose', () => {
     const preferred = { probeIntervalMs: 10, suspicionMs: 5000 }
     assert.deepEqual(settingsOf('./mine {address} {seeds}', { preferred }).changed, [])
