@@ -8,7 +8,7 @@ export type Cost = {
   /** Includes the cluster's virtual switch. */
   readonly cores: number
   /** The median of `cores` so far, which leaves out start-up and short bursts. */
-  readonly typicalCores?: number
+  readonly typicalCores: number
   readonly rssBytes: number
   readonly startupCpuS: number
 }
@@ -47,8 +47,13 @@ const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
 /** Heaps grow after start-up, when memory is measured. */
 const MEMORY_GROWTH = 2
-/** Heavy loss raises a cluster's CPU use long after it was admitted. */
-const BURST_FACTOR = 2
+/** Heavy loss raises a cluster's CPU use long after it was admitted, the more the larger it is. At this size it doubles. */
+const BURST_NODES = 32
+/**
+ * A program that is expensive to start, such as a JVM, is also slow in the code that a fault first reaches. A core is
+ * reserved for this much start-up CPU time.
+ */
+const STARTUP_CPU_S_PER_CORE = 120
 const CHEAP_STARTUP_CPU_S = 1
 /** A cluster starts several members at a time. */
 const EXPENSIVE_STARTUP_CORES = 4
@@ -73,9 +78,21 @@ export function mayStart(
   )
 }
 
-function expectedCores({ cost, isBursty }: Candidate): number {
-  const { cores = 0, typicalCores = cores } = cost ?? {}
-  return isBursty ? Math.max(cores, BURST_FACTOR * typicalCores) : cores
+/** An estimate for a cluster of the same program with `ratio` times as many members. */
+export function scaleCost(cost: Cost, ratio: number): Cost {
+  return {
+    cores: ratio * cost.cores,
+    typicalCores: ratio * cost.typicalCores,
+    rssBytes: ratio * cost.rssBytes,
+    startupCpuS: ratio * cost.startupCpuS,
+  }
+}
+
+function expectedCores({ cost, nodes, isBursty }: Candidate): number {
+  if (cost === undefined) return 0
+  const lossFactor = isBursty ? 1 + Math.min(1, nodes / BURST_NODES) : 1
+  const coldCores = cost.startupCpuS / STARTUP_CPU_S_PER_CORE
+  return Math.max(cost.cores, lossFactor * cost.typicalCores + coldCores)
 }
 
 function startupCores({ cost }: Candidate): number {

@@ -2,7 +2,7 @@
 import { freemem, totalmem } from 'node:os'
 import { interrupted } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
-import { type Candidate, type Cost, mayStart } from './admission.ts'
+import { type Candidate, type Cost, mayStart, scaleCost } from './admission.ts'
 import { MachineMonitor } from './machine-monitor.ts'
 import type { RunMonitor } from './run-monitor.ts'
 
@@ -23,6 +23,8 @@ export class RunQueue implements Disposable {
   readonly #running = new Set<Entry>()
   /** The typical cost of each kind of cluster. After a burst, the latest would keep it waiting for an empty pool. */
   readonly #costs = new Map<string, Cost>()
+  /** By program, for the first cluster of another size. */
+  readonly #memberCosts = new Map<string, Cost>()
   readonly #timer = setInterval(() => this.#admit(), POLL_MS)
   readonly #machine = new MachineMonitor((delay) => {
     for (const { monitor } of this.#running) monitor.add(delay)
@@ -52,8 +54,10 @@ export class RunQueue implements Disposable {
     this.#dropCancelled()
     for (const { options, monitor } of this.#running) {
       const { cost } = monitor
-      if (cost)
-        this.#costs.set(kindOf(options), { ...cost, cores: cost.typicalCores ?? cost.cores })
+      if (cost === undefined) continue
+      const typical = { ...cost, cores: cost.typicalCores }
+      this.#costs.set(kindOf(options), typical)
+      this.#memberCosts.set(programOf(options), scaleCost(typical, 1 / options.nodes))
     }
     const [next] = this.#waiting
     if (next === undefined || !this.#hasRoomFor(next)) return
@@ -82,7 +86,10 @@ export class RunQueue implements Disposable {
     const { cores, harnessCores } = this.#machine
     const quotaBytes = (process.constrainedMemory() || totalmem()) - process.memoryUsage.rss()
     const capacity = { cores, harnessCores, availableBytes: freemem(), quotaBytes }
-    return mayStart(this.#candidate(next), running, capacity)
+    const candidate = this.#candidate(next)
+    const perMember = this.#memberCosts.get(programOf(next.options))
+    const cost = candidate.cost ?? (perMember && scaleCost(perMember, candidate.nodes))
+    return mayStart({ ...candidate, cost }, running, capacity)
   }
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {
@@ -91,6 +98,10 @@ export class RunQueue implements Disposable {
   }
 }
 
-function kindOf({ program, nodes, protocol }: RunOptions): string {
-  return [program?.name, nodes, protocol.probeIntervalMs].join(' ')
+function programOf({ program, protocol }: RunOptions): string {
+  return [program?.name, protocol.probeIntervalMs].join(' ')
+}
+
+function kindOf(options: RunOptions): string {
+  return `${programOf(options)} ${options.nodes}`
 }

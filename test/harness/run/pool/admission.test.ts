@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, it } from 'node:test'
-import { type Admitted, mayStart } from '../../../../harness/run/pool/admission.ts'
+import { type Admitted, mayStart, scaleCost } from '../../../../harness/run/pool/admission.ts'
 
 const GIB = 2 ** 30
 const machine = { cores: 2, harnessCores: 0.1, availableBytes: 8 * GIB, quotaBytes: 8 * GIB }
-const cost = { cores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
+const cost = { cores: 0.2, typicalCores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
 const light: Admitted = { nodes: 8, cost, clustersMax: 32, isStarting: false, isStrained: false }
 const jvm = { ...light, cost: { ...cost, startupCpuS: 12 } }
 
@@ -22,7 +22,8 @@ describe('admission to a pool', () => {
   })
 
   it('keeps room for runs whose faults will raise their CPU use', () => {
-    assert.equal(admitted({ ...light, isBursty: true }), 2)
+    const bySize = [8, 16, 32, 64].map((nodes) => admitted({ ...light, nodes, isBursty: true }))
+    assert.deepEqual(bySize, [4, 3, 2, 2])
     const inBurst = { ...cost, typicalCores: 0.05 }
     assert.equal(admitted({ ...light, isBursty: true, cost: inBurst }), 5)
   })
@@ -35,7 +36,11 @@ describe('admission to a pool', () => {
   it('staggers expensive start-ups', () => {
     assert.equal(admitted({ ...light, isStarting: true }), 2)
     assert.equal(admitted({ ...jvm, isStarting: true }), 1)
-    assert.equal(admitted(jvm), 5)
+  })
+
+  it('keeps room for programs that are expensive to start, in proportion to their size', () => {
+    assert.equal(admitted(jvm), 3)
+    assert.equal(admitted({ ...jvm, nodes: 4, cost: scaleCost(jvm.cost, 0.5) }), 7)
   })
 
   it('waits for a run that is delayed, of unknown cost, or being repeated alone', () => {
