@@ -60,7 +60,7 @@ export function captionOf(
   return {
     groups,
     conditions: `${sizes} members. ${conditionsOf(field.design, metric)}`,
-    causes: [...new Set(groups.flatMap((group) => causesOf(field, group, metric)))],
+    causes: causesOf(field, variant, metric),
   }
 }
 

@@ -4,6 +4,7 @@
  * arrives meanwhile would have to wait. What is done to them is undone at the end, whatever the end is; after
  * a SIGKILL, npx ends, too.
  */
+import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
 import { startWithin } from './command.ts'
 import { isHostProcess } from './host-process.ts'
@@ -15,9 +16,6 @@ import {
   readScheduling,
   readThreads,
 } from './process-info.ts'
-
-/** Ordinary threads, and those that stand back. */
-const [SCHED_OTHER, SCHED_BATCH] = [0, 3]
 
 /** Until it is disposed of. Does nothing where the system has no means for it. */
 export function bystandersStandBack(): Disposable {

@@ -25,6 +25,7 @@ export const TFD_CLOEXEC = 0o2000000
 export const CLOCK_REALTIME = 0
 export const CLOCK_MONOTONIC = 1
 export const PR_SET_TIMERSLACK = 29
+export const SCHED_OTHER = 0
 export const SCHED_FIFO = 1
 /** For what needs CPU time and no quick answer: it does not interrupt others when it wakes up. */
 export const SCHED_BATCH = 3

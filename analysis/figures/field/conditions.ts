@@ -1,7 +1,7 @@
 /** What a reader of a field comparison needs beside the numbers: conditions, causes of extreme values, and limits. */
 import type { Design, Entry, Field, Variant } from '../../records/field.ts'
 import { plural } from '../format.ts'
-import { estimateOf, type Group, groupsOf, keepsDefaults, type Metric } from './standings.ts'
+import { estimateOf, groupsOf, keepsDefaults, type Metric } from './standings.ts'
 
 type Key = Metric['key']
 
@@ -111,9 +111,8 @@ const CAUSES: readonly Cause[] = [
 ]
 
 /** Lines such as `memberlist: leaves rejoining to the application`. */
-export function causesOf(field: Field, group: Group, metric: Metric): string[] {
-  // At any size, so that a panel with several sizes names each cause once.
-  const sizes = groupsOf(field, [group.variant])
+export function causesOf(field: Field, variant: Variant, metric: Metric): string[] {
+  const sizes = groupsOf(field, [variant])
   const measured = field.entries.filter((entry) =>
     sizes.some((size) => estimateOf(field, entry, size, metric)),
   )
@@ -123,7 +122,7 @@ export function causesOf(field: Field, group: Group, metric: Metric): string[] {
         // Only built-in implementations have no fingerprint.
         entry.fingerprint === null &&
         names.includes(entry.name) &&
-        (!isOfDefaults || group.variant === 'defaults' || keepsDefaults(entry)),
+        (!isOfDefaults || variant === 'defaults' || keepsDefaults(entry)),
     )
     if (!keys.includes(metric.key) || entries.length === 0) return []
     return `${entries.map(({ name }) => name).join(', ')}: ${text}`

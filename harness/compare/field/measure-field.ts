@@ -216,7 +216,6 @@ function trialsOf(
             ...cluster,
             scenario,
             seed: 100 * nodes + key.round,
-            startsGradually: kind !== 'cost',
           },
         }
       })

@@ -134,11 +134,12 @@ export function initialCluster(
   kind: RunKind,
   design: Design,
   warmupS: number,
-): Pick<RunOptions, 'nodes' | 'warmupMs' | 'isCold' | 'isBursty'> {
-  if (kind === 'join') return { nodes: design.nodes - design.joins, warmupMs: 1000 }
+): Pick<RunOptions, 'nodes' | 'warmupMs' | 'isCold' | 'isBursty' | 'startsGradually'> {
   const { nodes } = design
   if (kind === 'cost') return { nodes, warmupMs: 1000 * Math.min(warmupS, COST_WARMUP_S_MAX) }
-  return { nodes, warmupMs: 1000 * warmupS, isCold: true, isBursty: kind !== 'failures' }
+  if (kind === 'join') return { nodes: nodes - design.joins, warmupMs: 1000, startsGradually: true }
+  const isBursty = kind !== 'failures'
+  return { nodes, warmupMs: 1000 * warmupS, startsGradually: true, isCold: true, isBursty }
 }
 
 /** Fails a member, waits until no survivor lists it, and restarts it. */

@@ -3,13 +3,16 @@
  * one cluster delays it enough to spoil every run.
  */
 import { availableParallelism } from 'node:os'
-import { SCHED_FIFO, SCHED_FLAG_RESET_ON_FORK } from '../../../agent/transport/linux/constants.ts'
+import {
+  SCHED_FIFO,
+  SCHED_FLAG_RESET_ON_FORK,
+  SCHED_OTHER,
+} from '../../../agent/transport/linux/constants.ts'
 import { loadLibc } from '../../../agent/transport/linux/libc.ts'
 import { type Scheduling, schedule } from '../../../agent/transport/linux/schedule.ts'
 import { isHostProcess } from '../../machine/host-process.ts'
 import { readScheduling } from '../../machine/process-info.ts'
 
-const SCHED_OTHER = 0
 /** The lowest real-time priority, as for the virtual switches. Child processes do not inherit it. */
 const REALTIME: Scheduling = { policy: SCHED_FIFO, flags: SCHED_FLAG_RESET_ON_FORK, priority: 1 }
 
