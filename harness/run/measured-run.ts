@@ -300,7 +300,7 @@ export class MeasuredRun {
     measurement.end(cluster.nowNs())
     await measurement.timeline.end()
     this.#networkUsage = await network?.usage().catch(() => undefined)
-    this.monitor?.finish(this.#networkUsage)
+    this.monitor?.finish(this.#networkUsage, measurement.beganAtNs)
     this.#cpuWaits.stop()
     if (hasProcesses) await sampler.stop()
     await options.partner?.meet('measured')

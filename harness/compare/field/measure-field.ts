@@ -3,12 +3,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldOverview } from '../../../analysis/charts/field-panels.ts'
-import { cpuShortage } from '../../../analysis/figures/cpu-shortage.ts'
 import { variantTitle } from '../../../analysis/figures/field/conditions.ts'
 import { RUNS_MIN } from '../../../analysis/figures/field/estimate.ts'
-import { costValues, fieldValues } from '../../../analysis/figures/field/run-values.ts'
 import { hasValues, VARIANTS, variantsOf } from '../../../analysis/figures/field/standings.ts'
-import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { countInvalid } from '../../../analysis/figures/invalid-runs.ts'
 import {
   type Entry,
   FIELD_VERSION,
@@ -25,7 +23,7 @@ import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { type Context, type Plan, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Jobs } from '../../experiment/executors.ts'
 import { differences, pinConditions, refuseChanges } from '../../experiment/storage.ts'
-import { type Attempt, SCRIPTED, type Trial, type TrialResult } from '../../experiment/trial.ts'
+import { SCRIPTED, type Trial, type TrialResult } from '../../experiment/trial.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
@@ -34,7 +32,8 @@ import { readJson, writeStored } from '../../records/store/json-files.ts'
 import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { writePage } from '../../records/write-report.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
-import { type Entrant, openEntrants, publishable } from './entrants.ts'
+import { type Entrant, openEntrants } from './entrants.ts'
+import { type Outcome, outcomeOf, reasonToRepeat } from './outcome.ts'
 import { type FullDesign, fieldScenario, initialCluster, USUAL_KINDS } from './scenarios.ts'
 
 export type FieldOptions = Context & {
@@ -51,7 +50,6 @@ export type FieldOptions = Context & {
   readonly tracesDir: string
 }
 
-type Outcome = Pick<FieldRun, 'values' | 'problem'>
 type Key = Omit<FieldRun, keyof Outcome>
 type FieldTrial = Trial & { readonly key: Key }
 
@@ -86,12 +84,7 @@ export async function measureField(options: FieldOptions): Promise<Field> {
 
   const plan: Omit<Plan<FieldTrial>, 'groups'> = {
     ...{ resultsDir, tracesDir, reuses: false },
-    // The scenarios wait for convergence themselves, and phases that ended before a failure count.
-    problemOf(attempt, { key }) {
-      const { problem: message = 'no values', ...outcome } = outcomeOf(key.kind, attempt)
-      const kind = (attempt.record && runProblem(attempt.record)?.kind) ?? 'failed'
-      return hasValues(outcome) ? undefined : { kind, message }
-    },
+    problemOf: (attempt, { key }) => reasonToRepeat(key.kind, attempt),
     async finished(results) {
       const [{ trial, rejected, ...attempt }] = results as [TrialResult<FieldTrial>]
       const run = { ...trial.key, ...outcomeOf(trial.key.kind, attempt) }
@@ -127,23 +120,6 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   await run(parallel, options.jobs, Math.min(restMs, 0.4 * (timeLimitMs ?? 0)))
   await run(rest, 1)
   return field
-}
-
-/** Phases that ended before a failure keep their values. */
-export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
-  const shortage = record && cpuShortage(record)
-  if (shortage !== undefined) return { values: {}, problem: `short of CPU: ${shortage}` }
-  if (error || !record) return { values: {}, problem: publishable(error?.message ?? 'no record') }
-  const { timeline, marks = [], warnings, outcome } = record
-  if (!timeline || timeline.isTruncated)
-    return { values: {}, problem: 'the timeline is incomplete' }
-  const exit = record.faults.find((fault) => fault.kind === 'died')
-  const before = marks.filter(({ atS }) => exit === undefined || atS < exit.startedAtS)
-  const values = fieldValues(timeline, before)
-  if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
-  if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
-  const failure = warnings.find(({ code }) => code === 'scenario-failed' || code === 'network-lost')
-  return { values, problem: publishable(failure?.message ?? `run outcome: ${outcome}`) }
 }
 
 async function openField({ sides, design, observer, signal, resultsDir }: FieldOptions) {

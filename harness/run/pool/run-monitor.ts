@@ -1,9 +1,11 @@
 /** Follows one run of a pool: its cost, which decides what else may start, and the delays for its record. */
+import { availableParallelism } from 'node:os'
 import { median } from 'simple-statistics'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { delayLimits, judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
 import type { CpuDelay, Delay } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { nowNs } from '../../machine/now-ns.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 import { readTreeSchedules } from '../../machine/thread-times.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
@@ -26,6 +28,8 @@ const STARTUP_MS = 5000
 const SERIAL_TIMEOUT_MS_MIN = 50
 /** Members that are always runnable wait for each other in many short turns. That is their own cost, and no stall. */
 const SERIAL_BUSY_FACTOR = 10
+/** A delay is read up to one sample after it ended, and that sample may itself be late. */
+const ONSET_MARGIN_S = (2 * SAMPLE_MS) / 1000
 
 export class RunMonitor implements Disposable {
   readonly isParallel: boolean
@@ -47,6 +51,8 @@ export class RunMonitor implements Disposable {
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
+  #validUntilNs: number | undefined
+  #isOwnLoad = false
   #timer: NodeJS.Timeout | undefined
 
   constructor({ protocol, nodes }: Pick<RunOptions, 'protocol' | 'nodes'>, isParallel: boolean) {
@@ -79,22 +85,29 @@ export class RunMonitor implements Disposable {
   add(delay: Delay): void {
     this.#log.add(delay)
     if (delay.peakS > this.#limits.peakS / 2) this.#strainedUntilMs = performance.now() + STRAIN_MS
+    if (this.#isExcessivePeak(delay))
+      this.#validUntilNs ??= nowNs() - 1e9 * (delay.peakS + ONSET_MARGIN_S)
   }
 
   /** Forgets the delays so far. Start-up is CPU-bound, which does no harm if the cluster forms. */
   reset(): void {
     this.#read()
     this.#log = new DelayLog()
+    this.#validUntilNs = undefined
+    this.#isOwnLoad = false
   }
 
-  /** Judges the delays up to the first call, and returns the fields for the record. */
-  finish(network?: NetworkUsage): Pick<RunRecord, 'cpuDelay' | 'parallel'> {
+  /** Judges the delays up to the first call, and returns the fields for the record, whose times count from `beganAtNs`. */
+  finish(network?: NetworkUsage, beganAtNs?: number): Pick<RunRecord, 'cpuDelay' | 'parallel'> {
     if (this.cpuDelay === undefined) {
       clearInterval(this.#timer)
       this.#read()
       const held = network?.heldMs
       if (held) this.add({ source: 'switch', peakS: held.max / 1000, typicalS: held.p50 / 1000 })
-      this.cpuDelay = judgeCpuDelay(this.#log.delays, this.#limits)
+      const judged = judgeCpuDelay(this.#log.delays, this.#limits)
+      this.cpuDelay = judged.isShort
+        ? { ...judged, ...this.#validPart(beganAtNs), isOwnLoad: this.#isOwnLoad }
+        : judged
     }
     const { cpuDelay, clusters } = this
     return { cpuDelay, ...(this.isParallel && { parallel: { clusters } }) }
@@ -104,12 +117,28 @@ export class RunMonitor implements Disposable {
     clearInterval(this.#timer)
   }
 
+  /** Typical delays and those of the switch are known for the whole run only. */
+  #validPart(beganAtNs: number | undefined): Pick<CpuDelay, 'validUntilS'> {
+    const untimed = this.#log.delays.map((one) =>
+      one.source === 'switch' ? one : { ...one, peakS: 0 },
+    )
+    if (beganAtNs === undefined || this.#validUntilNs === undefined) return {}
+    if (judgeCpuDelay(untimed, this.#limits).isShort) return {}
+    return { validUntilS: Math.max(0, this.#validUntilNs - beganAtNs) / 1e9 }
+  }
+
+  #isExcessivePeak(delay: Delay): boolean {
+    return judgeCpuDelay([{ ...delay, typicalS: null }], this.#limits).isShort
+  }
+
   #sample(): void {
     const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
     const switchBefore = this.#switchSchedules
-    this.#read()
+    const delay = this.#read()
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
+    if (delay && this.#isExcessivePeak(delay))
+      this.#isOwnLoad ||= cores >= availableParallelism() / 2
     const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
     if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
     this.cost = {
@@ -125,7 +154,8 @@ export class RunMonitor implements Disposable {
     return cpuUsedS(since, this.#schedules) * Math.max(1, this.#pids().length / SAMPLED_MEMBERS)
   }
 
-  #read(): void {
+  /** Logs the members' delay since the last reading, and returns it. */
+  #read(): Delay | undefined {
     const [pids, nowMs] = [this.#pids().slice(0, SAMPLED_MEMBERS), performance.now()]
     const settlesAtMs = (pid: number) => this.#settlesAtMs.get(pid) ?? nowMs + STARTUP_MS
     const settled = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) <= nowMs))
@@ -136,5 +166,6 @@ export class RunMonitor implements Disposable {
     this.#switchSchedules = readTreeSchedules(this.#switchPids)
     this.#sampledAtMs = nowMs
     if (delay !== undefined) this.add(delay)
+    return delay
   }
 }

@@ -3,11 +3,8 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { PRESETS } from '../../../../agent/protocol/presets.ts'
 import type { RunKind } from '../../../../analysis/records/field.ts'
-import {
-  type FieldOptions,
-  measureField,
-  outcomeOf,
-} from '../../../../harness/compare/field/measure-field.ts'
+import { type FieldOptions, measureField } from '../../../../harness/compare/field/measure-field.ts'
+import { outcomeOf, reasonToRepeat } from '../../../../harness/compare/field/outcome.ts'
 import {
   DESIGN,
   fieldScenario,
@@ -16,7 +13,7 @@ import {
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { recordRun } from '../../../../harness/run/run.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
-import { FIELD_RUN, mockContext } from '../../../support/mock-executor.ts'
+import { FIELD_RUN, mockContext, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -160,6 +157,24 @@ test('each kind of failure is timed as the run record does, unless CPU was short
   assert.equal(values.recoveryS?.length, 1)
   const cpuDelay = { isShort: true, delays: [], limits: { peakS: 1, typicalS: 1 } }
   assert.deepEqual(outcomeOf('failures', { record: { ...record, cpuDelay } }).values, {})
+})
+
+test('phases before a CPU shortage count; the run is repeated unless it caused the shortage', async () => {
+  const record = await simulate('failures')
+  const { recoveryS: _, ...detections } = outcomeOf('failures', { record }).values
+  const healedAtS = record.marks.find(({ name }) => name === 'recovery').atS
+  const short = (validUntilS, isOwnLoad) => ({
+    record: { ...record, cpuDelay: { ...SHORT_OF_CPU.cpuDelay, validUntilS, isOwnLoad } },
+  })
+  const { values, problem } = outcomeOf('failures', short(healedAtS + 0.001, true))
+  assert.deepEqual(values, detections)
+  assert.match(problem, /^short of CPU under its own load/)
+  assert.deepEqual(
+    [short(healedAtS, true), short(healedAtS, false), short(0, true)].map(
+      (attempt) => reasonToRepeat('failures', attempt)?.kind,
+    ),
+    [undefined, 'cpuShortage', 'cpuShortage'],
+  )
 })
 
 test('three rounds heal their partitions in different thirds of a 30 s cycle', async () => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
+import { nowNs } from '../../../../harness/machine/now-ns.ts'
 import { RunMonitor } from '../../../../harness/run/pool/run-monitor.ts'
 
 test("a cluster's cost includes the CPU time of its switch", async () => {
@@ -13,4 +14,20 @@ test("a cluster's cost includes the CPU time of its switch", async () => {
   while (without.cost === undefined || withSwitch.cost === undefined) await sleep(10)
   assert.equal(without.cost.cores, 0)
   assert.ok(withSwitch.cost.cores > 0)
+})
+
+test('a shortage is dated from before its first stall, unless a delay of unknown time is too long', () => {
+  const validUntilS = (delays, network) => {
+    using monitor = new RunMonitor({ protocol: configFrom('lan', {}), nodes: 1 }, true)
+    monitor.add({ source: 'members', peakS: 50, typicalS: 0 })
+    monitor.reset()
+    const beganAtNs = nowNs() - 100e9
+    for (const delay of delays) monitor.add({ source: 'members', typicalS: 0, ...delay })
+    const timeS = monitor.finish(network, beganAtNs).cpuDelay.validUntilS
+    return timeS && Math.floor(timeS)
+  }
+  assert.equal(validUntilS([{ peakS: 0.4 }]), undefined)
+  assert.equal(validUntilS([{ peakS: 3 }, { peakS: 1 }]), 95)
+  assert.equal(validUntilS([{ peakS: 3, typicalS: 0.3 }]), undefined)
+  assert.equal(validUntilS([{ peakS: 3 }], { heldMs: { max: 900, p50: 0 } }), undefined)
 })

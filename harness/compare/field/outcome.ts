@@ -1,0 +1,51 @@
+/** What one attempt at a field run yields, and whether it is worth another. */
+import { cpuShortage } from '../../../analysis/figures/cpu-shortage.ts'
+import { costValues, fieldValues } from '../../../analysis/figures/field/run-values.ts'
+import { hasValues } from '../../../analysis/figures/field/standings.ts'
+import { type RunProblem, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Attempt } from '../../experiment/trial.ts'
+import { publishable } from './entrants.ts'
+
+export type Outcome = Pick<FieldRun, 'values' | 'problem'>
+
+/** Phases that ended before a failure or a CPU shortage keep their values. */
+export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
+  const shortage = record && shortageOf(record)
+  if (error || !record)
+    return { values: {}, problem: shortage ?? publishable(error?.message ?? 'no record') }
+  const { timeline, marks = [], warnings, outcome, cpuDelay } = record
+  if (!timeline || timeline.isTruncated)
+    return { values: {}, problem: shortage ?? 'the timeline is incomplete' }
+  const exit = record.faults.find((fault) => fault.kind === 'died')
+  const validUntilS = Math.min(
+    exit?.startedAtS ?? Number.POSITIVE_INFINITY,
+    shortage === undefined ? Number.POSITIVE_INFINITY : (cpuDelay?.validUntilS ?? 0),
+  )
+  const before = marks.filter(({ atS }) => atS < validUntilS)
+  const values = fieldValues(timeline, before)
+  if (shortage !== undefined) return { values, problem: shortage }
+  if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
+  if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
+  const failure = warnings.find(({ code }) => code === 'scenario-failed' || code === 'network-lost')
+  return { values, problem: publishable(failure?.message ?? `run outcome: ${outcome}`) }
+}
+
+/**
+ * The scenarios wait for convergence themselves, so a run with any values counts. One that was short of CPU is repeated
+ * for its later phases, unless the cluster's own load would spoil them again.
+ */
+export function reasonToRepeat(kind: RunKind, attempt: Attempt): RunProblem | undefined {
+  const { record } = attempt
+  const { problem: message = 'no values', ...outcome } = outcomeOf(kind, attempt)
+  const mayImprove = record?.cpuDelay?.isShort && !record.cpuDelay.isOwnLoad
+  if (hasValues(outcome) && !mayImprove) return undefined
+  return { kind: (record && runProblem(record)?.kind) ?? 'failed', message }
+}
+
+function shortageOf(record: RunRecord): string | undefined {
+  const shortage = cpuShortage(record)
+  const cause = record.cpuDelay?.isOwnLoad ? ' under its own load' : ''
+  return shortage === undefined ? undefined : `short of CPU${cause}: ${shortage}`
+}
