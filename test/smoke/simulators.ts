@@ -4,7 +4,12 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
 import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
 import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
-import { check, type SimulateOptions, simulate } from '../../harness/library/api.ts'
+import {
+  check,
+  run as runProcesses,
+  type SimulateOptions,
+  simulate,
+} from '../../harness/library/api.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
@@ -110,6 +115,11 @@ async function verifyFoca(): Promise<void> {
   assert.ok(first.accusations.length > 0)
   assert.deepEqual(await lossy(1), first)
   assert.notDeepEqual(await lossy(2), first)
+
+  // Set by its own name, the suspicion timeout does not grow with the cluster.
+  const fixed = { ...common, nodes: 16, duration: '1s', set: ['suspect_to_down_after=3s'] } as const
+  for (const record of [await simulate({ ...fixed, runs: 1 }), await runProcesses(fixed)])
+    assert.deepEqual(record.implementation.suspicion, { leastS: 3, mostS: 3 })
 
   // foca tells a suspect that it is down even after a refutation.
   const { cases } = await check({

@@ -38,7 +38,11 @@ impl Member {
         host: &mut impl Host,
     ) -> Result<Self> {
         let config = settings.config(CLUSTER_SIZE_MIN)?;
-        let described = settings::describe(&config, CLUSTER_SIZE_MIN);
+        let mut described = settings::describe(&config, CLUSTER_SIZE_MIN);
+        // Set by its own name, the timeout is the same at every cluster size.
+        if settings.own.contains_key("suspect_to_down_after") {
+            described["suspicionGrows"] = json!(false);
+        }
         host.emit(json!({ "event": "ready", "id": id.to_string(), "settings": described }));
         let mut view = View::default();
         if seeds.is_empty() {
