@@ -50,38 +50,13 @@ const MEMORY_GROWTH = 2
 /** Heavy loss raises a cluster's CPU use long after it was admitted, the more the larger it is. At this size it doubles. */
 const BURST_NODES = 32
 /**
- * A member that is this expensive to start, such as a JVM, is also slow in the code that a fault first reaches. Its
- * bursts delay other such members, whereas light ones need so little CPU that the kernel still serves them in time.
+ * A program that is expensive to start, such as a JVM, is also slow in the code that a fault first reaches. A core is
+ * reserved for this much start-up CPU time, and two cores if the run is bursty.
  */
-const HEAVY_STARTUP_CPU_S = 1.5
-const HEAVY_MEMBERS_PER_CORE = 16
+const STARTUP_CPU_S_PER_CORE = 80
 const CHEAP_STARTUP_CPU_S = 1
 /** A cluster starts several members at a time. */
 const EXPENSIVE_STARTUP_CORES = 4
-
-/**
- * The index of the waiting run that may start, if any. Runs start in order, except that light ones pass heavy ones that
- * wait for other heavy ones.
- */
-export function nextToStart(
-  waiting: readonly Candidate[],
-  running: readonly Admitted[],
-  capacity: Capacity,
-): number | undefined {
-  const [first] = waiting
-  if (first === undefined) return undefined
-  const others = running.filter(isHeavy)
-  const members = total([...others, first], ({ nodes }) => nodes)
-  const isHeld =
-    isHeavy(first) && others.length > 0 && members > HEAVY_MEMBERS_PER_CORE * capacity.cores
-  const index = isHeld ? waiting.findIndex((one) => !isHeavy(one)) : 0
-  const next = waiting[index]
-  return next !== undefined && mayStart(next, running, capacity) ? index : undefined
-}
-
-function isHeavy({ cost, nodes }: Candidate): boolean {
-  return cost !== undefined && cost.startupCpuS > HEAVY_STARTUP_CPU_S * nodes
-}
 
 export function mayStart(
   next: Candidate,
@@ -113,12 +88,12 @@ export function scaleCost(cost: Cost, ratio: number): Cost {
   }
 }
 
-function expectedCores(run: Candidate): number {
-  const { cost, nodes, isBursty } = run
+function expectedCores({ cost, nodes, isBursty }: Candidate): number {
   if (cost === undefined) return 0
-  // The bursts of heavy members are bounded by their number instead.
-  const lossFactor = isBursty && !isHeavy(run) ? 1 + Math.min(1, nodes / BURST_NODES) : 1
-  return Math.max(cost.cores, lossFactor * cost.typicalCores)
+  const coldCores = cost.startupCpuS / STARTUP_CPU_S_PER_CORE
+  const lossCores = Math.min(1, nodes / BURST_NODES) * cost.typicalCores
+  const burstCores = isBursty ? Math.max(lossCores, 2 * coldCores) : coldCores
+  return Math.max(cost.cores, cost.typicalCores + burstCores)
 }
 
 function startupCores({ cost }: Candidate): number {

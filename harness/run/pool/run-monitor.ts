@@ -28,6 +28,8 @@ const STARTUP_MS = 5000
 const SERIAL_TIMEOUT_MS_MIN = 50
 /** Members that are always runnable wait for each other in many short turns. That is their own cost, and no stall. */
 const SERIAL_BUSY_FACTOR = 10
+/** The share of all cores above which a cluster's delays are put down to its own load. */
+const OWN_LOAD_SHARE = 0.4
 /** A delay is read up to one sample after it ended, and that sample may itself be late. */
 const ONSET_MARGIN_S = (2 * SAMPLE_MS) / 1000
 
@@ -138,7 +140,7 @@ export class RunMonitor implements Disposable {
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
     if (delay && this.#isExcessivePeak(delay))
-      this.#isOwnLoad ||= cores >= availableParallelism() / 2
+      this.#isOwnLoad ||= cores >= OWN_LOAD_SHARE * availableParallelism()
     const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
     if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
     this.cost = {

@@ -1,8 +1,8 @@
-/** Holds a pool's runs back until the machine has room for them. */
+/** Holds a pool's runs back until the machine has room for them, in order of arrival. */
 import { freemem, totalmem } from 'node:os'
 import { interrupted } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'
-import { type Candidate, type Cost, nextToStart, scaleCost } from './admission.ts'
+import { type Candidate, type Cost, mayStart, scaleCost } from './admission.ts'
 import { MachineMonitor } from './machine-monitor.ts'
 import type { RunMonitor } from './run-monitor.ts'
 
@@ -59,9 +59,9 @@ export class RunQueue implements Disposable {
       this.#costs.set(kindOf(options), typical)
       this.#memberCosts.set(programOf(options), scaleCost(typical, 1 / options.nodes))
     }
-    const index = this.#nextIndex()
-    const [next] = index === undefined ? [] : this.#waiting.splice(index, 1)
-    if (next === undefined) return
+    const [next] = this.#waiting
+    if (next === undefined || !this.#hasRoomFor(next)) return
+    this.#waiting.shift()
     this.#running.add(next)
     for (const { monitor } of this.#running) {
       monitor.clusters = Math.max(monitor.clusters, this.#running.size)
@@ -76,11 +76,9 @@ export class RunQueue implements Disposable {
     this.#waiting = this.#waiting.filter(({ options }) => !options.signal.aborted)
   }
 
-  #nextIndex(): number | undefined {
-    const [first] = this.#waiting
-    if (first === undefined) return undefined
+  #hasRoomFor(next: Entry): boolean {
     // Its partner waits for it.
-    if (first.options.partner !== undefined) return 0
+    if (next.options.partner !== undefined) return true
     const running = [...this.#running].map((entry) => {
       const { isStarting, isStrained } = entry.monitor
       return { ...this.#candidate(entry), isStarting, isStrained }
@@ -88,13 +86,10 @@ export class RunQueue implements Disposable {
     const { cores, harnessCores } = this.#machine
     const quotaBytes = (process.constrainedMemory() || totalmem()) - process.memoryUsage.rss()
     const capacity = { cores, harnessCores, availableBytes: freemem(), quotaBytes }
-    const waiting = this.#waiting.map((entry) => {
-      const candidate = this.#candidate(entry)
-      const perMember = this.#memberCosts.get(programOf(entry.options))
-      const cost = candidate.cost ?? (perMember && scaleCost(perMember, candidate.nodes))
-      return { ...candidate, cost }
-    })
-    return nextToStart(waiting, running, capacity)
+    const candidate = this.#candidate(next)
+    const perMember = this.#memberCosts.get(programOf(next.options))
+    const cost = candidate.cost ?? (perMember && scaleCost(perMember, candidate.nodes))
+    return mayStart({ ...candidate, cost }, running, capacity)
   }
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {

@@ -1,17 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, it } from 'node:test'
-import {
-  type Admitted,
-  mayStart,
-  nextToStart,
-  scaleCost,
-} from '../../../../harness/run/pool/admission.ts'
+import { type Admitted, mayStart, scaleCost } from '../../../../harness/run/pool/admission.ts'
 
 const GIB = 2 ** 30
 const machine = { cores: 2, harnessCores: 0.1, availableBytes: 8 * GIB, quotaBytes: 8 * GIB }
 const cost = { cores: 0.2, typicalCores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
 const light: Admitted = { nodes: 8, cost, clustersMax: 32, isStarting: false, isStrained: false }
-const jvm = { ...light, cost: { ...cost, startupCpuS: 16 } }
+const jvm = { ...light, cost: { ...cost, startupCpuS: 12 } }
 
 /** How many runs like this one are admitted to an empty pool. */
 function admitted(run: Admitted, capacity = machine): number {
@@ -43,19 +38,10 @@ describe('admission to a pool', () => {
     assert.equal(admitted({ ...jvm, isStarting: true }), 1)
   })
 
-  it('limits heavy members to 16 per core, and lets only light runs pass those that wait', () => {
-    const large = { ...jvm, nodes: 16, cost: scaleCost(jvm.cost, 2) }
-    const idle = (run) => ({ ...run, cost: { ...run.cost, cores: 0, typicalCores: 0 } })
-    const next = (waiting, running) => nextToStart(waiting, running.map(idle), machine)
-    assert.equal(next([large, light], [large]), 0)
-    assert.equal(next([large, jvm, light], [large, jvm]), 2)
-    assert.equal(next([large, jvm], [large, jvm]), undefined)
-    assert.equal(next([{ ...jvm, nodes: 64, cost: { ...cost, startupCpuS: 128 } }], [light]), 0)
-  })
-
-  it('does not let a run pass one that waits for CPU', () => {
-    const hungry = { ...light, cost: { ...cost, cores: 1 } }
-    assert.equal(nextToStart([hungry, light], [light], machine), undefined)
+  it('keeps room for programs that are expensive to start, in proportion to their size', () => {
+    assert.equal(admitted(jvm), 3)
+    assert.equal(admitted({ ...jvm, isBursty: true }), 2)
+    assert.equal(admitted({ ...jvm, nodes: 4, cost: scaleCost(jvm.cost, 0.5) }), 6)
   })
 
   it('waits for a run that is delayed, of unknown cost, or being repeated alone', () => {
