@@ -1,5 +1,6 @@
 /** `swimbench field`: a fixed benchmark of many implementations. */
 
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
@@ -36,6 +37,8 @@ const FIELD = [
   'valkey',
   'dskit',
 ]
+/** Under faults, 16 of their members use two cores, so those runs cannot share a smaller machine than this. */
+const HEAVY = { names: ['scalecube'], coresMin: 4 }
 const WEEK_MS = 7 * 86_400_000
 
 const size = integer('Members per cluster.', { min: 5, max: 32 })
@@ -88,6 +91,7 @@ function fieldOptionsFrom(
   const { resultsDir, tracesDir } = foldersOf(values.out)
   return {
     sides: sides.length > 0 ? sides : FIELD,
+    firstSizeOnly: sides.length === 0 && availableParallelism() < HEAVY.coresMin ? HEAVY.names : [],
     design: { ...DESIGN, nodes, crashes, loss, targetS: target / 1000 },
     kinds: values.outages ? [...USUAL_KINDS, 'outages'] : USUAL_KINDS,
     variants: values.defaultsOnly ? ['defaults'] : ['defaults', 'tuned'],

@@ -41,6 +41,8 @@ export type FieldOptions = Context & {
   readonly design: FullDesign
   /** Cluster sizes besides that of the design. */
   readonly moreSizes?: readonly number[]
+  /** Entrants that are measured at the size of the design only. */
+  readonly firstSizeOnly?: readonly string[]
   readonly kinds?: readonly RunKind[]
   readonly variants?: readonly Variant[]
   readonly rounds: number
@@ -158,16 +160,18 @@ function labelOf({ name, variant, kind, nodes, round }: Key): string {
 /** Round by round. Within a round and kind, the implementations that take longest start first. */
 function trialsOf(
   entrants: readonly Entrant[],
-  { design, rounds, moreSizes = [], kinds = USUAL_KINDS, variants = VARIANTS }: FieldOptions,
+  options: FieldOptions,
   scenarios: DisposableStack,
 ): FieldTrial[] {
+  const { design, rounds, moreSizes = [], kinds = USUAL_KINDS, variants = VARIANTS } = options
   const waitS = ({ entry }: Entrant): number =>
     entry.warmupS + (entry.defaults.predictedS?.[1] ?? 0)
   const clusters = entrants
     .toSorted((a, b) => waitS(b) - waitS(a))
     .flatMap(({ entry, setups }) =>
       [...setups].flatMap(([variant, setup]) => {
-        const sizes = new Set([design.nodes, ...(variant === 'defaults' ? moreSizes : [])])
+        const hasMore = variant === 'defaults' && !options.firstSizeOnly?.includes(entry.name)
+        const sizes = new Set([design.nodes, ...(hasMore ? moreSizes : [])])
         return variants.includes(variant)
           ? [...sizes].map((nodes) => ({ entry, variant, setup, nodes }))
           : []
