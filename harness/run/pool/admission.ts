@@ -18,6 +18,8 @@ export type Candidate = {
   /** Measured on this run or a similar one; undefined if there has been none. */
   readonly cost: Cost | undefined
   readonly isBursty?: boolean | undefined
+  /** Our agent: its start-up cost is that of loading modules, and foretells no bursts. */
+  readonly isOurs?: boolean
   /** The most clusters that may run while this one does. */
   readonly clustersMax: number
 }
@@ -51,7 +53,7 @@ const MEMORY_GROWTH = 2
 const BURST_NODES = 32
 /**
  * A program that is expensive to start, such as a JVM, is also slow in the code that a fault first reaches. A core is
- * reserved for this much start-up CPU time, and two cores if the run is bursty.
+ * reserved for this much start-up CPU time.
  */
 const STARTUP_CPU_S_PER_CORE = 80
 const CHEAP_STARTUP_CPU_S = 1
@@ -88,12 +90,11 @@ export function scaleCost(cost: Cost, ratio: number): Cost {
   }
 }
 
-function expectedCores({ cost, nodes, isBursty }: Candidate): number {
+function expectedCores({ cost, nodes, isBursty, isOurs }: Candidate): number {
   if (cost === undefined) return 0
-  const coldCores = cost.startupCpuS / STARTUP_CPU_S_PER_CORE
-  const lossCores = Math.min(1, nodes / BURST_NODES) * cost.typicalCores
-  const burstCores = isBursty ? Math.max(lossCores, 2 * coldCores) : coldCores
-  return Math.max(cost.cores, cost.typicalCores + burstCores)
+  const coldCores = isOurs ? 0 : cost.startupCpuS / STARTUP_CPU_S_PER_CORE
+  const lossFactor = isBursty ? 1 + Math.min(1, nodes / BURST_NODES) : 1
+  return Math.max(cost.cores, lossFactor * (cost.typicalCores + coldCores))
 }
 
 function startupCores({ cost }: Candidate): number {

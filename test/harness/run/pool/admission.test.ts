@@ -41,6 +41,7 @@ describe('admission to a pool', () => {
   it('keeps room for programs that are expensive to start, in proportion to their size', () => {
     assert.equal(admitted(jvm), 3)
     assert.equal(admitted({ ...jvm, isBursty: true }), 2)
+    assert.equal(admitted({ ...jvm, isOurs: true }), 5)
     assert.equal(admitted({ ...jvm, nodes: 4, cost: scaleCost(jvm.cost, 0.5) }), 6)
   })
 
