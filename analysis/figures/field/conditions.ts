@@ -1,7 +1,7 @@
 /** What a reader of a field comparison needs beside the numbers: conditions, causes of extreme values, and limits. */
 import type { Design, Entry, Field, Variant } from '../../records/field.ts'
 import { plural } from '../format.ts'
-import { estimateOf, groupsOf, keepsDefaults, type Metric } from './standings.ts'
+import { estimateOf, groupsOf, keepsDefaults, type Metric, runsOf } from './standings.ts'
 
 type Key = Metric['key']
 
@@ -154,9 +154,21 @@ export function limitsOf(field: Field): string[] {
       "foca's false positives may be overstated: a renewed identity was sometimes recorded as a removal.",
     field.entries.some(({ name }) => name === 'swimbench:resilient') &&
       'No fault cuts a member off for only a few seconds. The resilient preset tolerates shorter network outages than memberlist, which is part of why it detects a silent host sooner.',
+    ...sizesLeftOut(field),
     'Few false positives can also mean slow detection. Read the two together.',
     'All members share one machine, and the network adds no delay.',
   ].filter((text) => text !== false)
+}
+
+/** The implementations that have runs at some sizes only, once every planned run is finished. */
+function sizesLeftOut(field: Field): string[] {
+  if (field.runs.length < field.plannedRuns) return []
+  const groups = groupsOf(field, ['defaults'])
+  return field.entries.flatMap(({ name }) => {
+    const missing = groups.filter((group) => !runsOf(field, group).some((run) => run.name === name))
+    if (missing.length === 0 || missing.length === groups.length) return []
+    return `${name} was not measured at ${missing.map(({ nodes }) => nodes).join(' and ')} members. To add those runs, repeat the command with that implementation as its argument.`
+  })
 }
 
 /** How to read the intervals of the metrics. */

@@ -107,4 +107,11 @@ test('a panel has its own sizes, conditions and causes', () => {
     [small, field].map((one) => limitsOf(one).some((text) => text.includes('8 members only'))),
     [true, false],
   )
+  const leftOut = (plannedRuns) =>
+    limitsOf({ ...field, plannedRuns }).flatMap(
+      (text) => /^(\S+) was not measured at (\d+)/.exec(text)?.slice(1) ?? [],
+    )
+  assert.deepEqual([leftOut(field.runs.length), leftOut(99)], [['scalecube', '16'], []])
+  const both = withLarger(small, { memberlist: values, scalecube: values })
+  assert.equal(captionOf(both, 'defaults', metricOf('recoveryS')).causes.length, 1)
 })

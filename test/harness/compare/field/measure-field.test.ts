@@ -106,6 +106,16 @@ test('each size is measured, costs at the first only, and an interruption notes 
   )
 })
 
+test('an entrant that was kept to the first size gets the others when resumed', async () => {
+  await using folder = await temporaryFolder()
+  const common = { sides: ['swimbench:lan', 'swimbench:wan'], rounds: 1, moreSizes: [16] }
+  const larger = ({ runs }) => runs.flatMap(({ name, nodes }) => (nodes === 16 ? name : []))
+  const first = await schedule(folder.path, { ...common, firstSizeOnly: ['swimbench:wan'] })
+  assert.deepEqual(larger(first.field), Array(3).fill('swimbench:lan'))
+  const { field, asked } = await schedule(folder.path, { ...common, sides: ['swimbench:wan'] })
+  assert.deepEqual([asked.length, larger(field).slice(3)], [3, Array(3).fill('swimbench:wan')])
+})
+
 test('a named preset is an entrant of its own and is not tuned; an unknown one is refused', async () => {
   await using folder = await temporaryFolder()
   const sides = ['swimbench', 'swimbench:lan']
