@@ -29,7 +29,7 @@ export const cpuDelay = z.object({
   isShort: z.boolean(),
   /** No delay exceeded its limit before this moment of the run. Absent unless the run was short, and the moment is known. */
   validUntilS: z.number().optional(),
-  /** The cluster itself used at least 40 % of the machine's cores while its members were delayed. */
+  /** The cluster itself used at least 40 % of the machine's cores when the shortage began. */
   isOwnLoad: z.boolean().optional(),
 })
 

@@ -18,7 +18,7 @@ export type Candidate = {
   /** Measured on this run or a similar one; undefined if there has been none. */
   readonly cost: Cost | undefined
   readonly isBursty?: boolean | undefined
-  /** Our agent: its start-up cost is that of loading modules, and foretells no bursts. */
+  /** Our agent: its start-up cost is that of loading modules, and does not predict bursts. */
   readonly isOurs?: boolean
   /** The most clusters that may run while this one does. */
   readonly clustersMax: number

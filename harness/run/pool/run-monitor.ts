@@ -30,8 +30,15 @@ const SERIAL_TIMEOUT_MS_MIN = 50
 const SERIAL_BUSY_FACTOR = 10
 /** The share of all cores above which a cluster's delays are put down to its own load. */
 const OWN_LOAD_SHARE = 0.4
-/** A delay is read up to one sample after it ended, and that sample may itself be late. */
-const ONSET_MARGIN_S = (2 * SAMPLE_MS) / 1000
+
+/** The beginning of a CPU shortage. */
+type Onset = {
+  /** When the earliest excessive delay began, if it was read at once. */
+  atNs: number
+  /** The delays up to the first excessive one. */
+  readonly delays: readonly Delay[]
+  isOwnLoad: boolean
+}
 
 export class RunMonitor implements Disposable {
   readonly isParallel: boolean
@@ -53,8 +60,7 @@ export class RunMonitor implements Disposable {
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
-  #validUntilNs: number | undefined
-  #isOwnLoad = false
+  #onset: Onset | undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor({ protocol, nodes }: Pick<RunOptions, 'protocol' | 'nodes'>, isParallel: boolean) {
@@ -87,16 +93,17 @@ export class RunMonitor implements Disposable {
   add(delay: Delay): void {
     this.#log.add(delay)
     if (delay.peakS > this.#limits.peakS / 2) this.#strainedUntilMs = performance.now() + STRAIN_MS
-    if (this.#isExcessivePeak(delay))
-      this.#validUntilNs ??= nowNs() - 1e9 * (delay.peakS + ONSET_MARGIN_S)
+    if (!judgeCpuDelay([{ ...delay, typicalS: null }], this.#limits).isShort) return
+    const atNs = nowNs() - 1e9 * delay.peakS
+    this.#onset ??= { atNs, delays: this.#log.delays, isOwnLoad: false }
+    this.#onset.atNs = Math.min(this.#onset.atNs, atNs)
   }
 
   /** Forgets the delays so far. Start-up is CPU-bound, which does no harm if the cluster forms. */
   reset(): void {
     this.#read()
     this.#log = new DelayLog()
-    this.#validUntilNs = undefined
-    this.#isOwnLoad = false
+    this.#onset = undefined
   }
 
   /** Judges the delays up to the first call, and returns the fields for the record, whose times count from `beganAtNs`. */
@@ -108,7 +115,7 @@ export class RunMonitor implements Disposable {
       if (held) this.add({ source: 'switch', peakS: held.max / 1000, typicalS: held.p50 / 1000 })
       const judged = judgeCpuDelay(this.#log.delays, this.#limits)
       this.cpuDelay = judged.isShort
-        ? { ...judged, ...this.#validPart(beganAtNs), isOwnLoad: this.#isOwnLoad }
+        ? { ...judged, ...this.#validPart(beganAtNs), isOwnLoad: this.#onset?.isOwnLoad ?? false }
         : judged
     }
     const { cpuDelay, clusters } = this
@@ -119,28 +126,28 @@ export class RunMonitor implements Disposable {
     clearInterval(this.#timer)
   }
 
-  /** Typical delays and those of the switch are known for the whole run only. */
   #validPart(beganAtNs: number | undefined): Pick<CpuDelay, 'validUntilS'> {
-    const untimed = this.#log.delays.map((one) =>
+    if (beganAtNs === undefined || this.#onset === undefined) return {}
+    const { delays } = this.#log
+    // Typical delays and those of the switch have no time of their own.
+    const untimed = [...this.#onset.delays, ...delays].map((one) =>
       one.source === 'switch' ? one : { ...one, peakS: 0 },
     )
-    if (beganAtNs === undefined || this.#validUntilNs === undefined) return {}
     if (judgeCpuDelay(untimed, this.#limits).isShort) return {}
-    return { validUntilS: Math.max(0, this.#validUntilNs - beganAtNs) / 1e9 }
-  }
-
-  #isExcessivePeak(delay: Delay): boolean {
-    return judgeCpuDelay([{ ...delay, typicalS: null }], this.#limits).isShort
+    // A delay is read up to one sample after it ended, and later still if the harness stalled.
+    const lateS = SAMPLE_MS / 1000 + (delays.find(({ source }) => source === 'harness')?.peakS ?? 0)
+    return { validUntilS: Math.max(0, (this.#onset.atNs - beganAtNs) / 1e9 - lateS) }
   }
 
   #sample(): void {
     const [before, sinceMs] = [this.#schedules, performance.now() - this.#sampledAtMs]
     const switchBefore = this.#switchSchedules
-    const delay = this.#read()
+    const wasShort = this.#onset !== undefined
+    this.#read()
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
-    if (delay && this.#isExcessivePeak(delay))
-      this.#isOwnLoad ||= cores >= OWN_LOAD_SHARE * availableParallelism()
+    if (this.#onset && !wasShort)
+      this.#onset.isOwnLoad = cores >= OWN_LOAD_SHARE * availableParallelism()
     const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
     if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
     this.cost = {
@@ -156,8 +163,7 @@ export class RunMonitor implements Disposable {
     return cpuUsedS(since, this.#schedules) * Math.max(1, this.#pids().length / SAMPLED_MEMBERS)
   }
 
-  /** Logs the members' delay since the last reading, and returns it. */
-  #read(): Delay | undefined {
+  #read(): void {
     const [pids, nowMs] = [this.#pids().slice(0, SAMPLED_MEMBERS), performance.now()]
     const settlesAtMs = (pid: number) => this.#settlesAtMs.get(pid) ?? nowMs + STARTUP_MS
     const settled = readTreeSchedules(pids.filter((pid) => settlesAtMs(pid) <= nowMs))
@@ -168,6 +174,5 @@ export class RunMonitor implements Disposable {
     this.#switchSchedules = readTreeSchedules(this.#switchPids)
     this.#sampledAtMs = nowMs
     if (delay !== undefined) this.add(delay)
-    return delay
   }
 }

@@ -27,7 +27,11 @@ test('a shortage is dated from before its first stall, unless a delay of unknown
     return timeS && Math.floor(timeS)
   }
   assert.equal(validUntilS([{ peakS: 0.4 }]), undefined)
-  assert.equal(validUntilS([{ peakS: 3 }, { peakS: 1 }]), 95)
+  assert.equal(validUntilS([{ peakS: 3 }, { peakS: 1 }]), 96)
+  assert.equal(validUntilS([{ peakS: 1 }, { peakS: 3 }]), 96)
+  assert.equal(validUntilS([{ source: 'harness', peakS: 0.9 }, { peakS: 3 }]), 95)
+  const slow = { peakS: 0.4, typicalS: 0.3 }
+  assert.equal(validUntilS([slow, slow, { peakS: 3 }, { peakS: 0 }, { peakS: 0 }]), undefined)
   assert.equal(validUntilS([{ peakS: 3, typicalS: 0.3 }]), undefined)
   assert.equal(validUntilS([{ peakS: 3 }], { heldMs: { max: 900, p50: 0 } }), undefined)
 })
