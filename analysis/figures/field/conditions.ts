@@ -155,6 +155,8 @@ export function limitsOf(field: Field): string[] {
     field.entries.some(({ name }) => name === 'swimbench:resilient') &&
       'No fault cuts a member off for only a few seconds. The resilient preset tolerates shorter network outages than memberlist, which is part of why it detects a silent host sooner.',
     ...sizesLeftOut(field),
+    field.runs.some(({ problem }) => problem?.startsWith('short of CPU')) &&
+      'Phases that were short of CPU are left out. They may be those with the most gossip, which would flatter that implementation.',
     'Few false positives can also mean slow detection. Read the two together.',
     'All members share one machine, and the network adds no delay.',
   ].filter((text) => text !== false)

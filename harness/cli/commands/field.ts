@@ -37,8 +37,8 @@ const FIELD = [
   'valkey',
   'dskit',
 ]
-/** Under faults, 16 of their members use two cores, so those runs cannot share a smaller machine than this. */
-const HEAVY = { names: ['scalecube'], coresMin: 4 }
+/** Under faults, a 16-member scalecube cluster uses two cores. A small machine cannot run it beside the others. */
+const SMALL_MACHINE = { coresMax: 3, nodesMax: new Map([['scalecube', 15]]) }
 const WEEK_MS = 7 * 86_400_000
 
 const size = integer('Members per cluster.', { min: 5, max: 32 })
@@ -91,7 +91,8 @@ function fieldOptionsFrom(
   const { resultsDir, tracesDir } = foldersOf(values.out)
   return {
     sides: sides.length > 0 ? sides : FIELD,
-    firstSizeOnly: sides.length === 0 && availableParallelism() < HEAVY.coresMin ? HEAVY.names : [],
+    ...(sides.length === 0 &&
+      availableParallelism() <= SMALL_MACHINE.coresMax && { nodesMax: SMALL_MACHINE.nodesMax }),
     design: { ...DESIGN, nodes, crashes, loss, targetS: target / 1000 },
     kinds: values.outages ? [...USUAL_KINDS, 'outages'] : USUAL_KINDS,
     variants: values.defaultsOnly ? ['defaults'] : ['defaults', 'tuned'],

@@ -33,7 +33,7 @@ import { FIELD_FILE } from '../../records/store/recorded-folders.ts'
 import { writePage } from '../../records/write-report.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { type Entrant, openEntrants } from './entrants.ts'
-import { type Outcome, outcomeOf, reasonToRepeat } from './outcome.ts'
+import { betterOf, type Outcome, outcomeOf, reasonToRepeat } from './outcome.ts'
 import { type FullDesign, fieldScenario, initialCluster, USUAL_KINDS } from './scenarios.ts'
 
 export type FieldOptions = Context & {
@@ -41,8 +41,8 @@ export type FieldOptions = Context & {
   readonly design: FullDesign
   /** Cluster sizes besides that of the design. */
   readonly moreSizes?: readonly number[]
-  /** Entrants that are measured at the size of the design only. */
-  readonly firstSizeOnly?: readonly string[]
+  /** By entrant: the largest of `moreSizes` at which it is measured. */
+  readonly nodesMax?: ReadonlyMap<string, number>
   readonly kinds?: readonly RunKind[]
   readonly variants?: readonly Variant[]
   readonly rounds: number
@@ -75,6 +75,14 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   observer.note(
     `${serial.length} serial and ${parallel.length} parallel runs to go; ${done.size} already finished.`,
   )
+  for (const { entry } of entrants) {
+    const sizes = moreSizesOf(entry, options)
+    const skipped = options.moreSizes?.filter((nodes) => !sizes.includes(nodes)) ?? []
+    if (skipped.length === 0) continue
+    observer.note(
+      `Leaving out ${entry.name} at ${skipped.join(' and ')} members, where it needs most of this machine. To add those runs, name it as an argument afterwards.`,
+    )
+  }
   const save = (): Promise<void> => {
     const finished = new Set(field.runs.map(labelOf))
     const next = parallel.find(({ label }) => !finished.has(label))
@@ -84,14 +92,21 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   }
   await save()
 
+  const outcomes = new Map<string, Outcome>()
   const plan: Omit<Plan<FieldTrial>, 'groups'> = {
     ...{ resultsDir, tracesDir, reuses: false },
-    problemOf: (attempt, { key }) => reasonToRepeat(key.kind, attempt),
+    problemOf(attempt, { key, label }) {
+      const outcome = outcomeOf(key.kind, attempt)
+      outcomes.set(label, betterOf(outcomes.get(label), outcome))
+      return reasonToRepeat(outcome, attempt.record)
+    },
     async finished(results) {
-      const [{ trial, rejected, ...attempt }] = results as [TrialResult<FieldTrial>]
-      const run = { ...trial.key, ...outcomeOf(trial.key.kind, attempt) }
+      const [{ trial, rejected, problem }] = results as [TrialResult<FieldTrial>]
+      const run = { ...trial.key, values: {}, ...outcomes.get(trial.label) }
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
-      field.invalidRuns = countInvalid(rejected, field.invalidRuns)
+      // If all attempts were rejected, one of them may still have given values.
+      const discarded = problem !== undefined && hasValues(run) ? rejected.slice(1) : rejected
+      field.invalidRuns = countInvalid(discarded, field.invalidRuns)
       const position = { finished: field.runs.length, planned: field.plannedRuns }
       await save()
       const line = `${position.finished} of ${position.planned}  ${trial.label}: ${run.problem ?? 'done'}`
@@ -163,15 +178,15 @@ function trialsOf(
   options: FieldOptions,
   scenarios: DisposableStack,
 ): FieldTrial[] {
-  const { design, rounds, moreSizes = [], kinds = USUAL_KINDS, variants = VARIANTS } = options
+  const { design, rounds, kinds = USUAL_KINDS, variants = VARIANTS } = options
   const waitS = ({ entry }: Entrant): number =>
     entry.warmupS + (entry.defaults.predictedS?.[1] ?? 0)
   const clusters = entrants
     .toSorted((a, b) => waitS(b) - waitS(a))
     .flatMap(({ entry, setups }) =>
       [...setups].flatMap(([variant, setup]) => {
-        const hasMore = variant === 'defaults' && !options.firstSizeOnly?.includes(entry.name)
-        const sizes = new Set([design.nodes, ...(hasMore ? moreSizes : [])])
+        const more = variant === 'defaults' ? moreSizesOf(entry, options) : []
+        const sizes = new Set([design.nodes, ...more])
         return variants.includes(variant)
           ? [...sizes].map((nodes) => ({ entry, variant, setup, nodes }))
           : []
@@ -202,6 +217,10 @@ function trialsOf(
     }),
   )
   return trials.sort((a, b) => a.key.round - b.key.round)
+}
+
+function moreSizesOf({ name }: Entry, { moreSizes = [], nodesMax }: FieldOptions): number[] {
+  return moreSizes.filter((nodes) => nodes <= (nodesMax?.get(name) ?? nodes))
 }
 
 /** Traffic and costs vary little, and a join run has several joins, so fewer of these runs are needed. */

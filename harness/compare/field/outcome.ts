@@ -25,7 +25,11 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   )
   const before = marks.filter(({ atS }) => atS < validUntilS)
   const values = fieldValues(timeline, before)
-  if (shortage !== undefined) return { values, problem: shortage }
+  if (shortage !== undefined)
+    return {
+      values,
+      problem: `${shortage}${hasValues({ values }) ? '; earlier phases count' : ''}`,
+    }
   if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
   if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
   const failure = warnings.find(({ code }) => code === 'scenario-failed' || code === 'network-lost')
@@ -36,12 +40,20 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
  * The scenarios wait for convergence themselves, so a run with any values counts. One that was short of CPU is repeated
  * for its later phases, unless the cluster's own load would spoil them again.
  */
-export function reasonToRepeat(kind: RunKind, attempt: Attempt): RunProblem | undefined {
-  const { record } = attempt
-  const { problem: message = 'no values', ...outcome } = outcomeOf(kind, attempt)
+export function reasonToRepeat(
+  outcome: Outcome,
+  record: RunRecord | undefined,
+): RunProblem | undefined {
+  const { problem: message = 'no values' } = outcome
   const mayImprove = record?.cpuDelay?.isShort && !record.cpuDelay.isOwnLoad
   if (hasValues(outcome) && !mayImprove) return undefined
   return { kind: (record && runProblem(record)?.kind) ?? 'failed', message }
+}
+
+/** A repeat can be spoiled sooner than the attempt before it. */
+export function betterOf(earlier: Outcome | undefined, later: Outcome): Outcome {
+  const count = ({ values }: Outcome): number => Object.keys(values).length
+  return earlier && later.problem !== undefined && count(earlier) > count(later) ? earlier : later
 }
 
 function shortageOf(record: RunRecord): string | undefined {

@@ -26,8 +26,7 @@ async function schedule(
   const asked: string[] = []
   const context = mockContext(({ name, seed }) => {
     asked.push(`${name.split('-')[3]} ${seed % 100}`)
-    onRun(asked.at(-1) ?? '')
-    return FIELD_RUN
+    return { ...FIELD_RUN, ...onRun(asked.at(-1) ?? '') }
   })
   const options: FieldOptions = {
     sides: ['sh {address} {seeds}'],
@@ -110,10 +109,24 @@ test('an entrant that was kept to the first size gets the others when resumed', 
   await using folder = await temporaryFolder()
   const common = { sides: ['swimbench:lan', 'swimbench:wan'], rounds: 1, moreSizes: [16] }
   const larger = ({ runs }) => runs.flatMap(({ name, nodes }) => (nodes === 16 ? name : []))
-  const first = await schedule(folder.path, { ...common, firstSizeOnly: ['swimbench:wan'] })
+  const first = await schedule(folder.path, {
+    ...common,
+    nodesMax: new Map([['swimbench:wan', 15]]),
+  })
   assert.deepEqual(larger(first.field), Array(3).fill('swimbench:lan'))
   const { field, asked } = await schedule(folder.path, { ...common, sides: ['swimbench:wan'] })
   assert.deepEqual([asked.length, larger(field).slice(3)], [3, Array(3).fill('swimbench:wan')])
+})
+
+test('the attempt with the most phases counts if every attempt was short of CPU', async () => {
+  await using folder = await temporaryFolder()
+  const validUntil = [5, 0, 0]
+  const { asked, field } = await schedule(folder.path, { rounds: 1, kinds: ['accuracy'] }, () => ({
+    cpuDelay: { ...SHORT_OF_CPU.cpuDelay, validUntilS: validUntil.shift() },
+  }))
+  assert.equal(asked.length, 3)
+  assert.deepEqual(Object.keys(field.runs[0].values), ['slowDeaths'])
+  assert.equal(field.invalidRuns.cpuShortage, 2)
 })
 
 test('a named preset is an entrant of its own and is not tuned; an unknown one is refused', async () => {
@@ -181,7 +194,7 @@ test('phases before a CPU shortage count; the run is repeated unless it caused t
   assert.match(problem, /^short of CPU under its own load/)
   assert.deepEqual(
     [short(healedAtS, true), short(healedAtS, false), short(0, true)].map(
-      (attempt) => reasonToRepeat('failures', attempt)?.kind,
+      (attempt) => reasonToRepeat(outcomeOf('failures', attempt), attempt.record)?.kind,
     ),
     [undefined, 'cpuShortage', 'cpuShortage'],
   )
