@@ -16,6 +16,7 @@ import {
   FIELD_METRICS,
   type Group,
   groupsOf,
+  hasValues,
   lossesOf,
   type Metric,
   metricsOf,
@@ -39,6 +40,9 @@ import {
   textOf,
   warningsOf,
 } from './document.ts'
+
+/** The last rows of a ranking are its worst results, so a terminal shows them too. */
+const WHOLE = { rowsShort: Number.MAX_SAFE_INTEGER }
 
 /** The metrics in sets that fit the width of a page. */
 const TABLES: readonly (readonly Metric['key'][])[] = [
@@ -100,7 +104,7 @@ export function fieldSummary(field: Field): Document {
     const id = `${group.variant}-${group.nodes}`
     return metrics.length === 0
       ? undefined
-      : part('answer', id, title, [tableOf(title, { columns, rows })])
+      : part('answer', id, title, [tableOf(title, { columns, rows }, WHOLE)])
   })
   const legend = textOf(
     'Median seconds to detect a killed process, a silent host, a hung process and a silent host under loss, and to heal a partition',
@@ -127,20 +131,22 @@ function gaps(field: Field): Doubt[] {
     message: `could not measure ${name}: ${reason}`,
     advice: null,
   }))
+  const isResumable = field.schemaVersion !== 1
   if (runs.length < plannedRuns) {
     const counted = wholeRounds
       ? `; the results use the ${countedRuns(field).length} of ${plural(wholeRounds, 'whole round')}`
       : '; no round is whole yet, so slow runs are under-represented'
     warnings.push({
       message: `${runs.length} of ${plannedRuns} planned runs are finished${wholeRounds === undefined ? '' : counted}`,
-      advice: 'Repeat the command to continue.',
+      advice: isResumable ? 'Repeat the command to continue.' : null,
     })
   }
   const failed = runs.filter(({ problem }) => problem !== undefined).length
   if (failed > 0) {
+    const canRetry = isResumable && !runs.every(hasValues)
     warnings.push({
       message: `${failed} of ${runs.length} runs failed, ended early or were short of CPU`,
-      advice: 'The end of the report lists them. Repeat the command to retry those without values.',
+      advice: `The end of the report lists them.${canRetry ? ' Repeat the command to retry those without values.' : ''}`,
     })
   }
   const tuned = groupsOf(field).filter(({ variant }) => variant === 'tuned')
@@ -179,7 +185,7 @@ function table(
   )
   const titles = metrics.map(({ title, unit }) => `${title} (${unit})`)
   const columns = ['Implementation', 'Members', ...titles, 'Runs']
-  return tableOf(titles.join('; '), { columns, rows })
+  return tableOf(titles.join('; '), { columns, rows }, WHOLE)
 }
 
 function results(field: Field, variant: Variant): Block | undefined {
@@ -242,12 +248,15 @@ function losses(field: Field): Block | undefined {
       })
       const columns = ['Metric', 'Members', ours.name, 'Clearly better', 'Ahead, inconclusive']
       return (
-        tableOf(`Where ${ours.name} loses`, { columns, rows }, { texts: [0, 1, 3, 4] }) ??
+        tableOf(`Where ${ours.name} loses`, { columns, rows }, { ...WHOLE, texts: [0, 1, 3, 4] }) ??
         textOf(`No implementation is ahead of ${ours.name} in the finished runs`)
       )
     })
   const rule = textOf(
-    'Every case in which another implementation is more than 5 % lower',
+    'Every case in which both were measured and another implementation is more than 5 % lower',
+    ...(variantsOf(field).includes('tuned')
+      ? ['Tuned rows do not repeat the cases in which both kept their defaults']
+      : []),
     'It is clearly better if a rank-sum test on the runs gives p ≤ 0.05',
   )
   return blocks.length === 0
@@ -280,7 +289,7 @@ function predictions(field: Field): Block | undefined {
   const columns = ['Implementation', 'Settings', 'Predicted (s)', 'Measured (s)', 'Result']
   const title = `Predicted and measured detection time, killed process, ${nodes} members`
   return part('answer', 'predictions', title, [
-    tableOf(title, { columns, rows }, { texts: [0, 1, 4] }),
+    tableOf(title, { columns, rows }, { ...WHOLE, texts: [0, 1, 4] }),
   ])
 }
 
@@ -302,10 +311,13 @@ function adapter(field: Field, entry: Entry): Block[] {
 }
 
 function problems({ runs, design }: Field): Block | undefined {
-  const items = runs.flatMap(({ name, variant, kind, nodes = design.nodes, round, problem }) =>
-    problem === undefined
-      ? []
-      : { text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}: ${problem}` },
-  )
+  const items = runs.flatMap((run) => {
+    const { name, variant, kind, nodes = design.nodes, round, problem } = run
+    if (problem === undefined) return []
+    const kept = hasValues(run) ? ' (its earlier phases count)' : ''
+    return {
+      text: `${name}, ${variant}, ${nodes} members, ${kind} run ${round}${kept}: ${problem}`,
+    }
+  })
   return items.length === 0 ? undefined : { kind: 'list', items }
 }

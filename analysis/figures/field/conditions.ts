@@ -148,6 +148,7 @@ export function limitsOf(field: Field): string[] {
     isOld &&
       'An earlier method produced these results. It timed the detection of killed processes only, and none under loss.',
     isOld &&
+      field.entries.some(({ isOurs }) => isOurs) &&
       "Partitions healed at a few random moments, which can favour a periodic timer. Our agent's recovery averaged 2.7 s over 19 further partitions.",
     isOld &&
       field.entries.some(({ name }) => name === 'foca') &&
@@ -169,7 +170,7 @@ function sizesLeftOut(field: Field): string[] {
   return field.entries.flatMap(({ name }) => {
     const missing = groups.filter((group) => !runsOf(field, group).some((run) => run.name === name))
     if (missing.length === 0 || missing.length === groups.length) return []
-    return `${name} was not measured at ${missing.map(({ nodes }) => nodes).join(' and ')} members. To add those runs, repeat the command with that implementation as its argument.`
+    return `${name} was not measured at ${missing.map(({ nodes }) => nodes).join(' and ')} members. To add those runs, resume the measurement with that implementation as its argument.`
   })
 }
 

@@ -77,7 +77,9 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   )
   for (const { entry } of entrants) {
     const sizes = moreSizesOf(entry, options)
-    const skipped = options.moreSizes?.filter((nodes) => !sizes.includes(nodes)) ?? []
+    const isStored = (nodes: number): boolean =>
+      field.runs.some((run) => run.name === entry.name && run.nodes === nodes)
+    const skipped = options.moreSizes?.filter((one) => !sizes.includes(one) && !isStored(one)) ?? []
     if (skipped.length === 0) continue
     observer.note(
       `Leaving out ${entry.name} at ${skipped.join(' and ')} members, where it needs most of this machine. To add those runs, name it as an argument afterwards.`,
@@ -105,7 +107,9 @@ export async function measureField(options: FieldOptions): Promise<Field> {
       const run = { ...trial.key, values: {}, ...outcomes.get(trial.label) }
       field.runs = [...field.runs.filter((one) => labelOf(one) !== trial.label), run]
       // If all attempts were rejected, one of them may still have given values.
-      const discarded = problem !== undefined && hasValues(run) ? rejected.slice(1) : rejected
+      const isKept = problem !== undefined && hasValues(run)
+      const kept = isKept ? rejected.findIndex(({ kind }) => kind === 'cpuShortage') : -1
+      const discarded = rejected.filter((_, index) => index !== kept)
       field.invalidRuns = countInvalid(discarded, field.invalidRuns)
       const position = { finished: field.runs.length, planned: field.plannedRuns }
       await save()

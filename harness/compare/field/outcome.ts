@@ -25,11 +25,7 @@ export function outcomeOf(kind: RunKind, { record, error }: Attempt): Outcome {
   )
   const before = marks.filter(({ atS }) => atS < validUntilS)
   const values = fieldValues(timeline, before)
-  if (shortage !== undefined)
-    return {
-      values,
-      problem: `${shortage}${hasValues({ values }) ? '; earlier phases count' : ''}`,
-    }
+  if (shortage !== undefined) return { values, problem: shortage }
   if (exit !== undefined) return { values, problem: 'a member exited unexpectedly' }
   if (outcome === 'complete') return { values: kind === 'cost' ? costValues(record) : values }
   const failure = warnings.find(({ code }) => code === 'scenario-failed' || code === 'network-lost')

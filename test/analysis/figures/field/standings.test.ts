@@ -83,6 +83,17 @@ test('losses are listed for each of our presets and each size, as clear or incon
   )
 })
 
+test('no table of the report hides its last rows', () => {
+  const names = Array.from({ length: 25 }, (_, index) => [`n${index}`, detections(index + 1)])
+  const tablesIn = ({ blocks = [] }) =>
+    blocks.flatMap((block) => (block.kind === 'table' ? block : tablesIn(block)))
+  const long = tablesIn(fieldDocument(sampleField(Object.fromEntries(names)))).filter(
+    ({ rows }) => rows.length >= 25,
+  )
+  assert.ok(long.length > 0)
+  for (const { label, rows, rowsShort } of long) assert.ok(rowsShort >= rows.length, label)
+})
+
 test('no false positives is clearly better wherever one is, and only removals are ranked', () => {
   const deaths = (share, ...counts) =>
     counts.map((events) => ({ lossDeaths: { events, hours: 0.1 }, lossDeadShare: [share] }))
