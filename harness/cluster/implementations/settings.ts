@@ -109,7 +109,7 @@ function validated(
     throw new UserError(message, { suggestion, exitCode: 2 })
   }
   const given = changed.map(flagOf).join(' and ')
-  const switches = problems.flatMap((problem) => switchOff(problem, unset) ?? [])
+  const switches = problems.flatMap((problem) => switchOff(problem, unset, protocol) ?? [])
   const remedy =
     switches.length === problems.length
       ? `add ${[...new Set(switches)].join(' ')}`
@@ -118,10 +118,14 @@ function validated(
 }
 
 /** The flag that turns off a mechanism of the preset whose prerequisite the user has turned off. */
-function switchOff(problem: string, unset: readonly Setting[]): string | undefined {
+function switchOff(
+  problem: string,
+  unset: readonly Setting[],
+  protocol: ProtocolConfig,
+): string | undefined {
   const mechanism = unset.find((key) => problem.startsWith(`${key} needs `))
   if (mechanism === undefined) return undefined
-  const isNumber = /(?:Ms|Count)$/.test(mechanism)
+  const isNumber = typeof protocol[mechanism] === 'number'
   return isNumber ? `${flagOf(mechanism)} 0` : `--no-${SETTING_FLAGS[mechanism]}`
 }
 
