@@ -142,14 +142,14 @@ export function limitsOf(field: Field): string[] {
   const sizes = groupsOf(field, ['defaults']).map(({ nodes }) => nodes)
   const isOneSided = new Set(sizes.map((nodes) => nodes < STEP_NODES)).size === 1
   const isOld = field.schemaVersion === 1
+  const hasOurs = field.entries.some(({ isOurs }) => isOurs)
   return [
     isOneSided &&
       `Rankings under packet loss depend on the cluster size, and these hold for ${sizes.join(' and ')} members only. memberlist's retransmit limit doubles at ${STEP_NODES} members: in separate runs at 40 % loss, it had 75 false removals per member-hour with 8 members, and 1.5 with 10.`,
     isOld &&
       'An earlier method produced these results. It timed the detection of killed processes only, and none under loss.',
     isOld &&
-      field.entries.some(({ isOurs }) => isOurs) &&
-      "Partitions healed at a few random moments, which can favour a periodic timer. Our agent's recovery averaged 2.7 s over 19 further partitions.",
+      `Partitions healed at a few random moments, which can favour a periodic timer.${hasOurs ? " Our agent's recovery averaged 2.7 s over 19 further partitions." : ''}`,
     isOld &&
       field.entries.some(({ name }) => name === 'foca') &&
       "foca's false positives may be overstated: a renewed identity was sometimes recorded as a removal.",
