@@ -168,7 +168,8 @@ describe('swimbench compare --measure', () => {
     const repository = await TinyRepository.create(folder.path)
     repository.commit({ delayUs: 0 }, { delayUs: 3000 })
     const out = join(folder.path, 'out')
-    const args = ['compare', 'main~1', 'main', ...TINY, ...TINY_PROBES, '--out', out]
+    // Without --serial, the sides run at once if the trial run finds enough free CPU.
+    const args = ['compare', 'main~1', 'main', '--serial', ...TINY, ...TINY_PROBES, '--out', out]
     const options = {
       cwd: repository.path,
       environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
