@@ -94,8 +94,7 @@ export class RunQueue implements Disposable {
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {
     const cost = monitor.cost ?? this.#costs.get(kindOf(options))
-    const { nodes, isBursty, program } = options
-    return { nodes, cost, clustersMax, isBursty, isOurs: program?.isOurs ?? true }
+    return { nodes: options.nodes, cost, clustersMax, isBursty: options.isBursty }
   }
 }
 
