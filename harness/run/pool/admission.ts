@@ -18,6 +18,8 @@ export type Candidate = {
   /** Measured on this run or a similar one; undefined if there has been none. */
   readonly cost: Cost | undefined
   readonly isBursty?: boolean | undefined
+  /** Our agent: its start-up cost is that of loading modules, and does not predict bursts. */
+  readonly isOurs?: boolean
   /** The most clusters that may run while this one does. */
   readonly clustersMax: number
 }
@@ -47,10 +49,7 @@ const SWITCH_BYTES = 80 * MIB
 const UNKNOWN_MEMBER_BYTES = 128 * MIB
 /** Heaps grow after start-up, when memory is measured. */
 const MEMORY_GROWTH = 2
-/**
- * Heavy loss raises a cluster's CPU use long after it was admitted, because every false suspicion is gossiped to every
- * member. At this size the use doubles.
- */
+/** Heavy loss raises a cluster's CPU use long after it was admitted, the more the larger it is. At this size it doubles. */
 const BURST_NODES = 32
 /**
  * A program that is expensive to start, such as a JVM, is also slow in the code that a fault first reaches. A core is
@@ -72,9 +71,7 @@ export function mayStart(
   if (running.some(({ cost, isStrained }) => cost === undefined || isStrained)) return false
   const starting = [...running.filter(({ isStarting }) => isStarting), next]
   if (starting.length > 1 && total(starting, startupCores) > capacity.cores) return false
-  // Bursts of cold code are short and seldom coincide, so their reserves add like standard deviations.
-  const reserve = Math.hypot(...all.map(coldCodeCores))
-  const cores = capacity.harnessCores + total(all, expectedCores) + reserve
+  const cores = capacity.harnessCores + total(all, expectedCores)
   return (
     capacity.harnessCores <= HARNESS_CORES_MAX &&
     cores <= capacity.cores * CPU_SHARE_MAX &&
@@ -93,14 +90,11 @@ export function scaleCost(cost: Cost, ratio: number): Cost {
   }
 }
 
-function expectedCores({ cost, nodes, isBursty }: Candidate): number {
+function expectedCores({ cost, nodes, isBursty, isOurs }: Candidate): number {
   if (cost === undefined) return 0
-  const lossFactor = isBursty ? 1 + Math.min(1, nodes / BURST_NODES) ** 2 : 1
-  return Math.max(cost.cores, lossFactor * cost.typicalCores)
-}
-
-function coldCodeCores({ cost }: Candidate): number {
-  return (cost?.startupCpuS ?? 0) / STARTUP_CPU_S_PER_CORE
+  const coldCores = isOurs ? 0 : cost.startupCpuS / STARTUP_CPU_S_PER_CORE
+  const lossFactor = isBursty ? 1 + Math.min(1, nodes / BURST_NODES) : 1
+  return Math.max(cost.cores, lossFactor * (cost.typicalCores + coldCores))
 }
 
 function startupCores({ cost }: Candidate): number {

@@ -57,7 +57,6 @@ export class RunMonitor implements Disposable {
   /** By pid: from when its delays count. */
   #settlesAtMs = new Map<number, number>()
   readonly #cores: number[] = []
-  #latestCores = 0
   #startupCpuS = 0
   #sampledAtMs = 0
   #strainedUntilMs = 0
@@ -147,12 +146,8 @@ export class RunMonitor implements Disposable {
     this.#read()
     const usedS = this.#clusterCpuS(before) + cpuUsedS(switchBefore, this.#switchSchedules)
     const cores = (usedS * 1000) / Math.max(sinceMs, SAMPLE_MS / 2)
-    // A delay is counted when it ends, so its cause may lie in the sample before.
-    if (this.#onset && !wasShort) {
-      const peakCores = Math.max(cores, this.#latestCores)
-      this.#onset.isOwnLoad = peakCores >= OWN_LOAD_SHARE * availableParallelism()
-    }
-    this.#latestCores = cores
+    if (this.#onset && !wasShort)
+      this.#onset.isOwnLoad = cores >= OWN_LOAD_SHARE * availableParallelism()
     const smoothed = SMOOTHING * cores + (1 - SMOOTHING) * (this.cost?.cores ?? cores)
     if (this.#cores.length < TYPICAL_SAMPLES) this.#cores.push(smoothed)
     this.cost = {

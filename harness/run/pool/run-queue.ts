@@ -94,7 +94,8 @@ export class RunQueue implements Disposable {
 
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {
     const cost = monitor.cost ?? this.#costs.get(kindOf(options))
-    return { nodes: options.nodes, cost, clustersMax, isBursty: options.isBursty }
+    const { nodes, isBursty, program } = options
+    return { nodes, cost, clustersMax, isBursty, isOurs: program?.isOurs ?? true }
   }
 }
 

@@ -6,7 +6,7 @@ const GIB = 2 ** 30
 const machine = { cores: 2, harnessCores: 0.1, availableBytes: 8 * GIB, quotaBytes: 8 * GIB }
 const cost = { cores: 0.2, typicalCores: 0.2, rssBytes: GIB / 4, startupCpuS: 0.2 }
 const light: Admitted = { nodes: 8, cost, clustersMax: 32, isStarting: false, isStrained: false }
-const jvm = { ...light, cost: { ...cost, startupCpuS: 12.8 } }
+const jvm = { ...light, cost: { ...cost, startupCpuS: 12 } }
 
 /** How many runs like this one are admitted to an empty pool. */
 function admitted(run: Admitted, capacity = machine): number {
@@ -23,7 +23,7 @@ describe('admission to a pool', () => {
 
   it('keeps room for runs whose faults will raise their CPU use', () => {
     const bySize = [8, 16, 32, 64].map((nodes) => admitted({ ...light, nodes, isBursty: true }))
-    assert.deepEqual(bySize, [5, 4, 2, 2])
+    assert.deepEqual(bySize, [4, 3, 2, 2])
     const inBurst = { ...cost, typicalCores: 0.05 }
     assert.equal(admitted({ ...light, isBursty: true, cost: inBurst }), 5)
   })
@@ -39,9 +39,10 @@ describe('admission to a pool', () => {
   })
 
   it('keeps room for programs that are expensive to start, in proportion to their size', () => {
-    // Of 1.1 cores: 0.2 each, and 0.16 times the square root of their number.
     assert.equal(admitted(jvm), 3)
-    assert.equal(admitted({ ...jvm, nodes: 4, cost: scaleCost(jvm.cost, 0.5) }), 8)
+    assert.equal(admitted({ ...jvm, isBursty: true }), 2)
+    assert.equal(admitted({ ...jvm, isOurs: true }), 5)
+    assert.equal(admitted({ ...jvm, nodes: 4, cost: scaleCost(jvm.cost, 0.5) }), 6)
   })
 
   it('waits for a run that is delayed, of unknown cost, or being repeated alone', () => {
