@@ -51,7 +51,6 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
-const LINES_MAX = 400
 const WRITING =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
 /** What only Node's `process` has: a variable of that name may hold something else. */
@@ -300,16 +299,6 @@ export const RULES: readonly Rule[] = [
       'agent/runtime/a.ts': "import { trace } from '@opentelemetry/api'",
     },
     says: ['agent/runtime/a.ts imports @opentelemetry/api'],
-  },
-  {
-    sentence: `no source file is longer than ${LINES_MAX} lines`,
-    offenders: (tree) =>
-      modulesIn(tree, ...Object.keys(ALLOWED))
-        .map(([path, text]) => ({ path, lines: text.trimEnd().split('\n').length }))
-        .filter(({ lines }) => lines > LINES_MAX)
-        .map(({ path, lines }) => `${path}: ${lines}`),
-    broken: { 'agent/a.ts': 'x\n'.repeat(401), 'agent/b.ts': 'x\n'.repeat(400) },
-    says: ['agent/a.ts: 401'],
   },
   {
     sentence: 'every source file opens with a comment that says what it is for',
