@@ -27,8 +27,16 @@ export type Member = {
 
 export function newMember({ member: address, incarnation, metadata }: MemberUpdate): Member {
   return {
-    ...{ address, status: 'alive', incarnation, metadata, hasSpoken: false, unheard: 0 },
-    ...{ suspicion: undefined, reapTimer: undefined, probeTurn: -1, newsTurn: -1 },
+    address,
+    status: 'alive',
+    incarnation,
+    metadata,
+    hasSpoken: false,
+    unheard: 0,
+    suspicion: undefined,
+    reapTimer: undefined,
+    probeTurn: -1,
+    newsTurn: -1,
   }
 }
 

@@ -124,7 +124,10 @@ function bandOf(buckets: readonly RttBucket[]): ChartOption[] {
   const edge = (of: (bucket: RttBucket) => number, opacity: number): ChartOption => ({
     type: 'line',
     data: known.map((bucket): Json => [round((bucket.fromS + bucket.toS) / 2), round(of(bucket))]),
-    ...{ stack: 'band', stackStrategy: 'all', symbol: 'none', silent: true },
+    stack: 'band',
+    stackStrategy: 'all',
+    symbol: 'none',
+    silent: true,
     lineStyle: { width: 0 },
     areaStyle: { color: color('first'), opacity },
     tooltip: { show: false },

@@ -131,19 +131,25 @@ function chartOf(
     },
   }
   return {
-    ...{ id, title, summary, heightPx: 380 },
+    id,
+    title,
+    summary,
+    heightPx: 380,
     option: baseOption({
       grid: { left: 4, right: 24, top: 64, bottom: 8, outerBoundsMode: 'same' },
       legend: legend(series),
       tooltip: { show: false },
       xAxis: {
         ...linearAxis('duration-short'),
-        ...{ max: round(longestS), name: 'full detection time, p95' },
-        ...{ nameLocation: 'middle', nameGap: 26 },
+        max: round(longestS),
+        name: 'full detection time, p95',
+        nameLocation: 'middle',
+        nameGap: 26,
       },
       yAxis: {
         ...axis(dots.map(({ cost }) => cost)),
-        ...{ name, nameLocation: 'end' },
+        name,
+        nameLocation: 'end',
         nameTextStyle: { align: 'left', color: color('muted') },
       },
       series: [...series, goal],

@@ -51,8 +51,12 @@ export function viewMatrix({ members, views }: Standing): Chart {
     isRunning ? [[by, by, 0]] : members.map((_, of) => [of, by, 0]),
   )
   const cells = (name: string, hue: ColorName, data: Json[]): ChartOption => ({
-    ...{ type: 'custom', name, renderItem: fn('cell'), data },
-    ...{ itemStyle: { color: color(hue) }, encode: { x: 0, y: 1 } },
+    type: 'custom',
+    name,
+    renderItem: fn('cell'),
+    data,
+    itemStyle: { color: color(hue) },
+    encode: { x: 0, y: 1 },
   })
   const series = [
     { type: 'custom', name: 'alive', itemStyle: { color: color('alive') }, data: [] },
@@ -69,8 +73,11 @@ export function viewMatrix({ members, views }: Standing): Chart {
   ]
   const rowPx = Math.min(ROW_PX_MAX, Math.max(ROW_PX_MIN, ROWS_PX / members.length))
   const axis = {
-    ...{ type: 'category', data: names, triggerEvent: true },
-    ...{ axisLine: { show: false }, axisTick: { show: false } },
+    type: 'category',
+    data: names,
+    triggerEvent: true,
+    axisLine: { show: false },
+    axisTick: { show: false },
     axisLabel: { color: color('muted'), hideOverlap: true },
     splitLine: {
       show: members.length <= LINED_MAX,
@@ -88,8 +95,14 @@ export function viewMatrix({ members, views }: Standing): Chart {
       {
         legend: legend(series),
         grid: {
-          ...{ left: 4, right: 4, top: 54, bottom: 4, outerBoundsMode: 'same' },
-          ...{ show: true, borderWidth: 0, backgroundColor: color('alive') },
+          left: 4,
+          right: 4,
+          top: 54,
+          bottom: 4,
+          outerBoundsMode: 'same',
+          show: true,
+          borderWidth: 0,
+          backgroundColor: color('alive'),
         },
         tooltip: { trigger: 'item', formatter: '{b}' },
         xAxis: {

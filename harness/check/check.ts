@@ -127,7 +127,9 @@ async function runCases(
   }
   let hasAnyStarted = false
   const common: Omit<Plan<CaseTrial>, 'groups' | 'finished'> = {
-    ...{ resultsDir: check.resultsDir, tracesDir: check.tracesDir, reuses: true },
+    resultsDir: check.resultsDir,
+    tracesDir: check.tracesDir,
+    reuses: true,
     // A cluster that does not form or converge is a result here.
     problemOf(attempt, { label }, hasAnyFormed) {
       hasAnyStarted ||= hasAnyFormed || attempt.record !== undefined
@@ -164,10 +166,14 @@ async function runCases(
 function caseRunOf(result: TrialResult<CaseTrial>, plan: CheckPlan): CaseRun {
   const { trial, rejected, record } = result
   return {
-    ...{ judgement: judge(result, trial.label, plan), seed: trial.options.seed, rejected },
+    judgement: judge(result, trial.label, plan),
+    seed: trial.options.seed,
+    rejected,
     record: record && {
-      ...{ id: record.id, durationS: record.durationS },
-      ...{ implementation: record.implementation, warnings: record.warnings },
+      id: record.id,
+      durationS: record.durationS,
+      implementation: record.implementation,
+      warnings: record.warnings,
     },
   }
 }

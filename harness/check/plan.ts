@@ -72,7 +72,8 @@ export function trialsOf(
   if (simulation === undefined) return [{ name, label: name, options }]
   if (name in simulation.unmodelled) return []
   return Array.from({ length: simulation.runs }, (_, index) => ({
-    ...{ name: `${name}.run${index + 1}`, label: name },
+    name: `${name}.run${index + 1}`,
+    label: name,
     options: { ...options, seed: seedOf(run.seed, index) },
   }))
 }

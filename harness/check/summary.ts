@@ -51,7 +51,10 @@ export function summarize(
       name: reported?.name ?? run.program?.name ?? 'swimbench',
       version: reported?.version ?? null,
     },
-    ...{ command, seed: run.seed, limits, cases },
+    command,
+    seed: run.seed,
+    limits,
+    cases,
     ...(simulation && {
       simulation: { runs: planned, isRepeatable: simulation.isRepeatable, notes: simulation.notes },
     }),
@@ -73,13 +76,17 @@ function caseResult(
       ? (shown?.judgement ?? INTERRUPTED)
       : { ...INTERRUPTED, result: 'not-simulated', reason: 'not-modelled', observed: missing }
   const runs = finished.get(name)?.map(({ judgement: { result, reason }, record, seed }) => ({
-    ...{ result, reason, folder: record ? join(folder, record.id) : null },
+    result,
+    reason,
+    folder: record ? join(folder, record.id) : null,
     ...(simulation && { seed }),
   }))
   const { result, reason } = judgement
   const repeat = `${command} --case ${name} --seed ${shown?.seed ?? plan.run.seed}`
   return {
-    ...{ name, summary: CASES[name].summary, ...judgement },
+    name,
+    summary: CASES[name].summary,
+    ...judgement,
     runs: runs ?? (simulation ? [] : [{ result, reason, folder: null }]),
     durationS: shown?.record?.durationS ?? 0,
     timeline: null,

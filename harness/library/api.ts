@@ -194,7 +194,9 @@ function callbackSession(signal: AbortSignal, report: (progress: Progress) => vo
     },
   }
   return {
-    ...{ signal, note, isLive: false },
+    signal,
+    note,
+    isLive: false,
     runObserver: async () => observer,
     experimentContext: async () => ({ signal, observer }),
   }

@@ -132,9 +132,14 @@ export async function performCheck(
   const plan = {
     cases: CASE_NAMES.filter((name) => given.case?.includes(name) ?? true),
     limits: limitsOf(guarantees, subject.protocol.probeIntervalMs, leavesBySignal),
-    ...{ notGuaranteed: guarantees.notGuaranteed, attempts, jobs, simulation },
+    notGuaranteed: guarantees.notGuaranteed,
+    attempts,
+    jobs,
+    simulation,
     run: { ...subject.run, seed, warmupMs },
-    ...{ ...folders, command: suiteCommand(real, input), resumed: stored?.folder },
+    ...folders,
+    command: suiteCommand(real, input),
+    resumed: stored?.folder,
     request: { ...input, subject: spec, seed, junit: undefined, out: undefined },
   }
   const suite = await import('../check/check.ts')

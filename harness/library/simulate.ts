@@ -134,8 +134,11 @@ export async function performSimulate(
   const { advise, simulateSweep } = await import('../compare/sweep/simulate-sweep.ts')
   const { finishSweep } = await import('../compare/sweep/sweep.ts')
   const request = {
-    ...{ args: [...sides, ...flagWords(table, input)], request: { sides: [...sides], input } },
-    ...{ seed: given.seed, resumed: stored, ...folders },
+    args: [...sides, ...flagWords(table, input)],
+    request: { sides: [...sides], input },
+    seed: given.seed,
+    resumed: stored,
+    ...folders,
     rounds: asked.runs ?? stored?.plan.rounds ?? rounds,
     ...(await session.experimentContext()),
   }
@@ -180,7 +183,8 @@ async function planSimulation(
     ...(await workloadFrom(values)),
     thresholds: (values.threshold ?? []).map(readThreshold),
     ...(await subjectOptions(spec, values, session)),
-    ...{ signal, isSimulated: true },
+    signal,
+    isSimulated: true,
   }
   refuseUndecidable(options, await plannedScenario(options), isLive)
   return options

@@ -65,7 +65,10 @@ export function optionType<Value>(
   common: Details & Partial<Pick<Option, 'kind' | 'unit'>> = {},
 ): Define<Value> {
   return <More extends Details>(summary: string, details = {} as More) => ({
-    ...{ kind: 'single' as const, summary, ...common, ...details },
+    kind: 'single' as const,
+    summary,
+    ...common,
+    ...details,
     parse: ([text = '']: readonly string[]) => parse(text, details),
   })
 }

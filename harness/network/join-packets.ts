@@ -44,8 +44,12 @@ export class JoinedPackets<Packet extends SentPacket> {
 
   constructor(wires: number, tell: (packet: Packet, wire: number) => void) {
     this.#tellers = Array.from({ length: wires }, () => ({
-      ...{ waiting: [], first: 0, untilNs: Number.NEGATIVE_INFINITY, boundNs: 0 },
-      ...{ crossing: new Set<number>(), arrivals: new Map<number, number>() },
+      waiting: [],
+      first: 0,
+      untilNs: Number.NEGATIVE_INFINITY,
+      boundNs: 0,
+      crossing: new Set<number>(),
+      arrivals: new Map<number, number>(),
     }))
     this.#tell = tell
   }

@@ -90,9 +90,15 @@ export function togetherUsed(usages: readonly NetworkUsage[]): NetworkUsage {
   const [slowest = null] = held.toSorted((one, other) => other.p99 - one.p99)
   return {
     durationS: Math.max(...usages.map(({ durationS }) => durationS)),
-    ...{ packets: sum('packets'), bytes: sum('bytes'), lost: sum('lost') },
-    ...{ delayed: sum('delayed'), unreachable: sum('unreachable'), overrun: sum('overrun') },
-    ...{ unrecorded: sum('unrecorded'), cpuS: sum('cpuS'), heldMs: slowest },
+    packets: sum('packets'),
+    bytes: sum('bytes'),
+    lost: sum('lost'),
+    delayed: sum('delayed'),
+    unreachable: sum('unreachable'),
+    overrun: sum('overrun'),
+    unrecorded: sum('unrecorded'),
+    cpuS: sum('cpuS'),
+    heldMs: slowest,
   }
 }
 

@@ -131,8 +131,11 @@ class JoinedRecord {
     const words = crossing !== undefined && arrivesNs === null ? LOST_BETWEEN : comment
     const sentAt = this.#epochNs + BigInt(sentNs)
     const captured = {
-      ...{ bytes, start: 0, sizeBytes: bytes.length },
-      ...{ sentS: Number(sentAt / 1_000_000_000n), sentNs: Number(sentAt % 1_000_000_000n) },
+      bytes,
+      start: 0,
+      sizeBytes: bytes.length,
+      sentS: Number(sentAt / 1_000_000_000n),
+      sentNs: Number(sentAt % 1_000_000_000n),
     }
     const heldNs = Math.min(HELD_NS_MAX, Math.max(0, (arrivesNs ?? sentNs) - sentNs))
     const block = Buffer.alloc(bytes.length + words.length + PACKET_OVERHEAD_BYTES)

@@ -16,8 +16,10 @@ export function readPageAssets(): PageAssets {
 /** The live page, with its scripts. */
 export function readLivePage(title: string, hasHands: boolean): string {
   return renderLivePage({
-    ...{ title, hasHands },
-    ...{ echarts: readEcharts(), script: pageScript('live-page') },
+    title,
+    hasHands,
+    echarts: readEcharts(),
+    script: pageScript('live-page'),
   })
 }
 

@@ -48,7 +48,9 @@ export async function writeTables(
 async function parquetOf({ columns }: RunTable): Promise<Uint8Array> {
   const { parquetWriteBuffer } = await import('hyparquet-writer')
   const columnData = columns.map(({ name, holds, values }) => ({
-    ...{ name, type: PARQUET_TYPES[holds], nullable: true },
+    name,
+    type: PARQUET_TYPES[holds],
+    nullable: true,
     data:
       holds === 'count'
         ? values.map((value) => (value === null ? null : BigInt(value)))

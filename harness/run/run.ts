@@ -127,8 +127,16 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   phases.enter('recording')
   const { warnings, unaccounted } = run
   return await keepRun(folders, {
-    ...{ id: folders.id, startedAt, options, scenario: plan.scenario },
-    ...{ environment, commit, measurement, sampler, warnings, unaccounted },
+    id: folders.id,
+    startedAt,
+    options,
+    scenario: plan.scenario,
+    environment,
+    commit,
+    measurement,
+    sampler,
+    warnings,
+    unaccounted,
     ...told,
     bareRtt: runBareRtt.record,
     hosts: hosts?.recorded(told.addresses, (atNs) => measurement.secondsAt(atNs)) ?? null,
@@ -180,7 +188,10 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
     : undefined
   const packetObserver = isVirtual
     ? new LiveObserver({
-        ...{ isOurs, exporter, decoder: decoder?.(), isFar: hosts !== undefined },
+        isOurs,
+        exporter,
+        decoder: decoder?.(),
+        isFar: hosts !== undefined,
         // A parallel run has no RTT to infer or to align.
         ...(run.monitor?.isParallel ? { infers: false } : { bestSource: program.rttSource }),
       })
@@ -219,13 +230,18 @@ async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments
       ? simulated(options)
       : ofProcesses(options, { name: id, place, environment, keyFile, packetObserver })
   const parts = {
-    ...{ id, options, scenario, captures, sampler, phases, open, note },
-    ...{
-      network,
-      hosts,
-      packetStatistics: packetObserver?.statistics,
-      spectator: observer.spectator,
-    },
+    id,
+    options,
+    scenario,
+    captures,
+    sampler,
+    phases,
+    open,
+    note,
+    network,
+    hosts,
+    packetStatistics: packetObserver?.statistics,
+    spectator: observer.spectator,
   }
   const told = await performOver(captures, run, async () => {
     const performed = await run.perform(parts)

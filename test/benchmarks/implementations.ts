@@ -46,7 +46,10 @@ async function outcomeOf(scenario: string, name: string): Promise<string> {
   const { run: measured } = await openMeasured(name, { preset }, console.error)
   const { program, ...settings } = measured
   const options = shortRun(base.path, {
-    ...{ scenario, nodes: 4, spans: false, durationMs: Number(values.seconds) * 1000 },
+    scenario,
+    nodes: 4,
+    spans: false,
+    durationMs: Number(values.seconds) * 1000,
     ...settings,
     ...(program !== undefined && { program }),
   })

@@ -81,7 +81,10 @@ async function measure(jobs: Jobs, share: number): Promise<Phase> {
   console.error(`Measuring with --jobs ${jobs}`)
   await runPlan(
     {
-      ...{ groups, resultsDir: options.resultsDir, tracesDir: options.tracesDir, reuses: false },
+      groups,
+      resultsDir: options.resultsDir,
+      tracesDir: options.tracesDir,
+      reuses: false,
       finished([result]) {
         if (result?.record === undefined || result.problem)
           throw new Error(result?.problem?.message)

@@ -79,14 +79,12 @@ for (const adapter of ADAPTERS) {
     }
     const record = await run({
       implementation: { ...adapter, environment, timeoutMs: PATIENCE_MS },
-      ...{
-        scenario,
-        scenarioOptions: { rounds: 1 },
-        nodes: 2,
-        warmup: 0,
-        bareRtt: false,
-        out: out.path,
-      },
+      scenario,
+      scenarioOptions: { rounds: 1 },
+      nodes: 2,
+      warmup: 0,
+      bareRtt: false,
+      out: out.path,
     })
     const [observer, first, restarted, replacement] = record.timeline.lives
     assert.equal(restarted.identity, first.identity)
@@ -124,8 +122,12 @@ test('a program with plain logs and no gossip gets a working adapter, and conver
   const file = join(folder.path, 'mine.ts')
   await writeFile(file, startingAdapter(command, examples))
   const record = await run({
-    ...{ implementation: file, scenario: 'crash', crashes: 1, warmup: '0s' },
-    ...{ bareRtt: false, out: folder.path },
+    implementation: file,
+    scenario: 'crash',
+    crashes: 1,
+    warmup: '0s',
+    bareRtt: false,
+    out: folder.path,
   })
   assert.notEqual(record.convergenceS, null)
   assert.deepEqual(

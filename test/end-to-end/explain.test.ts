@@ -147,8 +147,11 @@ test('packets of real members say of nearly every accusation that it is the star
 }, async () => {
   await using base = await temporaryFolder()
   const options = shortRun(base.path, {
-    ...{ scenario: 'starve', nodes: 6, durationMs: 8000 },
-    ...{ preset: 'local' as const, protocol: PRESETS.local },
+    scenario: 'starve',
+    nodes: 6,
+    durationMs: 8000,
+    preset: 'local' as const,
+    protocol: PRESETS.local,
     program: { ...(await memberlist.open('local', () => {})), commit: null },
   })
   const { id, faults } = await recordRun(options, { progress() {}, note() {} })

@@ -65,8 +65,13 @@ describe('on other hosts', { skip }, () => {
   test('members on all of them are in one network, which loses, delays and cuts packets', async () => {
     await using base = await temporaryFolder()
     const run = {
-      ...{ nodes: 8, hosts: bySsh, packets: true, durationMs: 6000 },
-      ...{ scenario: 'partition', scenarioOptions: { cutFor: 2000 }, weather: { delayMs: 15 } },
+      nodes: 8,
+      hosts: bySsh,
+      packets: true,
+      durationMs: 6000,
+      scenario: 'partition',
+      scenarioOptions: { cutFor: 2000 },
+      weather: { delayMs: 15 },
     }
     const record = await recordRun(shortRun(base.path, run), SILENT)
     assert.equal(record.world, 'virtual-network')

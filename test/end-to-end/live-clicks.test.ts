@@ -15,13 +15,20 @@ function source(): LiveSource {
   return {
     nowS: () => looks,
     look: () => ({
-      ...{ title: '30 members', durationS: ++looks, sizes: [], rttP50S: null, isPartial: false },
+      title: '30 members',
+      durationS: ++looks,
+      sizes: [],
+      rttP50S: null,
+      isPartial: false,
       members: MEMBERS.map((address) => ({ address, isRunning: true })),
       views: MEMBERS.map(() =>
         MEMBERS.map((_, of) => (of === MEMBERS.length - 1 ? 'suspect' : 'alive')),
       ),
       story: { label: '', changes: [], beganAtS: 0, doubts: [] },
-      ...{ faults: [], detection: [], thresholds: [], suspicionS: [] },
+      faults: [],
+      detection: [],
+      thresholds: [],
+      suspicionS: [],
     }),
     details: () => ({ agent: undefined, unanswered: undefined }),
   }

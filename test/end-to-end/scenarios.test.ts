@@ -73,7 +73,10 @@ describe('a scenario that is interrupted leaves no member behind:', { concurrenc
       const members: number[] = []
       const record = await runShort(
         shortRun(base.path, {
-          ...{ scenario: name, nodes: 4, durationMs: 60_000, spans: false },
+          scenario: name,
+          nodes: 4,
+          durationMs: 60_000,
+          spans: false,
           signal: interruption.signal,
         }),
         async (pids) => {

@@ -16,7 +16,12 @@ export class CollectedCalls implements SyscallSink {
   call(call: Syscall): void {
     const { tid, name, startNs, durationNs, result, errno } = call
     this.calls.push({
-      ...{ tid, name, startNs, durationNs, result, errno },
+      tid,
+      name,
+      startNs,
+      durationNs,
+      result,
+      errno,
       fd: call.fd(),
       descriptor: call.descriptor(),
       messages: call.messages().map((message) => ({ ...message, bytes: message.bytes?.slice() })),

@@ -86,8 +86,13 @@ export const experimentKinds = (repositoryFolder: string): Record<string, Kind> 
     changed: /nodes: 8, now 5/,
     run: ({ out, context, isChanged }) =>
       measureField({
-        ...{ sides: [adapter(out)], rounds: 1, jobs: 1, timeLimitMs: undefined },
-        ...{ design: { ...DESIGN, nodes: isChanged ? 5 : 8 }, ...foldersOf(out), ...context },
+        sides: [adapter(out)],
+        rounds: 1,
+        jobs: 1,
+        timeLimitMs: undefined,
+        design: { ...DESIGN, nodes: isChanged ? 5 : 8 },
+        ...foldersOf(out),
+        ...context,
       }),
   },
   overhead: {

@@ -9,7 +9,8 @@ const tool = await attachCommand(
     file: 'sh',
     // What it leaves behind has its pipes, and does not hear the signal that ends the tool.
     args: ['-c', 'sleep 60 & touch "$0"; exec sleep 60', started],
-    ...{ install: '', suggestion: '' },
+    install: '',
+    suggestion: '',
     isWatching: () => existsSync(started),
   },
   { pids: [process.pid], capturePath: '', signal: new AbortController().signal },

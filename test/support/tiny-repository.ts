@@ -64,7 +64,10 @@ export class TinyRepository {
     this.write('settings.json', `${JSON.stringify(settings)}\n`)
     if (failsToBuild) this.write('broken.js', 'throw new Error("this does not build")\n')
     const manifest = {
-      ...{ name: 'tiny', version: '1.0.0', type: 'module', private: true },
+      name: 'tiny',
+      version: '1.0.0',
+      type: 'module',
+      private: true,
       scripts: { build: failsToBuild ? 'node broken.js' : 'node build.js' },
     }
     this.write('package.json', `${JSON.stringify(manifest, null, 2)}\n`)

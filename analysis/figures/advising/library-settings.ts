@@ -77,7 +77,11 @@ export function candidateOf(
   const values = { probeMs: probeIntervalMs, gossipMs, suspicionMs, multiplier, redundancy }
   const timing = `probe ${duration(probeIntervalMs)}, suspicion ${duration(Number(suspicionMs.toPrecision(2)))}`
   return {
-    ...{ probeIntervalMs, multiplier, level, suspicionMs, ...write(values, cluster) },
+    probeIntervalMs,
+    multiplier,
+    level,
+    suspicionMs,
+    ...write(values, cluster),
     label: redundancy === 1 ? timing : `${timing}, redundancy ×${redundancy}`,
     isDefault:
       hasDefaultLevel &&

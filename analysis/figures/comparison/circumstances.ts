@@ -40,7 +40,11 @@ export function settingsOf({ config, implementation }: RunRecord): Circumstances
   const { scenario, nodes, agentsPerProcess, requestedDurationS, warmupS, preset } = config
   const settings = Object.entries(implementation.settings)
   return {
-    ...{ scenario, nodes, agentsPerProcess, requestedDurationS, warmupS },
+    scenario,
+    nodes,
+    agentsPerProcess,
+    requestedDurationS,
+    warmupS,
     ...(preset !== null && { preset }),
     scenarioOptions: optionsText(config.scenarioOptions),
     ...Object.fromEntries(settings.map(([name, value]) => [settingKey(name), value])),

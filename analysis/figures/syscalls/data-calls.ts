@@ -79,7 +79,9 @@ export class DataCalls {
       received: { ...this.#received },
       descriptors: descriptors.rows,
       peers: peers.rows,
-      ...{ protocol, inferred, probeCycles },
+      protocol,
+      inferred,
+      probeCycles,
       rest: { descriptors: descriptors.rest, peers: peers.rest },
     }
   }

@@ -73,7 +73,8 @@ async function answer(argv: readonly string[], root: string, manifest: Manifest)
   const folder = fileURLToPath(new URL('../commands', import.meta.url))
   const own = commandFiles(argv, folder)
   const commands = {
-    ...{ strategy: 'pattern', target: relative(root, folder) },
+    strategy: 'pattern',
+    target: relative(root, folder),
     globPatterns: [own ?? `**/*${extname(import.meta.url)}`],
   }
   const plugins = own === undefined ? manifest.oclif['plugins'] : []

@@ -74,7 +74,9 @@ export default class Agent extends BaseCommand {
       join: flags.join ?? [],
       keyFile: flags['key-file'],
       isWithoutKey: flags['without-key'],
-      ...{ protocol, transport, seed },
+      protocol,
+      transport,
+      seed,
       signal: interruption.signal,
     })
   }

@@ -96,7 +96,10 @@ function fieldOptionsFrom(
     design: { ...DESIGN, nodes, crashes, loss, targetS: target / 1000 },
     kinds: values.outages ? [...USUAL_KINDS, 'outages'] : USUAL_KINDS,
     variants: values.defaultsOnly ? ['defaults'] : ['defaults', 'tuned'],
-    ...{ moreSizes, rounds, jobs, timeLimitMs },
+    moreSizes,
+    rounds,
+    jobs,
+    timeLimitMs,
     resultsDir: join(resultsDir, name),
     tracesDir: join(tracesDir, name),
   }

@@ -20,7 +20,12 @@ const { contextOnWire: _, ...settings } = protocolOptions
 const arm = choice(ARMS.map(({ name }) => name))
 
 const options = {
-  ...{ duration, nodes, seed, transport, resume, warmup: { ...warmup, default: '1s' } },
+  duration,
+  nodes,
+  seed,
+  transport,
+  resume,
+  warmup: { ...warmup, default: '1s' },
   rounds: integer('Number of runs per arm. Fewer than 6 give wide confidence intervals.', {
     default: 6,
     min: 1,
@@ -45,8 +50,15 @@ export function overheadOptionsFrom(flags: Input): OverheadOptions {
   const { preset, protocol } = chooseSettings(swimbench, settingsRequest(rest))
   return {
     arms: arm,
-    ...{ rounds, nodes, preset, protocol, transport, seed },
-    ...{ durationMs: duration, warmupMs: warmup, keepDir: keep && resolve(keep) },
+    rounds,
+    nodes,
+    preset,
+    protocol,
+    transport,
+    seed,
+    durationMs: duration,
+    warmupMs: warmup,
+    keepDir: keep && resolve(keep),
   }
 }
 

@@ -93,7 +93,11 @@ export function fromAdapter(adapter: Adapter, at?: string): Implementation {
       ]
       return {
         ...traits,
-        ...{ name, version, checkout, files, overridable },
+        name,
+        version,
+        checkout,
+        files,
+        overridable,
         ...(own && { own }),
         isOurs: false,
         localOnly: localFeature(adapter, sample, configuration),

@@ -25,8 +25,17 @@ export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Prom
   await using network = await VirtualNetwork.open({ seed: 1 })
   await using cluster = await ProcessCluster.start(
     {
-      ...{ nodes: 3, agentsPerProcess: 1, basePort: undefined, place: virtualHosts(network) },
-      ...{ program, protocol, seed: 1, spans: false, transport: 'auto', environment: {}, signal },
+      nodes: 3,
+      agentsPerProcess: 1,
+      basePort: undefined,
+      place: virtualHosts(network),
+      program,
+      protocol,
+      seed: 1,
+      spans: false,
+      transport: 'auto',
+      environment: {},
+      signal,
     },
     {
       line({ name }, text, isEvent) {

@@ -222,7 +222,11 @@ export class SimulatedCluster implements Cluster {
     const number = this.#lives.length
     const member = new SimulatedMember(
       {
-        ...{ address, number, roster, protocol, cyclesPerReport: this.#cyclesPerReport },
+        address,
+        number,
+        roster,
+        protocol,
+        cyclesPerReport: this.#cyclesPerReport,
         seeds:
           seeds ??
           roster?.members.slice(0, SEEDS_MAX).map((one) => one.address) ??

@@ -97,8 +97,13 @@ export class SimulatedMember {
     this.#cyclesPerReport = options.cyclesPerReport
     this.#lines = new ContractLines(address)
     this.process = {
-      ...{ name: address, addresses: [address], pid: 0, condition: 'running', exit: undefined },
-      ...{ problemCount: 0, problems: [] },
+      name: address,
+      addresses: [address],
+      pid: 0,
+      condition: 'running',
+      exit: undefined,
+      problemCount: 0,
+      problems: [],
       describeEnd: () => 'simulated',
     }
     this.#swim = new Swim({
@@ -167,8 +172,11 @@ export class SimulatedMember {
   introduce(nowMs: number): void {
     const common = { agent: this.address, timeNs: Math.round(nowMs * 1e6), pid: 0 }
     this.#say({
-      ...{ event: 'ready', ...common, contract: CONTRACT_VERSION },
-      ...{ implementation: implementation(), transport: 'simulated' },
+      event: 'ready',
+      ...common,
+      contract: CONTRACT_VERSION,
+      implementation: implementation(),
+      transport: 'simulated',
     })
   }
 

@@ -254,7 +254,11 @@ export class SimulatorCluster implements Cluster {
 
   #addProcess(member: string): void {
     const process: Process = {
-      ...{ name: member, addresses: [member], pid: 0, problemCount: 0, problems: [] },
+      name: member,
+      addresses: [member],
+      pid: 0,
+      problemCount: 0,
+      problems: [],
       condition: 'running',
       exit: undefined,
       describeEnd: () => 'simulated',

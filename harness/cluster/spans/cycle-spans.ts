@@ -83,13 +83,20 @@ export function cycleSpans(
     }
     const asked = { startNs: transit.sentNs, endNs: endOf(answer?.transit) ?? endedNs }
     const request = add(prober, {
-      ...{ name: SPAN_NAMES.pingReq, kind: 'client', parent, attributes, ...asked },
+      name: SPAN_NAMES.pingReq,
+      kind: 'client',
+      parent,
+      attributes,
+      ...asked,
       hasFailed: answer?.kind !== 'ack',
     })
     if (transit.arrivesNs === null) return
     const own = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
     const relayed = add(relay, {
-      ...{ name: SPAN_NAMES.relay, kind: 'server', parent: request, ...own },
+      name: SPAN_NAMES.relay,
+      kind: 'server',
+      parent: request,
+      ...own,
       attributes: { ...peerOf(attempt.target), [ATTRIBUTES.relayRequester]: prober },
       hasFailed: answer?.kind !== 'ack',
     })
@@ -107,12 +114,21 @@ export function cycleSpans(
   }
   const whole = { startNs: ping.intendedNs ?? transit.sentNs, endNs: endedNs }
   const root = add(prober, {
-    ...{ name: SPAN_NAMES.probe, kind: 'internal', parent: undefined, ...whole },
-    ...{ attributes: cycleAttributes, hasFailed: answer === undefined },
+    name: SPAN_NAMES.probe,
+    kind: 'internal',
+    parent: undefined,
+    ...whole,
+    attributes: cycleAttributes,
+    hasFailed: answer === undefined,
   })
   const direct = add(prober, {
-    ...{ name: SPAN_NAMES.ping, kind: 'client', parent: root, attributes: peerOf(target) },
-    ...{ startNs: transit.sentNs, endNs: endOf(ack) ?? endedNs, hasFailed: ack === undefined },
+    name: SPAN_NAMES.ping,
+    kind: 'client',
+    parent: root,
+    attributes: peerOf(target),
+    startNs: transit.sentNs,
+    endNs: endOf(ack) ?? endedNs,
+    hasFailed: ack === undefined,
   })
   addAnswer(ping, direct)
   for (const attempt of ping.relays) addRelay(attempt, root)

@@ -135,8 +135,19 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
   const invalidRuns = countInvalid(runs.map(({ record }) => runProblem(record)))
   return {
-    ...{ id, folder, seed, planned, base, candidate, options, blocks, invalidRuns },
-    ...{ abandoned, sequential, stopped, outcome: hasEnded ? 'complete' : 'interrupted' },
+    id,
+    folder,
+    seed,
+    planned,
+    base,
+    candidate,
+    options,
+    blocks,
+    invalidRuns,
+    abandoned,
+    sequential,
+    stopped,
+    outcome: hasEnded ? 'complete' : 'interrupted',
   }
 }
 

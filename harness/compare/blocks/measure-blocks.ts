@@ -264,7 +264,8 @@ async function revisionOf(side: SideName, request: MeasureRequest): Promise<Revi
 
 function changesTo(before: BlockSet, now: BlockSet): string[] {
   const decisive = ({ planned, seed, options }: BlockSet) => ({
-    ...{ blocks: planned, seed },
+    blocks: planned,
+    seed,
     ...decisiveOptions(options),
   })
   return [

@@ -73,7 +73,9 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     const { verdict } = compareSides(base, sideOf('candidate', complete, primary), {
       margin: criteria?.margin ?? DEFAULT_MARGIN,
       normalizeBy: criteria?.normalizeBy ?? 'none',
-      ...{ primary, seed, design: 'interleaved' },
+      primary,
+      seed,
+      design: 'interleaved',
       ...designOptions(set, criteria?.primary),
     })
     if (verdict !== 'inconclusive') return 'decided'

@@ -299,7 +299,11 @@ async function compareOptionsFor(
   const settled = primary.filter((id) => !designed?.bounded?.includes(id))
   const noiseFloor = noiseOf(noise, settled)
   const options: CompareOptions = {
-    ...{ margin, primary, normalizeBy, design, seed },
+    margin,
+    primary,
+    normalizeBy,
+    design,
+    seed,
     ...designed,
     ...(noiseFloor !== undefined && { noiseFloor }),
     ...(metrics !== undefined && { metrics }),

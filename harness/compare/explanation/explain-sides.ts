@@ -115,8 +115,12 @@ function startClusters(
     (round === 0 ? SIDES : SIDES.toReversed()).map(async (side) => {
       const { program, settings } = builds[side]
       const cluster = await startTrialCluster({
-        ...{ program, launch, signal, transport: runOptions.transport },
-        ...{ seed: seedOf(set.seed, round), phasePosition: round },
+        program,
+        launch,
+        signal,
+        transport: runOptions.transport,
+        seed: seedOf(set.seed, round),
+        phasePosition: round,
         protocol: settings?.protocol ?? runOptions.protocol,
         nodes: Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes)),
         isVirtual: programs.some(({ isOurs }) => !isOurs),
@@ -139,7 +143,9 @@ async function runTrials(
   const clusters = started.map(({ cluster }) => cluster)
   const members = clusters.flatMap((cluster) => cluster.members)
   const into: Pick<Explanation, 'frames' | 'stacks' | 'warnings'> = {
-    ...{ frames: [], stacks: [], warnings: [] },
+    frames: [],
+    stacks: [],
+    warnings: [],
   }
   const attempt = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {

@@ -134,7 +134,8 @@ export async function profile(watching: Watching, profiling: Profiling): Promise
   const { cores, subjects, into } = profiling
   requireAvailable(await perf.availability(thisMachine()))
   const frequencyHz = chooseFrequency({
-    ...{ cores: cores / CAPTURES, durationS: durationMs / 1000 },
+    cores: cores / CAPTURES,
+    durationS: durationMs / 1000,
     frequencyHzMax: Math.min(perf.frequencyHzMax ?? Number.POSITIVE_INFINITY, 19_997),
   })
   const table = new StackTable(into, subjects)
@@ -146,7 +147,8 @@ export async function profile(watching: Watching, profiling: Profiling): Promise
     if (info === undefined) throw new UserError('a member has exited')
     const target = {
       ...(await targetOf({ ...info, address: undefined })),
-      ...{ isOurs: true, memberPids: () => group.map((member) => member.pids()) },
+      isOurs: true,
+      memberPids: () => group.map((member) => member.pids()),
     }
     const options = { frequencyHz, isOffCpu: false, folder: folder.path, signal }
     await using watch = await perf.watch(target, options)

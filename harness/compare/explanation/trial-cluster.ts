@@ -75,7 +75,10 @@ export async function startTrialCluster(options: TrialClusterOptions): Promise<T
   const cluster: ProcessCluster = await ProcessCluster.start(
     {
       ...options,
-      ...{ agentsPerProcess: 1, basePort: 0, spans: false, packetObserver },
+      agentsPerProcess: 1,
+      basePort: 0,
+      spans: false,
+      packetObserver,
       place: network ? virtualHosts(network) : loopback(0),
       environment: launch.environment ?? {},
       program: withNodeOptions(program, launch),

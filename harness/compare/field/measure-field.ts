@@ -96,7 +96,9 @@ export async function measureField(options: FieldOptions): Promise<Field> {
 
   const outcomes = new Map<string, Outcome>()
   const plan: Omit<Plan<FieldTrial>, 'groups'> = {
-    ...{ resultsDir, tracesDir, reuses: false },
+    resultsDir,
+    tracesDir,
+    reuses: false,
     problemOf(attempt, { key, label }) {
       const outcome = outcomeOf(key.kind, attempt)
       outcomes.set(label, betterOf(outcomes.get(label), outcome))

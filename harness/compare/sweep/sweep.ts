@@ -201,7 +201,9 @@ export async function runSweep(
 function changesTo(before: SurveyPlan, now: SurveyPlan): string[] {
   const mayChange = now.command === 'simulate' && (now.wish || now.rounds >= before.rounds)
   const decisive = ({ seed, rounds, wish, points }: SurveyPlan) => ({
-    ...{ seed, wish, runs: mayChange ? undefined : rounds },
+    seed,
+    wish,
+    runs: mayChange ? undefined : rounds,
     points: points.map(({ side, settings }) => ({ side, ...settings })),
   })
   return [

@@ -165,7 +165,9 @@ export class Capturing {
     let { durationS, end } = await letPass({ phase, plannedMs, signal, isOver, observer })
     if (end === 'planned' && more !== undefined && more.msMax > plannedMs && !more.isEnough()) {
       const extra = await letPass({
-        ...{ phase: `${phase} longer, for more samples`, signal, observer },
+        phase: `${phase} longer, for more samples`,
+        signal,
+        observer,
         plannedMs: more.msMax - plannedMs,
         isOver: () => isOver() || more.isEnough(),
       })

@@ -86,9 +86,17 @@ export async function startSubjectCluster(
   const listeners = new Set<MemberListener>()
   const cluster: ProcessCluster = await ProcessCluster.start(
     {
-      ...{ ...network, place, nodes, protocol, signal },
-      ...{ agentsPerProcess: 1, basePort: 0, seed: randomInt(SEED_MAX) },
-      ...{ spans: false, transport: 'auto', environment: launch.environment ?? {} },
+      ...network,
+      place,
+      nodes,
+      protocol,
+      signal,
+      agentsPerProcess: 1,
+      basePort: 0,
+      seed: randomInt(SEED_MAX),
+      spans: false,
+      transport: 'auto',
+      environment: launch.environment ?? {},
       program: launchedFor(program, address, options),
     },
     observerOf(address, listeners, probes),
@@ -109,7 +117,10 @@ export async function startSubjectCluster(
   const pids = () => [...new Set([pid, ...pidsOfTree(process.pid)])]
   const kept = opened.move()
   return {
-    ...{ ...target, program, probes, pids },
+    ...target,
+    program,
+    probes,
+    pids,
     warmupMs: Math.min(subject.warmupMs, WARM_UP_MS_MAX),
     get cluster() {
       return describeCluster(subject, cluster.addresses.length)

@@ -101,7 +101,10 @@ export async function openTargetOrCluster(
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)
   const target = await startSubjectCluster(subject, {
-    ...{ address, keyFile, isUnderTool, signal },
+    address,
+    keyFile,
+    isUnderTool,
+    signal,
     nodes: options.nodes ?? load?.nodes ?? NODES,
     launch: profiler?.tool.launch(profiler.folder, subject.program) ?? {},
     convergenceMs: load?.convergenceMs ?? CONVERGENCE_MS,
@@ -154,8 +157,13 @@ export function busySettings(
 
 function requireNode({ program, protocol }: Subject, tool: string): void {
   const { file } = program.start({
-    ...{ addresses: ['10.77.0.1:9000'], join: [], clusterName: '', seed: 0, protocol },
-    ...{ spans: false, transport: 'auto' },
+    addresses: ['10.77.0.1:9000'],
+    join: [],
+    clusterName: '',
+    seed: 0,
+    protocol,
+    spans: false,
+    transport: 'auto',
   })
   if (isNodeCommand(file)) return
   throw new UserError(

@@ -31,7 +31,13 @@ export const methodOptions = {
     char: 'd',
     default: '10s',
   }),
-  ...{ warmup, nodes, ...scenarioOptions, spans, bareRtt, transport, ...conditionOptions },
+  warmup,
+  nodes,
+  ...scenarioOptions,
+  spans,
+  bareRtt,
+  transport,
+  ...conditionOptions,
   build: text("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
       'It runs in a checkout of each commit, in the folder that corresponds to the current one.',
@@ -114,8 +120,16 @@ export async function interleavedRuns(
   return {
     runOptions: {
       ...(await workloadFrom(values)),
-      ...{ agentsPerProcess: 1, basePort: 0, packets: false },
-      ...{ preset, protocol, spans, transport, bareRtt, jobs, hosts: hostsFrom(values) },
+      agentsPerProcess: 1,
+      basePort: 0,
+      packets: false,
+      preset,
+      protocol,
+      spans,
+      transport,
+      bareRtt,
+      jobs,
+      hosts: hostsFrom(values),
       project: start === undefined ? undefined : { build, start },
       isDefaultWarmup: given.warmup === undefined,
     },

@@ -73,7 +73,11 @@ export async function workloadFrom(values: WorkloadValues): Promise<Workload> {
   if (duration <= 0) refuse('--duration must be above zero')
   const isClean = loss === undefined && delay === undefined
   return {
-    ...{ scenario, nodes, durationMs: duration, warmupMs: warmup, ...foldersOf(out) },
+    scenario,
+    nodes,
+    durationMs: duration,
+    warmupMs: warmup,
+    ...foldersOf(out),
     scenarioOptions: await scenarioValues(scenario, values),
     weather: isClean ? undefined : { ...(loss !== undefined && { loss }), ...delay },
   }

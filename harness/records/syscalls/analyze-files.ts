@@ -83,7 +83,9 @@ export async function findingsOfRun(
       about: `All agents combined, traced with ${tool.name} ${environment.tools[tool.name] ?? ''}`,
       cost: null,
       facts: [],
-      ...{ tool: tool.name, report, warnings },
+      tool: tool.name,
+      report,
+      warnings,
     }
   } catch (error) {
     if (error instanceof UserError) return undefined

@@ -122,12 +122,19 @@ function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
   const plain = Object.fromEntries(RECORDED_OPTIONS.map((key) => [key, options[key]]))
   const harness = { pid: process.pid, startTicks: readProcess(process.pid)?.startTicks ?? 0 }
   return {
-    ...{ schemaVersion: JOURNAL_VERSION, harness, environment, commit, options: plain },
+    schemaVersion: JOURNAL_VERSION,
+    harness,
+    environment,
+    commit,
+    options: plain,
     startedAt: startedAt.toISOString(),
     scenario: { ...scenario, scenario: { options: scenario.scenario.options } },
     program: program && {
-      ...{ name: program.name, version: program.version, notes: program.notes },
-      ...{ isOurs: program.isOurs, settings: program.settings },
+      name: program.name,
+      version: program.version,
+      notes: program.notes,
+      isOurs: program.isOurs,
+      settings: program.settings,
       suspicionMs: program.suspicionTimeoutMs?.(options.protocol, options.nodes),
     },
   }

@@ -72,8 +72,13 @@ export class LiveView {
       const { witnessed, perAgent } = agents()
       const { rtt, lag } = cycles.figures
       const figures = {
-        ...{ ...judged, implementation, convergenceS: null, bareRtt: null },
-        ...{ rtt: { ...rtt, segments: null }, lag, witnessed: witnessed?.figures ?? null },
+        ...judged,
+        implementation,
+        convergenceS: null,
+        bareRtt: null,
+        rtt: { ...rtt, segments: null },
+        lag,
+        witnessed: witnessed?.figures ?? null,
         ...sumsOf(perAgent, measurement, sampler, nowS()),
       }
       return checkThresholds(figures, thresholds)
@@ -101,7 +106,10 @@ export class LiveView {
           members: addresses.map((address) => ({ address, isRunning: isRunning.has(address) })),
           views: addresses.map((by) => addresses.map((of) => views.of(by, of)?.state ?? null)),
           story: {
-            ...{ label: run ?? '', changes: this.#log.table.rows, beganAtS: 0, doubts: [] },
+            label: run ?? '',
+            changes: this.#log.table.rows,
+            beganAtS: 0,
+            doubts: [],
             unanswered: unanswered(),
             evidence: evidenceRows(packetStatistics?.evidence.entries ?? [], measurement),
             probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },

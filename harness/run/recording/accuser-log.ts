@@ -61,7 +61,9 @@ export class AccuserLog {
     return this.#notes
       .filter(({ atNs }) => measurement.isMeasured(atNs))
       .map(({ agent, atNs, cpu = null, before, after }) => ({
-        ...{ agent, atS: measurement.secondsAt(atNs), cpu },
+        agent,
+        atS: measurement.secondsAt(atNs),
+        cpu,
         localHealth: highestOf(before, after),
         garbage: garbageBetween(before, after),
       }))

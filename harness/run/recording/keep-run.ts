@@ -84,8 +84,11 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
   )
   const rtts = record.parallel === undefined ? cycles.rtts : histogramOf([])
   const tables = {
-    ...{ rtts, probes: cycles.table, views: views.table.rows },
-    ...{ unanswered, accusers: measurement.accusers.states(measurement) },
+    rtts,
+    probes: cycles.table,
+    views: views.table.rows,
+    unanswered,
+    accusers: measurement.accusers.states(measurement),
     evidence: evidenceRows(facts.witnessed?.evidence ?? [], measurement),
   }
   try {

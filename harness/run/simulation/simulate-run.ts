@@ -37,7 +37,11 @@ export async function performSimulated(
   const state = () => run.state(options.nodes)
   using phases = observer && new RunPhases(observer, state, 'starting', () => run.nowMs)
   const told = await run.perform({
-    ...{ id, options, scenario, sampler, spectator: observer?.spectator },
+    id,
+    options,
+    scenario,
+    sampler,
+    spectator: observer?.spectator,
     open: async (hearing, signal) => {
       const event: typeof hearing.event = (process, event) => {
         if (!options.simulator) newsAges.take(event, run.measurement.isMeasured(event.timeNs))
@@ -49,8 +53,10 @@ export async function performSimulated(
       run.measurement.timeline.startConverged(cluster.addresses)
       return cluster
     },
-    ...{ network: undefined, packetStatistics: undefined },
-    ...{ captures: NOTHING_IS_KEPT, phases: phases ?? NOBODY_WATCHES },
+    network: undefined,
+    packetStatistics: undefined,
+    captures: NOTHING_IS_KEPT,
+    phases: phases ?? NOBODY_WATCHES,
     note: (text) => observer?.note(text),
   })
   const { measurement, unaccounted } = run
@@ -58,8 +64,19 @@ export async function performSimulated(
   const faults = run.faults()
   const warnings = [...run.warnings, ...(simulator?.warnings({ nodes, faults }) ?? [])]
   return {
-    ...{ id, options, scenario, measurement, sampler, startedAt, bareRtt: null, spansReceived: 0 },
-    ...{ faults, warnings, unaccounted, ...surroundings, ...told },
+    id,
+    options,
+    scenario,
+    measurement,
+    sampler,
+    startedAt,
+    bareRtt: null,
+    spansReceived: 0,
+    faults,
+    warnings,
+    unaccounted,
+    ...surroundings,
+    ...told,
     witnessed: simulator === undefined ? newsAges.witnessed : undefined,
   }
 }

@@ -332,7 +332,9 @@ test('metrics tell what held the threads up, from before the SDK was loaded on',
       .filter(({ name }) => name === wanted)
       .flatMap(({ exponentialHistogram }) => exponentialHistogram?.dataPoints ?? [])
       .map(({ count, sum, max, attributes }) => ({
-        ...{ count: Number(count), sum, max },
+        count: Number(count),
+        sum,
+        max,
         ...plain(attributes),
       }))
   assert.deepEqual(points('swim.telemetry.delay'), [{ count: 2, sum: 0.50025, max: 0.5 }])

@@ -16,7 +16,9 @@ const slow = pointOf('wan', { runs: 4, late: 60, wrong: 0, hours: 24 })
 const textOf = (...points: ReturnType<typeof pointOf>[]) =>
   renderMarkdown(
     surveyDocument({
-      ...{ command: 'simulate', id: 'simulate-1', points },
+      command: 'simulate',
+      id: 'simulate-1',
+      points,
       wish: { withinS: WITHIN_S, deathsPerDay: 1 },
     }),
   )

@@ -35,7 +35,10 @@ describe('the document of all that was measured', () => {
         captures: [{ record: samplePerfStat() }],
         surveys: [
           {
-            ...{ id: 'survey-1', startedAt: '2026-01-02T00:00:00.000Z', finished: 3, planned: 8 },
+            id: 'survey-1',
+            startedAt: '2026-01-02T00:00:00.000Z',
+            finished: 3,
+            planned: 8,
             command: 'compare serf memberlist swimbench',
           },
         ],

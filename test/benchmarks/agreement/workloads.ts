@@ -42,7 +42,11 @@ export function nameOf({ library, nodes, loss, scenario }: Workload): string {
 export function optionsOf({ nodes, loss, scenario }: Workload, seed: number, out: string) {
   const file = join(import.meta.dirname, scenario + extname(import.meta.filename))
   return {
-    ...{ nodes, seed, out, duration: DURATION_MS, warmup: WARMUP_MS },
+    nodes,
+    seed,
+    out,
+    duration: DURATION_MS,
+    warmup: WARMUP_MS,
     ...(loss > 0 && { loss }),
     scenario: scenario === 'steady' ? scenario : file,
   }

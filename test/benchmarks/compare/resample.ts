@@ -40,8 +40,12 @@ export async function resample(folders: readonly string[]): Promise<string> {
     }
     const { base, candidate } = measuredSides({ ...template, blocks })
     const judged = compareSides(base.side, candidate.side, {
-      ...{ margin: DEFAULT_MARGIN, primary: usualMetrics(false), seed },
-      ...{ normalizeBy: 'none', design: 'interleaved', ...designOptions(set, undefined) },
+      margin: DEFAULT_MARGIN,
+      primary: usualMetrics(false),
+      seed,
+      normalizeBy: 'none',
+      design: 'interleaved',
+      ...designOptions(set, undefined),
     })
     const trials = explanations[seed % explanations.length] as Explanation
     const clusters = shuffle([...trials.base, ...trials.candidate], random)

@@ -77,8 +77,12 @@ describe('the options of compare', () => {
       delay: 20,
     })
     assert.partialDeepStrictEqual(runs, {
-      ...{ nodes: 3, protocol: { relayCount: 1 }, bareRtt: false, resultsDir: '/x/results' },
-      ...{ scenarioOptions: { crashes: 3 }, weather: { loss: 0.05, delayMs: 20 } },
+      nodes: 3,
+      protocol: { relayCount: 1 },
+      bareRtt: false,
+      resultsDir: '/x/results',
+      scenarioOptions: { crashes: 3 },
+      weather: { loss: 0.05, delayMs: 20 },
     })
     await assert.rejects(runsOf({ crashes: 3 }), /does not apply to scenario steady/)
     await assert.rejects(runsOf({ duration: 0 }), /--duration must be above zero/)

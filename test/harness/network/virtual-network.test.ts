@@ -244,12 +244,10 @@ describe('a virtual network', { skip }, () => {
 
   test('goes on without a machine that is lost, and says so of hosts that were to be there', async () => {
     const wire = (isLost: boolean): Wire => ({
-      ...{
-        failed: new Promise<never>(() => {}),
-        packets: Readable.from([]),
-        isHere: false,
-        isLost,
-      },
+      failed: new Promise<never>(() => {}),
+      packets: Readable.from([]),
+      isHere: false,
+      isLost,
       ask: async () => {
         if (isLost) throw new Error('out of reach')
         return null as never

@@ -30,15 +30,21 @@ type Cell = {
 }
 
 const CELLS: readonly Cell[] = [
-  { ...{ starved: 0, loss: 0.05, knobs: PLAIN, name: 'SWIM' }, suspicions: 3.67, detectionS: 8.44 },
-  { ...{ starved: 0, loss: 0.01, knobs: {}, name: 'Lifeguard' }, suspicions: 0, detectionS: 8.46 },
+  { starved: 0, loss: 0.05, knobs: PLAIN, name: 'SWIM', suspicions: 3.67, detectionS: 8.44 },
+  { starved: 0, loss: 0.01, knobs: {}, name: 'Lifeguard', suspicions: 0, detectionS: 8.46 },
   {
-    ...{ starved: 1, loss: 0.01, knobs: PLAIN, name: 'SWIM' },
+    starved: 1,
+    loss: 0.01,
+    knobs: PLAIN,
+    name: 'SWIM',
     suspicions: 145.6,
     detectionS: 8.48,
   },
   {
-    ...{ starved: 1, loss: 0.01, knobs: {}, name: 'Lifeguard' },
+    starved: 1,
+    loss: 0.01,
+    knobs: {},
+    name: 'Lifeguard',
     suspicions: 30.3,
     detectionS: 8.57,
   },

@@ -14,7 +14,9 @@ const HELP = `npm run check:simulation -- [--seeds N] [--minutes N] [--members N
 const number = (value: number) => ({ type: 'string', default: String(value) }) as const
 const { values } = parseArgs({
   options: {
-    ...{ seeds: number(300), minutes: number(1), members: number(8) },
+    seeds: number(300),
+    minutes: number(1),
+    members: number(8),
     seed: number(randomInt(2 ** 31)),
     help: { type: 'boolean', default: false },
   },

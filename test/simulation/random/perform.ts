@@ -112,7 +112,9 @@ class Performance {
   #sceneOf(liar: string): Scene {
     const { addresses, running, views } = this.#cluster
     return {
-      ...{ liar, members: running.filter((one) => one !== liar), isInside: true },
+      liar,
+      members: running.filter((one) => one !== liar),
+      isInside: true,
       random: this.#random,
       // Not that others have left: nobody looks for those, and who believes it while it is cut off stays alone.
       accusations: ['suspect', 'dead'],

@@ -49,12 +49,15 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   }),
   fc.constant({ kind: 'join' } as const),
   fc.record({
-    ...{ kind: fc.constant('lie'), member },
+    kind: fc.constant('lie'),
+    member,
     what: fc.constantFrom(...(Object.keys(LIES) as (keyof typeof LIES)[])),
   }),
   fc.record({ kind: fc.constant('disturb'), from: some, to: some, conditions: link }),
   fc.record({
-    ...{ kind: fc.constant('disturb'), from: fc.constant(undefined), to: some },
+    kind: fc.constant('disturb'),
+    from: fc.constant(undefined),
+    to: some,
     conditions: fc.record({ starvedMs: fc.integer({ min: 1, max: 3000 }) }),
   }),
   fc.constant({ kind: 'heal' } as const),

@@ -28,7 +28,8 @@ export async function search({ seeds, durationMs, members, seed }: Search): Prom
   if (!found.failed) return { problem: undefined, seen }
   const seenUntilThen = { ...seen }
   const smaller = await fc.check(property, {
-    ...{ seed, path: found.counterexamplePath ?? '' },
+    seed,
+    path: found.counterexamplePath ?? '',
     interruptAfterTimeLimit: SHRINKING_MS,
   })
   const { counterexample, errorInstance: error } = smaller.failed ? smaller : found

@@ -58,7 +58,10 @@ export const scalecube: KnownImplementation = builtIn({
   configure,
   command({ program, version, name, port, advertise, seeds, preset, protocol, changed }) {
     const options = {
-      ...{ version, preset, name, port },
+      version,
+      preset,
+      name,
+      port,
       externalHost: hostOf(advertise),
       externalPort: portOf(advertise),
       ...overridesOf(translate, configure(preset, {}), protocol, changed),

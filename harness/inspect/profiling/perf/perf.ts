@@ -68,8 +68,11 @@ export const perf: Backend = {
     // Copies of the stack can hold keys, so they are not kept with the capture.
     const into = stackCopies === undefined ? folder : opened.use(await temporaryFolder()).path
     const recording = {
-      ...{ runtime, frequencyHz, capturePath: join(into, CAPTURE) },
-      ...{ pids: membersOf(target).flat(), executable: executableOf(target.pid) },
+      runtime,
+      frequencyHz,
+      capturePath: join(into, CAPTURE),
+      pids: membersOf(target).flat(),
+      executable: executableOf(target.pid),
       hasUnwinder: hasFramePointers || stackCopies !== undefined,
     }
     if (stackCopies !== undefined) recording.pids.forEach(mapStackPages)

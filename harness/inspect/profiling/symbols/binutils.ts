@@ -71,8 +71,10 @@ async function inBatches(
   for (const batch of batches.values()) {
     if (batch.some((one) => one.length > BATCH_CHARS)) return ''
     const { stdout, exit, cutShort } = await runCommand(program, [...args, ...batch], {
-      ...{ bound: true, environment: { DEBUGINFOD_URLS: '' } },
-      ...{ timeoutMs: TIMEOUT_MS, outputBytesMax: 256 * 1024 ** 2 },
+      bound: true,
+      environment: { DEBUGINFOD_URLS: '' },
+      timeoutMs: TIMEOUT_MS,
+      outputBytesMax: 256 * 1024 ** 2,
     })
     if (exit.code !== 0 || cutShort) return ''
     output += stdout

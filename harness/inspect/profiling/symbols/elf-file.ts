@@ -45,7 +45,9 @@ export class ElfFile implements Disposable {
       .map((entry) => ({ offset: word(entry, 8), address: word(entry, 16), size: word(entry, 32) }))
     const sections = table(40, 58).map((entry) => ({
       nameAt: entry.readUInt32LE(0),
-      ...{ address: word(entry, 16), offset: word(entry, 24), size: word(entry, 32) },
+      address: word(entry, 16),
+      offset: word(entry, 24),
+      size: word(entry, 32),
     }))
     const strings = sections[header.readUInt16LE(62)]
     const names = this.read(strings?.offset ?? 0, strings?.size ?? 0)

@@ -18,7 +18,12 @@ const commitsNamed = (count: number) =>
 function step(sha: string, verdict: BisectionStep['verdict'], confidence = 0.99): BisectionStep {
   const isDecided = verdict === 'good' || verdict === 'bad'
   return {
-    ...{ sha, verdict, blocks: 6, change: 0, interval: null, reason: null },
+    sha,
+    verdict,
+    blocks: 6,
+    change: 0,
+    interval: null,
+    reason: null,
     confidence: isDecided ? confidence : null,
   }
 }

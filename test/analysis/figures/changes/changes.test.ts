@@ -141,7 +141,10 @@ function compared(metrics: Record<string, [number, number]>, seed = 1, design = 
   const [base, candidate] = [0, 1].map((power) => ({
     label: `side ${power}`,
     runs: Array.from({ length: 6 }, (_, block) => ({
-      ...{ id: `${power}-${block}`, block, startedAt: null, bareRttP50S: null },
+      id: `${power}-${block}`,
+      block,
+      startedAt: null,
+      bareRttP50S: null,
       values: Object.fromEntries(
         Object.entries(metrics).map(([id, [factor, spread]]) => [
           id,

@@ -3,7 +3,10 @@ import { test } from 'node:test'
 import { clusterSizes } from '../../../../analysis/figures/views/cluster-sizes.ts'
 
 const sees = (agent: string, member: string, fromS: number, toS: number) => ({
-  ...{ agent, member, fromS, toS },
+  agent,
+  member,
+  fromS,
+  toS,
   status: 'alive' as const,
   incarnation: 0,
 })

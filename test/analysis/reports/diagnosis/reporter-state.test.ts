@@ -9,12 +9,16 @@ import { reporterState } from '../../../../analysis/reports/diagnosis/reporter-s
 
 const accusation = { by: 'a', startedAtS: 7 }
 const bad: AccuserState = {
-  ...{ agent: 'a', atS: 7, localHealth: 3 },
+  agent: 'a',
+  atS: 7,
+  localHealth: 3,
   garbage: { tookS: 0.12, withinS: 5 },
   cpu: { usedS: 0.3, waitedS: 1.2, withinS: 4.2 },
 }
 const well: AccuserState = {
-  ...{ agent: 'a', atS: 7, localHealth: 1 },
+  agent: 'a',
+  atS: 7,
+  localHealth: 1,
   garbage: { tookS: 0.002, withinS: 5 },
   cpu: { usedS: 0.3, waitedS: 0.02, withinS: 4.2 },
 }

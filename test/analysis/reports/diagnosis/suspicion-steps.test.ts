@@ -23,7 +23,10 @@ function ping(
 ): UnansweredPing {
   const whole = { request: there(1.2), ping: there(1.3), answer: there(1.31), word }
   return {
-    ...{ agent: 'a', target: 'b', ping: there(1), answer: there(1.01) },
+    agent: 'a',
+    target: 'b',
+    ping: there(1),
+    answer: there(1.01),
     relays: [{ relay: 'c', ...whole, ...relay }],
     ...some,
   }

@@ -15,11 +15,18 @@ function change(atS: number, agent: string, status: ViewChange['status'], more =
 
 function state(changes: readonly ViewChange[], more: Partial<LiveState> = {}): LiveState {
   return {
-    ...{ title: '3 members', durationS: 10, sizes: [], rttP50S: null, isPartial: false },
+    title: '3 members',
+    durationS: 10,
+    sizes: [],
+    rttP50S: null,
+    isPartial: false,
     members: MEMBERS.map((address) => ({ address, isRunning: address !== THREE })),
     views: MEMBERS.map(() => ['alive', 'alive', 'suspect']),
     story: { label: '', changes, beganAtS: 0, doubts: [] },
-    ...{ faults: [], detection: [], thresholds: [], suspicionS: [6, 3] },
+    faults: [],
+    detection: [],
+    thresholds: [],
+    suspicionS: [6, 3],
     ...more,
   }
 }

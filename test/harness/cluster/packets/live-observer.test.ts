@@ -87,7 +87,10 @@ test("prefers a member's own events, unless a comparison needs packets", () => {
 test('withdraws cycles that could be inferred for only a small part of the run', () => {
   const probes = syntheticTraffic(1, { durationMs: 11_000 }).transfers
   const heartbeats = syntheticTraffic(1, {
-    ...{ probes: false, gossip: 'timer', phasesMs: 0, durationMs: 60_000 },
+    probes: false,
+    gossip: 'timer',
+    phasesMs: 0,
+    durationMs: 60_000,
     sizes: 'random',
   }).transfers.filter(({ sentNs }) => sentNs > 200e8)
   const later = heartbeats.map((one) => ({

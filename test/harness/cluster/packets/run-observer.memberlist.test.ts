@@ -29,8 +29,14 @@ describe('members of memberlist', () => {
     const { told } = watched([REAL, FAKE, compound([datagram('ping'), datagram('suspect')])])
     assert.deepEqual(told, [
       {
-        ...{ event: 'member', agent: REAL, timeNs: 1e6, peer: FAKE },
-        ...{ state: 'suspect', incarnation: 1, why: 'probe-failed', by: REAL },
+        event: 'member',
+        agent: REAL,
+        timeNs: 1e6,
+        peer: FAKE,
+        state: 'suspect',
+        incarnation: 1,
+        why: 'probe-failed',
+        by: REAL,
       },
     ])
   })

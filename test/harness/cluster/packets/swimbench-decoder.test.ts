@@ -44,8 +44,14 @@ test('what is told of our own agents is what they tell themselves', {
   {
     await using cluster = await ProcessCluster.start(
       {
-        ...{ nodes: 3, agentsPerProcess: 1, basePort: undefined, seed: 1 },
-        ...{ spans: false, transport: 'auto', environment: {}, place: virtualHosts(network) },
+        nodes: 3,
+        agentsPerProcess: 1,
+        basePort: undefined,
+        seed: 1,
+        spans: false,
+        transport: 'auto',
+        environment: {},
+        place: virtualHosts(network),
         protocol: configFrom('default', { probeIntervalMs: PROBES_MS, probeTimeoutMs: 50 }),
         signal: new AbortController().signal,
       },

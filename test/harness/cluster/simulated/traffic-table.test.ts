@@ -12,7 +12,8 @@ test('datagrams are counted by member, direction and kind', () => {
   const nothing = { malformed: {}, sendErrors: {} }
   const plain = { count: 1, bytes: 15 }
   assert.deepEqual(traffic.of(500), {
-    ...{ sent: { gossip: { count: 2, bytes: 150 } }, received: {} },
+    sent: { gossip: { count: 2, bytes: 150 } },
+    received: {},
     ...nothing,
   })
   assert.deepEqual(traffic.of(3), {

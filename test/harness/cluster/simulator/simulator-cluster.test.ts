@@ -53,10 +53,23 @@ const subject = await open({ own: { DeadAfter: '4s', Period: 500 } })
 async function recordOf(run: Scenario['run'], more: Partial<RunOptions> = {}) {
   using scenario = registerScenario({ summary: 'Test.', needs: ['timeline'], run })
   const options = {
-    ...{ name: 'test', nodes: 3, seed: 1, basePort: 0, agentsPerProcess: 1, spans: false },
-    ...{ transport: 'auto' as const, bareRtt: false, resultsDir: '', tracesDir: '' },
-    ...{ scenario: scenario.key, scenarioOptions: {}, durationMs: 10_000, warmupMs: 2000 },
-    ...{ signal: new AbortController().signal, ...subject.run, ...more },
+    name: 'test',
+    nodes: 3,
+    seed: 1,
+    basePort: 0,
+    agentsPerProcess: 1,
+    spans: false,
+    transport: 'auto' as const,
+    bareRtt: false,
+    resultsDir: '',
+    tracesDir: '',
+    scenario: scenario.key,
+    scenarioOptions: {},
+    durationMs: 10_000,
+    warmupMs: 2000,
+    signal: new AbortController().signal,
+    ...subject.run,
+    ...more,
   }
   const facts = await performSimulated(options, {
     environment: await readEnvironment(),

@@ -37,11 +37,16 @@ async function search(folder, withinS, { model = () => ({}), runs, resumed, stop
   })
   const options = {
     ...shortRun(folder, { scenario: 'crash', nodes: 100 }),
-    ...{ isSimulated: true, program: { ...ownAgent(), name: 'memberlist' }, settings: DEFAULTS },
+    isSimulated: true,
+    program: { ...ownAgent(), name: 'memberlist' },
+    settings: DEFAULTS,
   }
   const { survey } = await adviseSubject(
     {
-      ...{ wish: { withinS, deathsPerDay: 1 }, spec: 'memberlist', options, runs },
+      wish: { withinS, deathsPerDay: 1 },
+      spec: 'memberlist',
+      options,
+      runs,
       optionsFor: async (settings) => ({ ...options, settings }),
     },
     {

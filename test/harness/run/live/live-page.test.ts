@@ -35,10 +35,24 @@ test('a member is killed by hand, the others find out, and the page says why', a
     suspicionMs: 300,
   }
   const options = {
-    ...{ name: 'live', scenario: 'steady', scenarioOptions: {}, isSimulated: true, nodes: 5 },
-    ...{ agentsPerProcess: 1, basePort: 0, durationMs: 60_000, warmupMs: 0, seed: 1 },
-    ...{ preset: 'local', protocol, spans: false, transport: 'auto' as const, bareRtt: false },
-    ...{ resultsDir: '', tracesDir: '', signal: over.signal },
+    name: 'live',
+    scenario: 'steady',
+    scenarioOptions: {},
+    isSimulated: true,
+    nodes: 5,
+    agentsPerProcess: 1,
+    basePort: 0,
+    durationMs: 60_000,
+    warmupMs: 0,
+    seed: 1,
+    preset: 'local',
+    protocol,
+    spans: false,
+    transport: 'auto' as const,
+    bareRtt: false,
+    resultsDir: '',
+    tracesDir: '',
+    signal: over.signal,
   }
   const surroundings = { environment: await readEnvironment(), commit: null }
   const observer = { progress() {}, note: (text: string) => page.note(text), spectator: page }

@@ -8,8 +8,13 @@ async function waitsS(crashes, durationS, probeIntervalMs = 1000) {
   const waits = []
   let nowMs = 0
   const stage = {
-    ...{ members: ['a', 'b', 'c'], probeIntervalMs, random: () => 0, pick: (from) => from },
-    ...{ wait() {}, crash: () => () => {}, declaredDead() {} },
+    members: ['a', 'b', 'c'],
+    probeIntervalMs,
+    random: () => 0,
+    pick: (from) => from,
+    wait() {},
+    crash: () => () => {},
+    declaredDead() {},
     leftMs: () => 1000 * durationS - nowMs,
     agreed(timeoutMs = Infinity) {
       waits.push(Math.min(timeoutMs, patienceMs) / 1000)
