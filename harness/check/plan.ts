@@ -5,11 +5,11 @@ import {
   type Guarantees,
 } from '../../analysis/conformance/guarantees.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
-import type { LibrarySimulator } from '../cluster/implementations/simulator.ts'
 import type { Jobs } from '../experiment/executors.ts'
 import type { Values } from '../experiment/storage.ts'
 import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import type { LibrarySimulator } from '../subjects/simulator.ts'
 import { CASES } from './cases/registry.ts'
 
 export type CheckPlan = {

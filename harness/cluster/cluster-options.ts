@@ -1,7 +1,7 @@
 /** The options of a cluster of processes, and the launch options that follow from them for each process. */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
-import type { MemberProgram } from './implementations/implementation.ts'
+import type { MemberProgram } from '../subjects/implementation.ts'
 import type { LaunchOptions } from './launched-process.ts'
 import type { LiveObserver } from './packets/live-observer.ts'
 import type { Place } from './place.ts'

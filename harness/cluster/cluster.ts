@@ -5,7 +5,7 @@
 import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Disturbance } from '../network/virtual-network.ts'
-import type { MemberOverrides, Overridable } from './implementations/implementation.ts'
+import type { MemberOverrides, Overridable } from '../subjects/implementation.ts'
 import type { LaunchedProcess } from './launched-process.ts'
 import type { PeerView } from './reported-views.ts'
 import type { MemberViews } from './views.ts'

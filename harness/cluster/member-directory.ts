@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import type { MemberState } from '../../agent/protocol/event.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
 import { makeFolder } from '../machine/files/write.ts'
+import { hostOf, identityOf } from '../subjects/identity.ts'
+import type { MemberOptions } from '../subjects/implementation.ts'
 import { ClusterIds } from './event-ids.ts'
-import { hostOf, identityOf } from './implementations/identity.ts'
-import type { MemberOptions } from './implementations/implementation.ts'
 
 export class MemberDirectory implements AsyncDisposable {
   /** The states that patterns or polling have yielded for any peer. */

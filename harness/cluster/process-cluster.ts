@@ -5,10 +5,10 @@
 
 import { UserError } from '../machine/errors.ts'
 import { waitFor } from '../machine/wait.ts'
+import { hostOf } from '../subjects/identity.ts'
+import type { MemberOverrides } from '../subjects/implementation.ts'
 import type { Cluster, JoinOptions, MemberLife } from './cluster.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
-import { hostOf } from './implementations/identity.ts'
-import type { MemberOverrides } from './implementations/implementation.ts'
 import { onePerTurn } from './in-parallel.ts'
 import { Incarnations } from './incarnations.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'

@@ -1,9 +1,9 @@
 /** What to try when a member did not become ready. */
 import type { Exit } from '../machine/command.ts'
 import { UserError } from '../machine/errors.ts'
-import { speaksContract } from './implementations/from-adapter.ts'
-import type { MemberProgram } from './implementations/implementation.ts'
-import { exampleIn, startingAdapter, WORDS } from './implementations/starting-adapter.ts'
+import { speaksContract } from '../subjects/from-adapter.ts'
+import type { MemberProgram } from '../subjects/implementation.ts'
+import { exampleIn, startingAdapter, WORDS } from '../subjects/starting-adapter.ts'
 
 type FailedStart = {
   readonly program: MemberProgram

@@ -7,11 +7,6 @@ import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import {
-  changedFiles,
-  type Fingerprint,
-  fingerprintOfFiles,
-} from '../cluster/implementations/fingerprint.ts'
 import { MASK, maskCommand } from '../machine/credentials.ts'
 import { readMachine } from '../machine/environment.ts'
 import { refuse } from '../machine/option.ts'
@@ -20,6 +15,7 @@ import { findMeasurement, recordedFolders } from '../records/store/recorded-fold
 import { resolveRun } from '../records/store/store.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import { isScenarioFile } from '../run/scenarios/find-scenario.ts'
+import { changedFiles, type Fingerprint, fingerprintOfFiles } from '../subjects/fingerprint.ts'
 
 const MANIFEST_FILE = 'experiment.json'
 

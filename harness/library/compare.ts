@@ -1,8 +1,5 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 import { currentName } from '../../analysis/records/former-names.ts'
-import { swimbench } from '../cluster/implementations/own-agent.ts'
-import { implementationNamed } from '../cluster/implementations/registry.ts'
-import { chooseSettings } from '../cluster/implementations/settings.ts'
 import { isParallel, refuseParallel } from '../compare/blocks/block-run-options.ts'
 import type { CompareRequest } from '../compare/comparison/compare.ts'
 import type { SweepPoint } from '../compare/sweep/sweep.ts'
@@ -24,6 +21,9 @@ import {
 import { foldersOf } from '../records/store/out-folders.ts'
 import { BLOCKS_FILE } from '../records/store/recorded-folders.ts'
 import type { StoredSurvey } from '../records/store/survey-store.ts'
+import { swimbench } from '../subjects/own-agent.ts'
+import { implementationNamed } from '../subjects/registry.ts'
+import { chooseSettings } from '../subjects/settings.ts'
 import {
   interleavedOptions,
   interleavedRuns,

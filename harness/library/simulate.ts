@@ -1,7 +1,5 @@
 /** `simulate`: its options, and the function that makes a single run, a sweep or advice on settings. */
 import { runsToTell } from '../../analysis/figures/advising/wish.ts'
-import { swimbench } from '../cluster/implementations/own-agent.ts'
-import { chooseSettings } from '../cluster/implementations/settings.ts'
 import { parseDuration } from '../machine/duration.ts'
 import {
   duration,
@@ -19,6 +17,8 @@ import { foldersOf } from '../records/store/out-folders.ts'
 import { refuseUndecidable } from '../run/refuse-undecidable.ts'
 import { directOptions, type RunOptions } from '../run/run-options.ts'
 import { plannedScenario } from '../run/scenarios/planned-scenario.ts'
+import { swimbench } from '../subjects/own-agent.ts'
+import { chooseSettings } from '../subjects/settings.ts'
 import { conditionOptions, out, readThreshold, threshold, warmup } from './options/common.ts'
 import { ownSettings, readOwnSettings } from './options/own-settings.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'

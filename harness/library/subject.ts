@@ -1,9 +1,10 @@
 /** Opens the subject that a command measures, with the settings in its options. */
-import type { Subject } from '../cluster/implementations/subject.ts'
+
 import type { SimulatedSubject } from '../cluster/simulator/simulated-subject.ts'
 import { parseDuration } from '../machine/duration.ts'
 import { refuse, type Values } from '../machine/option.ts'
 import type { RunOptions } from '../run/run-options.ts'
+import type { Subject } from '../subjects/subject.ts'
 import { readOwnSettings } from './options/own-settings.ts'
 import { type protocolOptions, settingsRequest } from './options/protocol.ts'
 
@@ -26,7 +27,7 @@ export async function openMeasured(
   if (spec !== undefined && parseDuration(spec).ok) {
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
   }
-  const { openSubject } = await import('../cluster/implementations/subject.ts')
+  const { openSubject } = await import('../subjects/subject.ts')
   const checked = await checkOwnSettings(spec, values, note)
   const own = checked?.run.simulator.own
   const subject = {
@@ -50,7 +51,7 @@ async function checkOwnSettings(
   const { set = [], nodes = 2 } = values
   if (set.length === 0) return undefined
   const own = readOwnSettings(set)
-  const { findImplementation } = await import('../cluster/implementations/registry.ts')
+  const { findImplementation } = await import('../subjects/registry.ts')
   const { name, simulated } = findImplementation(spec)
   if (simulated === undefined) {
     refuse(

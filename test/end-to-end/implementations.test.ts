@@ -6,16 +6,13 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/index.ts'
-import { examineImplementation } from '../../harness/cluster/implementations/examine.ts'
-import type {
-  MemberOptions,
-  MemberProgram,
-} from '../../harness/cluster/implementations/implementation.ts'
-import { memberlist } from '../../harness/cluster/implementations/memberlist/memberlist.ts'
-import { serf } from '../../harness/cluster/implementations/serf/serf.ts'
 import { buildSide, resolveSide } from '../../harness/compare/building/side.ts'
+import { examineImplementation } from '../../harness/inspect/doctor/examine-program.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
 import { recordRun } from '../../harness/run/run.ts'
+import type { MemberOptions, MemberProgram } from '../../harness/subjects/implementation.ts'
+import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
+import { serf } from '../../harness/subjects/serf/serf.ts'
 import { goProxy } from '../support/go-proxy.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
 import { networkMissing } from '../support/network-missing.ts'
@@ -25,7 +22,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const NEVER = new AbortController().signal
 /** Where Debian has its source. */
 const INSTALLED = '/usr/share/gocode/src/github.com/hashicorp/memberlist'
-const EXAMPLES = new URL('../../harness/cluster/implementations/examples/', import.meta.url)
+const EXAMPLES = new URL('../../harness/subjects/examples/', import.meta.url)
 
 const ALONE: MemberOptions = {
   addresses: ['127.0.0.1:0'],

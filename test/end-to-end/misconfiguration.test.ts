@@ -3,14 +3,11 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { PRESETS } from '../../agent/protocol/presets.ts'
-import type {
-  Implementation,
-  MemberProgram,
-} from '../../harness/cluster/implementations/implementation.ts'
-import { memberlist } from '../../harness/cluster/implementations/memberlist/memberlist.ts'
-import { swimbench } from '../../harness/cluster/implementations/own-agent.ts'
-import { serf } from '../../harness/cluster/implementations/serf/serf.ts'
 import { recordRun } from '../../harness/run/run.ts'
+import type { Implementation, MemberProgram } from '../../harness/subjects/implementation.ts'
+import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
+import { swimbench } from '../../harness/subjects/own-agent.ts'
+import { serf } from '../../harness/subjects/serf/serf.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'

@@ -8,8 +8,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PROBING = '--no-spans --probe-interval 200ms --probe-timeout 100ms'
 const FAST = '--warmup 0 --base-port 0 --no-bare-rtt'
-const PYTHON =
-  'python3 harness/cluster/implementations/examples/member.py --bind {address} --join {seeds}'
+const PYTHON = 'python3 harness/subjects/examples/member.py --bind {address} --join {seeds}'
 
 for (const [name, subject, awaited] of [
   ['our agent', PROBING.split(' '), /(?:checkpointNs.*){2}"event":"probes"/s],

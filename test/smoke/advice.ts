@@ -1,9 +1,9 @@
 /** `--advise` and `check --simulate` on each library's simulator. A library whose toolchain is missing is skipped. */
 import assert from 'node:assert/strict'
-import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
 import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
 import { check, simulate } from '../../harness/library/api.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
+import { BuildError } from '../../harness/subjects/building/build-failure.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const NODES = 5

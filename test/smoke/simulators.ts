@@ -1,8 +1,6 @@
 /** Builds each library's simulator, and checks its records under faults. One whose toolchain is missing is skipped. */
 import assert from 'node:assert/strict'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { BuildError } from '../../harness/cluster/implementations/building/build-failure.ts'
-import { KNOWN } from '../../harness/cluster/implementations/registry.ts'
 import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
 import {
   check,
@@ -13,6 +11,8 @@ import {
 import { messageOf } from '../../harness/machine/errors.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
+import { BuildError } from '../../harness/subjects/building/build-failure.ts'
+import { KNOWN } from '../../harness/subjects/registry.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Run = (options: Omit<SimulateOptions, 'sweep' | 'resume' | 'advise'>) => Promise<RunRecord>

@@ -46,6 +46,7 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
     'run',
     'records',
     'cluster',
+    'subjects',
     'network',
     'machine',
   ],

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { GO_PATH, MODULE } from '../../harness/cluster/implementations/memberlist/library.ts'
+import { GO_PATH, MODULE } from '../../harness/subjects/memberlist/library.ts'
 
 const LIBRARY_VERSION = 'v1.0.0'
 

@@ -1,6 +1,7 @@
 /** Tests use installed copies of other implementations and never download one. In CI these must be installed. */
-import type { KnownImplementation } from '../../harness/cluster/implementations/implementation.ts'
+
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import type { KnownImplementation } from '../../harness/subjects/implementation.ts'
 import { networkMissing } from './network-missing.ts'
 
 /** The reason to skip a test, or false. */

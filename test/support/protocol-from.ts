@@ -1,10 +1,10 @@
 /** The settings that an implementation gets for options named as flags, with durations in milliseconds. */
 
 import { valuesOf } from '../../harness/cli/flags/option-flags.ts'
-import type { Implementation } from '../../harness/cluster/implementations/implementation.ts'
-import { swimbench } from '../../harness/cluster/implementations/own-agent.ts'
-import { chooseSettings } from '../../harness/cluster/implementations/settings.ts'
 import { protocolOptions, settingsRequest } from '../../harness/library/options/protocol.ts'
+import type { Implementation } from '../../harness/subjects/implementation.ts'
+import { swimbench } from '../../harness/subjects/own-agent.ts'
+import { chooseSettings } from '../../harness/subjects/settings.ts'
 
 export function protocolFrom(
   flags: Record<string, unknown>,

@@ -1,9 +1,9 @@
 /** `swimbench agent`: one member in a terminal. */
 import { Flags } from '@oclif/core'
-import { swimbench } from '../../cluster/implementations/own-agent.ts'
-import { chooseSettings } from '../../cluster/implementations/settings.ts'
 import { protocolOptions, settingsRequest } from '../../library/options/protocol.ts'
 import { directOptions } from '../../run/run-options.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { chooseSettings } from '../../subjects/settings.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'

@@ -38,9 +38,8 @@ export default class Doctor extends BaseCommand {
     const { command } = args
     const choice = hostsFrom(valuesOf(hostsOptions, flags))
     const { canRun, examine, thisMachine } = await import('../../machine/doctor/examine.ts')
-    const { examineImplementation, examineImplementations } = await import(
-      '../../cluster/implementations/examine.ts'
-    )
+    const { examineImplementation } = await import('../../inspect/doctor/examine-program.ts')
+    const { examineImplementations } = await import('../../subjects/examine.ts')
     const { doctorReport, hostsReport } = await import('../terminal/doctor-report.ts')
     const { columnsOf, paintFor } = await import('../terminal/paint.ts')
     using interruption = listenForInterruption(() => {})

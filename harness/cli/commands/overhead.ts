@@ -1,8 +1,6 @@
 /** `swimbench overhead`: what measuring costs what it measures. */
 import { resolve } from 'node:path'
 import type { Overhead as Measured } from '../../../analysis/reports/overhead-document.ts'
-import { swimbench } from '../../cluster/implementations/own-agent.ts'
-import { chooseSettings } from '../../cluster/implementations/settings.ts'
 import type { OverheadOptions } from '../../compare/overhead.ts'
 import { ARMS } from '../../compare/overhead-arms.ts'
 import { interleavedOptions } from '../../library/options/interleaved.ts'
@@ -10,6 +8,8 @@ import { protocolOptions, settingsRequest } from '../../library/options/protocol
 import { setIn } from '../../library/options/recorded-command.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { choice, type Input, integer, refuse, repeatable, text } from '../../machine/option.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { chooseSettings } from '../../subjects/settings.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'

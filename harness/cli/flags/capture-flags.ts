@@ -105,7 +105,7 @@ export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
   const isSaved = isFile && !isProgram
   if (argument === '-' || (isSaved && !NAME.test(argument))) return 'file'
   if (!isFile && ADDRESS.test(argument)) return 'address'
-  const { implementationNamed, KNOWN } = await import('../../cluster/implementations/registry.ts')
+  const { implementationNamed, KNOWN } = await import('../../subjects/registry.ts')
   if (implementationNamed(argument) !== undefined) {
     if (!isSaved) return 'subject'
     process.stderr.write(

@@ -1,7 +1,7 @@
 /** Starts a member as its adapter describes: data folder, files, environment and command. */
 import { writeWhole } from '../../machine/files/write.ts'
-import { speaksContract } from '../implementations/from-adapter.ts'
-import type { MemberOptions, MemberProgram } from '../implementations/implementation.ts'
+import { speaksContract } from '../../subjects/from-adapter.ts'
+import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import type { MemberDirectory } from '../member-directory.ts'
 import type { MemberProcess, Program, StartProgram } from '../member-process.ts'
 import { type AdaptedListener, AdaptedMember } from './adapted-member.ts'

@@ -20,7 +20,7 @@ import {
   readTicksPerSecond,
 } from '../../machine/process-sampler.ts'
 import type { Request, WireOptions } from '../../network/messages.ts'
-import { examineImplementations } from '../implementations/examine.ts'
+import { examineImplementations } from '../../subjects/examine.ts'
 import type { Program } from '../member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
 import type { HostAddress, HostServices, Introduction } from './messages.ts'

@@ -14,7 +14,7 @@ import { UserError } from '../../machine/errors.ts'
 const LEFT_OUT = ['*.map', '*.d.ts', '*.d.mts', '*.d.cts', 'dist/test']
 
 /** Sources of the member programs, which are built where they run. */
-const MEMBER_SOURCES = 'harness/cluster/implementations'
+const MEMBER_SOURCES = 'harness/subjects'
 
 type Manifest = {
   readonly version?: string

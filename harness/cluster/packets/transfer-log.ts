@@ -4,7 +4,7 @@ import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { Packet } from '../../../analysis/readers/packets/packet.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import { hostOf } from '../implementations/identity.ts'
+import { hostOf } from '../../subjects/identity.ts'
 
 type Growing = { -readonly [Field in keyof Transfer]: Transfer[Field] }
 

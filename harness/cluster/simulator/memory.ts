@@ -2,7 +2,7 @@
 import { freemem, totalmem } from 'node:os'
 import { formatBytes, formatCount } from '../../../analysis/figures/format.ts'
 import { refuse } from '../../machine/option.ts'
-import type { LibrarySimulator } from '../implementations/simulator.ts'
+import type { LibrarySimulator } from '../../subjects/simulator.ts'
 
 /** For the harness itself. */
 const RESERVED_BYTES = 256 * 2 ** 20

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import type { MeasuredProgram } from '../../run/run-options.ts'
+import { ownAgent } from '../../subjects/own-agent.ts'
 import { listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,

@@ -3,8 +3,13 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import type { Fingerprint } from '../../cluster/implementations/fingerprint.ts'
-import type { Setting } from '../../cluster/implementations/implementation.ts'
+import { maskCommand } from '../../machine/credentials.ts'
+import { UserError } from '../../machine/errors.ts'
+import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { refuse } from '../../machine/option.ts'
+import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
+import type { Fingerprint } from '../../subjects/fingerprint.ts'
+import type { Setting } from '../../subjects/implementation.ts'
 import {
   findImplementation,
   implementationIn,
@@ -12,14 +17,9 @@ import {
   KNOWN,
   type SubjectSpec,
   versionOf,
-} from '../../cluster/implementations/registry.ts'
-import { chooseSettings, type SettingsRequest } from '../../cluster/implementations/settings.ts'
-import { openSubject } from '../../cluster/implementations/subject.ts'
-import { maskCommand } from '../../machine/credentials.ts'
-import { UserError } from '../../machine/errors.ts'
-import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { refuse } from '../../machine/option.ts'
-import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
+} from '../../subjects/registry.ts'
+import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
+import { openSubject } from '../../subjects/subject.ts'
 import { buildAgent } from './build-agent.ts'
 import {
   type BuildOptions,

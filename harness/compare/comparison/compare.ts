@@ -21,13 +21,13 @@ import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-c
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { segmentChanges } from '../../../analysis/reports/comparison/segment-changes.ts'
-import { implementationNamed } from '../../cluster/implementations/registry.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import { implementationNamed } from '../../subjects/registry.ts'
 import { ableToMeasure, refuseParallel } from '../blocks/block-run-options.ts'
 import {
   type BlockSet,

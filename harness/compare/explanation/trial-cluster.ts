@@ -2,7 +2,6 @@
 import { UNTYPED } from '../../../analysis/figures/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { ClusterOptions } from '../../cluster/cluster-options.ts'
-import type { MemberProgram } from '../../cluster/implementations/implementation.ts'
 import { LiveObserver } from '../../cluster/packets/live-observer.ts'
 import { loopback, virtualHosts } from '../../cluster/place.ts'
 import { ProcessCluster } from '../../cluster/process-cluster.ts'
@@ -14,6 +13,7 @@ import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { VirtualNetwork } from '../../network/virtual-network.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
 
 export type TrialClusterOptions = Pick<
   ClusterOptions,

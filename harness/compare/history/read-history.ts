@@ -15,7 +15,6 @@ import type { Since } from '../../../analysis/figures/history/points.ts'
 import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
-import { implementationIn } from '../../cluster/implementations/registry.ts'
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -27,6 +26,7 @@ import {
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
 import { listRuns } from '../../records/store/store.ts'
+import { implementationIn } from '../../subjects/registry.ts'
 import { type CommitLine, commitOnLine, readCommitLine } from '../building/commits.ts'
 import { readPlainSamples } from '../comparison/plain-samples.ts'
 

@@ -13,7 +13,6 @@ import { plural } from '../../../analysis/figures/format.ts'
 import { shellWord } from '../../../analysis/figures/shell-word.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { SEARCH_METHOD } from '../../../analysis/reports/advice-library.ts'
-import { pinnedSpec } from '../../cluster/implementations/pinned-spec.ts'
 import { simulationExecutor } from '../../experiment/executors.ts'
 import { refuse } from '../../machine/option.ts'
 import {
@@ -24,6 +23,7 @@ import {
 import type { RunOptions } from '../../run/run-options.ts'
 import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
 import { SCENARIOS } from '../../run/scenarios/registry.ts'
+import { pinnedSpec } from '../../subjects/pinned-spec.ts'
 import { conditionsOf } from './simulate-sweep.ts'
 import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
 

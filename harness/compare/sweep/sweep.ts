@@ -21,9 +21,6 @@ import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
 import { surveyDocument } from '../../../analysis/reports/survey-document.ts'
-import { withCommonRttSource } from '../../cluster/implementations/common-rtt-source.ts'
-import { implementationNamed } from '../../cluster/implementations/registry.ts'
-import type { SettingsRequest } from '../../cluster/implementations/settings.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
 import { type Position, type StepView, timeLeft } from '../../experiment/progress.ts'
@@ -55,6 +52,9 @@ import {
 } from '../../records/store/survey-store.ts'
 import { writeCharts } from '../../records/write-charts.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
+import { implementationNamed } from '../../subjects/registry.ts'
+import type { SettingsRequest } from '../../subjects/settings.ts'
 import {
   type BlockRunOptions,
   decisiveOptions,

@@ -7,12 +7,12 @@ import { reportProfiles } from '../../../analysis/figures/profiles/report-profil
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
-import { swimbench } from '../../cluster/implementations/own-agent.ts'
-import { findImplementation } from '../../cluster/implementations/registry.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { findImplementation } from '../../subjects/registry.ts'
 import type { CaptureObserver } from '../capture/let-pass.ts'
 import {
   type Captured,

@@ -3,9 +3,9 @@ import { randomInt } from 'node:crypto'
 import { agentEntry } from '../../../agent/entry.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import { LaunchedProcess, type ProcessObserver } from '../../cluster/launched-process.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { ownAgent } from '../../subjects/own-agent.ts'
 import { type AgentLaunch, type MemberListener, StartedMember } from './started-member.ts'
 
 export type StartAgent = AgentLaunch & {

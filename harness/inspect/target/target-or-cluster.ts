@@ -3,17 +3,13 @@ import { resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/figures/format.ts'
-import type {
-  Implementation,
-  MemberProgram,
-  Setting,
-} from '../../cluster/implementations/implementation.ts'
-import { swimbench } from '../../cluster/implementations/own-agent.ts'
-import { findImplementation } from '../../cluster/implementations/registry.ts'
-import { chooseSettings, SETTING_FLAGS } from '../../cluster/implementations/settings.ts'
-import { openSubject, type Subject } from '../../cluster/implementations/subject.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
+import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { findImplementation } from '../../subjects/registry.ts'
+import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
+import { openSubject, type Subject } from '../../subjects/subject.ts'
 import { localClusterKey } from './local-cluster-key.ts'
 import type { AgentLaunch } from './started-member.ts'
 import { isNodeCommand, REPORT_MS, startSubjectCluster } from './subject-cluster.ts'

@@ -1,7 +1,5 @@
 /** The options of interleaved measurements, which `compare` and `bisect` share. */
-import { swimbench } from '../../cluster/implementations/own-agent.ts'
-import { findImplementation } from '../../cluster/implementations/registry.ts'
-import { chooseSettings, type SettingsRequest } from '../../cluster/implementations/settings.ts'
+
 import type { BlockRunOptions } from '../../compare/blocks/block-run-options.ts'
 import type { Sizing } from '../../compare/blocks/sizing.ts'
 import {
@@ -14,6 +12,9 @@ import {
   type Values,
 } from '../../machine/option.ts'
 import { directOptions } from '../../run/run-options.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { findImplementation } from '../../subjects/registry.ts'
+import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { conditionOptions, hostsFrom, hostsOptions, jobs, out, warmup } from './common.ts'
 import { protocolOptions, settingsRequest } from './protocol.ts'
 import { scenarioOptions, workloadFrom } from './scenario.ts'

@@ -1,8 +1,6 @@
 /** An option for each protocol setting. The subject checks their bounds and constraints. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
-import type { Setting } from '../../cluster/implementations/implementation.ts'
-import { SETTING_FLAGS, type SettingsRequest } from '../../cluster/implementations/settings.ts'
 import {
   choice,
   decimal,
@@ -13,6 +11,8 @@ import {
   toggle,
   type Values,
 } from '../../machine/option.ts'
+import type { Setting } from '../../subjects/implementation.ts'
+import { SETTING_FLAGS, type SettingsRequest } from '../../subjects/settings.ts'
 
 type CamelCase<Flag> = Flag extends `${infer Head}-${infer Tail}`
   ? `${Head}${Capitalize<CamelCase<Tail>>}`

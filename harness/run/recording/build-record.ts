@@ -13,11 +13,11 @@ import {
   SCHEMA_VERSION,
   type Warning,
 } from '../../../analysis/records/run-record.ts'
-import type { Setting } from '../../cluster/implementations/implementation.ts'
-import { ownAgent } from '../../cluster/implementations/own-agent.ts'
 import { ownText } from '../../cluster/simulator/simulated-subject.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
+import type { Setting } from '../../subjects/implementation.ts'
+import { ownAgent } from '../../subjects/own-agent.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { PlannedScenario } from '../scenarios/planned-scenario.ts'
 import { agentRecords } from './agent-records.ts'

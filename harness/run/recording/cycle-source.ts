@@ -2,8 +2,8 @@
 import { formatPercent } from '../../../analysis/figures/format.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import type { MemberProgram } from '../../cluster/implementations/implementation.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { Measurement } from './measurement.ts'
 
 type Run = { readonly measurement: Measurement; readonly warnings: Warning[] }

@@ -4,9 +4,9 @@ import { isIPv4 } from 'node:net'
 import { z } from 'zod'
 import type { UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/cluster.ts'
-import type { Overridable } from '../../cluster/implementations/implementation.ts'
 import { makeKeyFile } from '../../cluster/key-file.ts'
 import { UserError } from '../../machine/errors.ts'
+import type { Overridable } from '../../subjects/implementation.ts'
 import type { Member, Misconfiguration } from './scenario.ts'
 
 const SETTINGS = {

@@ -1,5 +1,5 @@
 /** The programs under test and their command lines. Gossip timing is left at each program's defaults. */
-import { openSubject } from '../../../harness/cluster/implementations/subject.ts'
+import { openSubject } from '../../../harness/subjects/subject.ts'
 
 export type MemberSettings = {
   readonly name: string

@@ -5,8 +5,8 @@
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { configFrom } from '../../../agent/index.ts'
-import { ownAgent } from '../../../harness/cluster/implementations/own-agent.ts'
 import { recordRun } from '../../../harness/run/run.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 
 const AGENT = fileURLToPath(
   new URL(`./quick-agent${extname(import.meta.filename)}`, import.meta.url),

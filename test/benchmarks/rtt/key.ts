@@ -4,7 +4,7 @@
  */
 import { agentEntry } from '../../../agent/index.ts'
 import { formatDuration } from '../../../analysis/index.ts'
-import { ownAgent } from '../../../harness/cluster/implementations/own-agent.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { runAgents } from './agent-run.ts'
 import { rank } from './round-trips.ts'
 import { ratioOfRounds } from './spread.ts'

@@ -5,9 +5,9 @@ import { fileURLToPath } from 'node:url'
 import { configFrom } from '../../../agent/index.ts'
 import { statusOf } from '../../../harness/cluster/agent-status.ts'
 import type { ClusterOptions } from '../../../harness/cluster/cluster-options.ts'
-import { ownAgent } from '../../../harness/cluster/implementations/own-agent.ts'
 import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 
 const NOBODY = { line() {}, event() {}, ended() {} }
 const PATIENCE_MS = 20_000

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
-import { ownAgent } from '../../../harness/cluster/implementations/own-agent.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { listRuns } from '../../../harness/records/store/store.ts'
 import type { MeasuredProgram } from '../../../harness/run/run-options.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { runShort, shortRun } from '../../support/short-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 

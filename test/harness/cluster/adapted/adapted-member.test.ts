@@ -5,9 +5,9 @@ import { AdaptedMember } from '../../../../harness/cluster/adapted/adapted-membe
 import { MemberAccess } from '../../../../harness/cluster/adapted/member-access.ts'
 import { redactor } from '../../../../harness/cluster/adapted/redaction.ts'
 import { Watchdog } from '../../../../harness/cluster/adapted/watchdog.ts'
-import type { Adapter } from '../../../../harness/cluster/implementations/adapter.ts'
 import { MemberDirectory } from '../../../../harness/cluster/member-directory.ts'
 import { startHere } from '../../../../harness/cluster/member-process.ts'
+import type { Adapter } from '../../../../harness/subjects/adapter.ts'
 
 const LOGGING = {
   ready: /ready/,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
-import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
+import { swimbenchDecoder } from '../../../../harness/subjects/swimbench-decoder.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 import { syntheticTraffic } from '../../../support/synthetic-traffic.ts'
 

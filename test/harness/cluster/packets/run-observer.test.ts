@@ -4,7 +4,7 @@ import type { AgentEvent } from '../../../../agent/index.ts'
 import { clusterKeys } from '../../../../agent/wire/cluster-keys.ts'
 import { encodeMessage } from '../../../../agent/wire/codec.ts'
 import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
-import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
+import { swimbenchDecoder } from '../../../../harness/subjects/swimbench-decoder.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 import { type ClusterOptions, type Sent, VirtualCluster } from '../../../support/virtual-cluster.ts'
 

@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { fromAdapter } from '../../../../harness/cluster/implementations/from-adapter.ts'
-import type { LibrarySimulator } from '../../../../harness/cluster/implementations/simulator.ts'
 import { MemoryBudget, refuseOversized } from '../../../../harness/cluster/simulator/memory.ts'
 import {
   openSimulated,
@@ -18,6 +16,8 @@ import type { RunOptions } from '../../../../harness/run/run-options.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
 import type { Scenario } from '../../../../harness/run/scenarios/scenario.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
+import { fromAdapter } from '../../../../harness/subjects/from-adapter.ts'
+import type { LibrarySimulator } from '../../../../harness/subjects/simulator.ts'
 
 const [A, B, C] = ['10.77.0.1:9000', '10.77.0.2:9000', '10.77.0.3:9000']
 const APPROXIMATE = { code: 'simulated-loss', message: 'loss is approximate', advice: null }

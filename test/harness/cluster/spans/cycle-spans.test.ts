@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Decoder, Message } from '../../../../analysis/readers/decoders/decoder.ts'
 import { RunObserver } from '../../../../harness/cluster/packets/run-observer.ts'
-import { swimbenchDecoder } from '../../../../harness/cluster/packets/swimbench-decoder.ts'
 import { spansOf } from '../../../../harness/cluster/receiver/otlp.ts'
 import { cycleSpans, type MemberSpan } from '../../../../harness/cluster/spans/cycle-spans.ts'
+import { swimbenchDecoder } from '../../../../harness/subjects/swimbench-decoder.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
 const [PROBER, TARGET, RELAY] = ['10.0.0.1:1', '10.0.0.2:1', '10.0.0.3:1'] as const

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { agentEntry, configFrom } from '../../../../agent/index.ts'
-import { ownAgent } from '../../../../harness/cluster/implementations/own-agent.ts'
 import { UnmeasurableError } from '../../../../harness/compare/building/build-checkout.ts'
 import { checkContract } from '../../../../harness/compare/building/check-contract.ts'
 import type { Build } from '../../../../harness/compare/building/side.ts'
+import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const ODD_AGENT = fileURLToPath(new URL('../../../support/odd-agent.ts', import.meta.url))
 const OPTIONS = { protocol: configFrom('default', { leaveMs: 0 }), transport: 'auto' } as const

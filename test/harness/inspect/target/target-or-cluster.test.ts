@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { findImplementation } from '../../../../harness/cluster/implementations/registry.ts'
 import type { Target } from '../../../../harness/inspect/target/target.ts'
 import {
   busySettings,
   openTargetOrCluster,
 } from '../../../../harness/inspect/target/target-or-cluster.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
+import { findImplementation } from '../../../../harness/subjects/registry.ts'
 
 const OPTIONS = {
   request: {},

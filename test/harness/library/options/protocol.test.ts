@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configProblems, PRESETS } from '../../../../agent/index.ts'
-import { inFlagWords } from '../../../../harness/cluster/implementations/settings.ts'
+import { inFlagWords } from '../../../../harness/subjects/settings.ts'
 import { protocolFrom } from '../../../support/protocol-from.ts'
 
 describe('the protocol flags', () => {

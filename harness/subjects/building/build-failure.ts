@@ -1,0 +1,116 @@
+/** Why a member cannot be built, and the remedy. */
+import { stripVTControlCharacters } from 'node:util'
+import { maskCommand } from '../../machine/credentials.ts'
+import type { Machine } from '../../machine/doctor/finding.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Library } from './library.ts'
+import { type FailureKind, isAtLeast } from './toolchain.ts'
+
+const EXCERPT_LINES = 8
+const EXCERPT_LINE_CHARS = 600
+const MAVEN_EPILOGUE = / -> \[Help 1\].*/s
+
+export class BuildError extends UserError {
+  override readonly name: string = 'BuildError'
+  readonly kind: FailureKind
+
+  constructor(kind: FailureKind, message: string, suggestion: string) {
+    super(message, { suggestion })
+    this.kind = kind
+  }
+}
+
+export type BuildTarget = { readonly library: Library; readonly version: string }
+
+/** A compiler's minimum is known only for the pinned version. Other versions state theirs when their build fails. */
+export async function toolchainProblem(
+  { library, version }: BuildTarget,
+  machine: Machine,
+  purpose: 'build' | 'run' = 'build',
+): Promise<BuildError | undefined> {
+  const { name, pinned, toolchain, toolchainMin } = library
+  if (purpose === 'run' && !toolchain.isRuntime) return undefined
+  const found = await toolchain.findVersion(machine)
+  const tool = found && purpose === 'build' ? await toolchain.missingTool?.(machine) : undefined
+  if (found === undefined || tool !== undefined) {
+    return new BuildError(
+      'missing-toolchain',
+      `${name} ${version} needs ${tool ?? toolchain.name}, which is not installed`,
+      toolchain.install(machine, toolchainMin),
+    )
+  }
+  const isMinimumKnown = version === pinned || toolchain.isRuntime
+  if (!isMinimumKnown || isAtLeast(found, toolchainMin)) return undefined
+  if (await toolchain.upgradesItself?.(machine)) return undefined
+  return tooOld({ library, version }, found, toolchainMin, machine)
+}
+
+/** Classifies the output of a failed build step. */
+export async function stepFailure(
+  target: BuildTarget,
+  rawOutput: string,
+  machine: Machine,
+): Promise<BuildError> {
+  const { name, pinned, supported, toolchain } = target.library
+  const subject = `${name} ${target.version}`
+  // The `/@` in a Go proxy's URLs would be taken for the end of a password.
+  const output = stripVTControlCharacters(rawOutput)
+    .split(/(?<=\/)(?=@(?:v\/|latest))/)
+    .map(maskCommand)
+    .join('')
+  const [kind = 'other', pattern] = toolchain.failures.find(([, one]) => one.test(output)) ?? []
+  const match = pattern?.exec(output)
+  const failure = (message: string, suggestion: string) =>
+    new BuildError(kind, `${message}:\n${excerpt(output, match?.index)}`, suggestion)
+  switch (kind) {
+    case 'old-toolchain':
+      return tooOld(target, await toolchain.findVersion(machine), match?.[1], machine)
+    case 'missing-toolchain':
+      return failure(
+        `${subject} needs a build tool that is not installed`,
+        toolchain.install(machine, target.library.toolchainMin),
+      )
+    case 'unreachable-registry':
+      return failure(`cannot reach the registry to download ${subject}`, toolchain.registryAdvice)
+    case 'unknown-version':
+      return failure(
+        `the registry does not offer ${name}@${target.version}, or a package that it needs`,
+        target.version === pinned ? toolchain.registryAdvice : sourceAdvice(target.library),
+      )
+    case 'incompatible-api':
+      return failure(
+        `the API of ${subject} is incompatible with swimbench's member program`,
+        `Supported versions: ${supported}. For others, see docs/your-implementation.md.`,
+      )
+    case 'other':
+      return failure(`cannot build ${subject}`, 'Fix the error above and run the command again.')
+  }
+}
+
+export function sourceAdvice({ name, pinned }: Library): string {
+  return `Name a published version (${name}@${pinned}) or the folder of a checkout (${name}@../${name}).`
+}
+
+function tooOld(
+  { library: { name, toolchain, toolchainMin }, version }: BuildTarget,
+  found: string | undefined,
+  needed: string | undefined,
+  machine: Machine,
+): BuildError {
+  const installed = found === undefined ? toolchain.name : `${toolchain.name} ${found}`
+  const requirement = needed === undefined ? 'a newer version' : `${needed} or later`
+  const wanted = needed !== undefined && isAtLeast(needed, toolchainMin) ? needed : toolchainMin
+  return new BuildError(
+    'old-toolchain',
+    `${installed} is too old: ${name} ${version} needs ${requirement}`,
+    toolchain.install(machine, wanted),
+  )
+}
+
+/** The lines from `index` on, or else the last lines. */
+function excerpt(output: string, index: number | undefined): string {
+  const start = index === undefined ? 0 : output.lastIndexOf('\n', index) + 1
+  const lines = output.slice(start).replace(MAVEN_EPILOGUE, '').match(/^.*\S/gm) ?? []
+  const shown = index === undefined ? lines.slice(-EXCERPT_LINES) : lines.slice(0, EXCERPT_LINES)
+  return shown.map((line) => `  ${line.slice(0, EXCERPT_LINE_CHARS)}`).join('\n')
+}

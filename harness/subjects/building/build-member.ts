@@ -1,0 +1,111 @@
+/** Builds a library's member program on first use, and caches it by the content of its inputs. */
+import { createHash } from 'node:crypto'
+import { createReadStream, existsSync } from 'node:fs'
+import { findPackageJSON } from 'node:module'
+import { dirname, join } from 'node:path'
+import { thisMachine } from '../../machine/doctor/examine.ts'
+import { type Finding, finding, type Machine } from '../../machine/doctor/finding.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { cachedFolder, copyFiles } from '../../machine/files/cached-folder.ts'
+import { userCache } from '../../machine/files/user-cache.ts'
+import { toolchainProblem } from './build-failure.ts'
+import { stepRunner } from './build-step.ts'
+import { checkoutFiles } from './checkout.ts'
+import type { Library, Source } from './library.ts'
+import { resolveSource } from './source.ts'
+
+/** Part of the cache key. Increment it when a `compile` produces something different from the same files. */
+const RECIPE_VERSION = 1
+const PROGRESS_EVERY_MS = 15_000
+
+export type BuiltMember = {
+  /** Holds what `compile` put in `output`. */
+  readonly folder: string
+  readonly version: string
+  readonly checkout: string | undefined
+}
+
+/** `place` is the text after `@`, if any. A cached build needs neither the compiler nor the network. */
+export async function buildMember(
+  library: Library,
+  place: string | undefined,
+  note: (text: string) => void,
+): Promise<BuiltMember> {
+  const machine = thisMachine()
+  const source = await resolveSource(library, place, machine)
+  const { version } = source
+  const folder = await cachePath(library, source)
+  const target = { library, version }
+  const problem = await toolchainProblem(target, machine, existsSync(folder) ? 'run' : 'build')
+  if (problem !== undefined) throw problem
+  await cachedFolder(folder, async ({ output, scratch }) => {
+    for (const [from, files] of memberFiles(library)) await copyFiles(from, scratch, files)
+    await withProgress(`${library.name} ${version}`, note, () =>
+      library.compile({ source, output, scratch, run: stepRunner(target, scratch) }),
+    )
+  })
+  return { folder, version, checkout: source.from === 'checkout' ? source.folder : undefined }
+}
+
+/** Whether the pinned version can be run, for `doctor`. Builds and downloads nothing. */
+export async function examineLibrary(library: Library, machine: Machine): Promise<Finding> {
+  const { name, pinned: version } = library
+  const isBuilt = existsSync(await cachePath(library, { from: 'release', version, isPinned: true }))
+  const problem = await toolchainProblem({ library, version }, machine, isBuilt ? 'run' : 'build')
+  if (problem) return finding(name, 'missing', problem.message, problem.suggestion)
+  return finding(name, 'ok', `${version}, ${isBuilt ? 'cached' : 'built on first use'}`)
+}
+
+/** By folder. These files are not compiled into `dist`, so the installed package has them at the same place. */
+function memberFiles({ name, files, toolchain }: Library): [string, readonly string[]][] {
+  const root = dirname(findPackageJSON(import.meta.url) ?? '.')
+  return Object.entries({ building: toolchain.sharedFiles ?? [], [name]: files }).map(
+    ([folder, names]) => [join(root, 'harness/subjects', folder), names],
+  )
+}
+
+async function cachePath(library: Library, source: Source): Promise<string> {
+  const inputs = [
+    RECIPE_VERSION,
+    process.platform,
+    process.arch,
+    Object.entries(process.env)
+      .filter(([name]) => library.toolchain.buildVariables?.test(name))
+      .sort(),
+    await Promise.all(memberFiles(library).map(([folder, files]) => digestOf(folder, files))),
+    source.from === 'checkout' &&
+      (await digestOf(source.folder, await checkoutFiles(source.folder))),
+  ]
+  const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
+  const label = source.from === 'checkout' ? 'checkout' : source.version
+  return join(userCache(), 'programs', `${library.name}-${label}-${digest}`)
+}
+
+async function digestOf(folder: string, files: readonly string[]): Promise<string> {
+  const hash = createHash('sha256')
+  try {
+    for (const file of files) {
+      hash.update(`\0${file}\0`)
+      for await (const chunk of createReadStream(join(folder, file))) hash.update(chunk)
+    }
+  } catch (cause) {
+    throw new UserError(`cannot read the source in ${folder}: ${messageOf(cause)}`, { cause })
+  }
+  return hash.digest('hex')
+}
+
+async function withProgress(
+  subject: string,
+  note: (text: string) => void,
+  build: () => Promise<void>,
+): Promise<void> {
+  const startMs = performance.now()
+  const elapsed = () => `${Math.ceil((performance.now() - startMs) / 1000)} s`
+  note(`Building ${subject}. Later runs use the cached build.`)
+  const timer = setInterval(
+    () => note(`Still building ${subject} (${elapsed()}).`),
+    PROGRESS_EVERY_MS,
+  )
+  await build().finally(() => clearInterval(timer))
+  note(`Built ${subject} in ${elapsed()}.`)
+}

@@ -1,0 +1,33 @@
+/** A folder with a library's source. Builds read it and never write to it. */
+import { join } from 'node:path'
+import type { Machine } from '../../machine/doctor/finding.ts'
+import { copyFiles } from '../../machine/files/cached-folder.ts'
+import { readText } from '../../machine/files/read.ts'
+
+/** Version control, build output and swimbench's own results. */
+const NOT_SOURCE = [
+  '**/{.git,.venv,__pycache__,node_modules}',
+  '{target,*/target,*/*/target,results,traces}',
+]
+
+/** Relative paths, sorted. Includes uncommitted and untracked files. */
+export async function checkoutFiles(folder: string): Promise<string[]> {
+  const { glob } = await import('tinyglobby')
+  return (await glob('**', { cwd: folder, dot: true, ignore: NOT_SOURCE })).sort()
+}
+
+/** For build tools that write next to the source. */
+export async function copyCheckout(folder: string, to: string): Promise<void> {
+  await copyFiles(folder, to, await checkoutFiles(folder))
+}
+
+/** A file's text, or nothing if it cannot be read. */
+export function readManifest(folder: string, name: string): Promise<string> {
+  return readText(join(folder, name)).catch(() => '')
+}
+
+/** As git describes it: `v0.5.1-3-g1a2b3c4`, with `-dirty` appended if there are changes. */
+export async function checkoutVersion(folder: string, machine: Machine): Promise<string> {
+  const git = await machine.run('git', ['-C', folder, 'describe', '--tags', '--always', '--dirty'])
+  return git?.code === 0 ? git.text.trim() : `from ${folder}`
+}

@@ -1,0 +1,115 @@
+/** A library from crates.io: how Cargo builds our member program against a release or a checkout. */
+import { join } from 'node:path'
+import { userCache } from '../../machine/files/user-cache.ts'
+import type { Member } from '../adapter.ts'
+import { BuildError } from './build-failure.ts'
+import { cargo } from './cargo.ts'
+import { readManifest } from './checkout.ts'
+import type { Build, Library } from './library.ts'
+import { isAtLeast } from './toolchain.ts'
+
+type Crate = Pick<Library, 'name' | 'pinned' | 'toolchainMin'> & {
+  /** The oldest supported release. Releases after the pinned one are tried. */
+  readonly oldest: string
+  readonly sources: readonly string[]
+  /** The binary target, if the manifest has several. */
+  readonly binary?: string
+  /** The member's Cargo features for older APIs, each with the first release that no longer needs it. */
+  readonly legacyFeatures: Readonly<Record<string, string>>
+  /** Crates whose types appear in the library's API, so the member must use the same versions. */
+  readonly publicDependencies?: readonly string[]
+}
+
+type RunCargo = (...args: string[]) => Promise<string>
+
+export function crateLibrary(crate: Crate): Library {
+  const { name, pinned, toolchainMin, sources } = crate
+  return {
+    name,
+    pinned,
+    supported: supportedRange(crate),
+    files: ['Cargo.toml', 'Cargo.lock', ...sources],
+    toolchain: cargo,
+    toolchainMin,
+    isIn: async (folder) => (await findPackage(name, folder)) !== undefined,
+    compile: (build) => compile(crate, build),
+  }
+}
+
+/** The command line that `contract.rs` reads. */
+export function crateCommand(member: Member, settings: object): string[] {
+  const { program, address, advertise, seeds } = member
+  return [...program, JSON.stringify({ bind: address, advertise, seeds, settings })]
+}
+
+async function compile(crate: Crate, { source, output, run }: Build): Promise<void> {
+  const { name } = crate
+  const runCargo: RunCargo = (...args) =>
+    run('cargo', args, {
+      CARGO_TARGET_DIR: join(userCache(), 'cargo-target'),
+      CARGO_TERM_COLOR: 'never',
+    })
+  const isPinned = source.from === 'release' && source.isPinned
+  if (source.from === 'checkout') {
+    await runCargo('add', name, '--path', (await findPackage(name, source.folder)) ?? source.folder)
+    // Cargo detects changes by modification time, which misses a file restored from an archive.
+    await runCargo('clean', '--release', '--package', name)
+  } else if (!isPinned) {
+    requireSupported(crate, source.version)
+    await runCargo('add', `${name}@=${source.version}`)
+  }
+  const flags = isPinned ? ['--locked'] : await adaptMember(crate, runCargo)
+  if (crate.binary !== undefined) flags.push(`--bin=${crate.binary}`)
+  // Linking straight to `output` keeps concurrent builds from taking each other's executable out of the shared target.
+  const link = `--emit=link=${join(output, name)}`
+  await runCargo('rustc', '--release', '--quiet', '--message-format=short', ...flags, '--', link)
+}
+
+/** Matches the member's dependencies to the selected library version, and returns the build flags for its API. */
+async function adaptMember(crate: Crate, runCargo: RunCargo): Promise<string[]> {
+  const { name, pinned, legacyFeatures, publicDependencies = [] } = crate
+  const tree = await runCargo(
+    'tree',
+    '--package',
+    name,
+    '--depth=1',
+    '--edges=normal',
+    '--prefix=none',
+  )
+  const versions = new Map([...tree.matchAll(/^(\S+) v(\S+)/gm)].map((line) => [line[1], line[2]]))
+  const version = versions.get(name) ?? pinned
+  requireSupported(crate, version)
+  for (const dependency of publicDependencies.filter((one) => versions.has(one))) {
+    await runCargo('add', `${dependency}@=${versions.get(dependency)}`)
+  }
+  return Object.entries(legacyFeatures)
+    .filter(([, until]) => !isAtLeast(version, until))
+    .map(([feature]) => `--features=${feature}`)
+}
+
+function requireSupported(crate: Crate, version: string): void {
+  if (isAtLeast(version, crate.oldest)) return
+  throw new BuildError(
+    'incompatible-api',
+    `${crate.name} ${version} has an older API than swimbench's member program supports`,
+    `Supported versions: ${supportedRange(crate)}. For others, see docs/your-implementation.md.`,
+  )
+}
+
+function supportedRange({ oldest, pinned }: Crate): string {
+  return `${oldest} to ${pinned}`
+}
+
+/** The package's folder: the checkout itself, or the workspace member named after it. */
+async function findPackage(name: string, checkout: string): Promise<string | undefined> {
+  const manifest = await readManifest(checkout, 'Cargo.toml')
+  if (packageName(manifest) === name) return checkout
+  if (!/^[ \t]*\[workspace\]/m.test(manifest)) return undefined
+  const member = join(checkout, name)
+  return packageName(await readManifest(member, 'Cargo.toml')) === name ? member : undefined
+}
+
+function packageName(manifest: string): string | undefined {
+  const table = manifest.split(/^[ \t]*\[/m).find((text) => text.startsWith('package]'))
+  return /^[ \t]*name\s*=\s*["']([\w-]+)["']/m.exec(table ?? '')?.[1]
+}

@@ -1,0 +1,108 @@
+/** Builds members against Go modules. */
+import { join } from 'node:path'
+import { readText } from '../../machine/files/read.ts'
+import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
+import { versionIn } from '../versions.ts'
+import { readManifest } from './checkout.ts'
+import { condaInstall } from './install-advice.ts'
+import type { Build, Library } from './library.ts'
+import type { Toolchain } from './toolchain.ts'
+
+/** Overrides the user's settings for their own projects. Without cgo, the member runs on hosts with another libc. */
+export const GO_ENVIRONMENT = {
+  GO111MODULE: 'on',
+  GOFLAGS: '',
+  GOWORK: 'off',
+  GOOS: '',
+  GOARCH: '',
+  CGO_ENABLED: '0',
+}
+
+export const go: Toolchain = {
+  name: 'Go',
+  sharedFiles: ['contract.go'],
+  findVersion: async (machine) => versionIn((await machine.run('go', ['version']))?.text ?? ''),
+  async upgradesItself(machine) {
+    return (await machine.run('go', ['env', 'GOTOOLCHAIN']))?.text.trim().endsWith('auto') === true
+  },
+  install({ platform }, minimum) {
+    const release = `go${/^\d+\.\d+$/.test(minimum) ? `${minimum}.0` : minimum}`
+    const archive = `https://go.dev/dl/${release}.${platform}-${process.arch.replace('x64', 'amd64')}.tar.gz`
+    const folder = `~/sdk/${release}`
+    if (platform === 'win32') return 'winget install GoLang.Go'
+    return (
+      condaInstall('go', `'go>=${minimum}'`) ??
+      `mkdir -p ${folder} && curl -fsSL ${archive} | tar -xzC ${folder} --strip-components=1 && export PATH=${folder}/bin:$PATH`
+    )
+  },
+  registryAdvice: 'Check the network and the module proxy: `go env GOPROXY`.',
+  failures: [
+    [
+      'old-toolchain',
+      /(?:requires go >= |module requires Go |invalid go version '|go: download go)(\d+(?:\.\d+)+)/,
+    ],
+    [
+      'old-toolchain',
+      /is not in (?:GOROOT|std)|unknown directive: toolchain|exclude all Go files in .*synctest/,
+    ],
+    [
+      'unreachable-registry',
+      /dial tcp|tls: |timeout awaiting|handshake timeout|connection reset|EOF$|unable to access|GOPROXY=off|: (?:407|429|5\d\d) [A-Z]/m,
+    ],
+    [
+      'unknown-version',
+      /unknown revision|invalid version|version \S+ invalid|no matching versions|: (?:403|404|410) [A-Z]|reading file:/,
+    ],
+    ['incompatible-api', /^\.[/\\][\w-]+\.go:\d+/m],
+  ],
+}
+
+/** The executable is named after the last part of the module's path. `forked`: a dependency that it replaces. */
+export function goModule(
+  module: string,
+  forked?: string,
+): Pick<Library, 'toolchain' | 'isIn' | 'resolve' | 'compile'> {
+  return {
+    toolchain: go,
+    async isIn(folder) {
+      return /^module\s+"?([^\s"]+)/m.exec(await readManifest(folder, 'go.mod'))?.[1] === module
+    },
+    async resolve(name, run) {
+      const query = /^\d+\.\d+$/.test(name) ? `v${name}` : name
+      const args = ['list', '-m', '-f', '{{.Version}}', `${module}@${query}`]
+      return (await run('go', args, GO_ENVIRONMENT)).trim()
+    },
+    async compile(build) {
+      const { source, scratch, output, run } = build
+      const isLocked = source.from === 'release' && source.isPinned
+      if (!isLocked) await unlock(module, build, forked && (await forkOf(module, forked, build)))
+      const executable = join(output, module.replace(/.*\//, ''))
+      const mode = isLocked ? '-mod=readonly' : '-mod=mod'
+      await run('go', ['build', mode, '-buildvcs=false', '-o', executable, '.'], {
+        ...GO_ENVIRONMENT,
+        GOTMPDIR: scratch,
+      })
+    },
+  }
+}
+
+/** Drops our pins, so that another version gets the dependencies that its own go.mod names. */
+async function unlock(module: string, { source, scratch }: Build, fork = ''): Promise<void> {
+  const requirement =
+    source.from === 'checkout'
+      ? `require ${module} v0.0.0\nreplace ${module} => ${JSON.stringify(source.folder)}`
+      : `require ${module} ${source.version}`
+  await writeWhole(scratch, 'go.mod', `module member\n\n${requirement}\n${fork}\n`)
+  await removeLeftovers([join(scratch, 'go.sum')])
+}
+
+/** Go ignores the `replace` directives of dependencies, so the member must repeat the library's. */
+async function forkOf(module: string, forked: string, { source, run }: Build): Promise<string> {
+  const args = ['list', '-m', '-f', '{{.GoMod}}', `${module}@${source.version}`]
+  const manifest =
+    source.from === 'checkout'
+      ? await readManifest(source.folder, 'go.mod')
+      : await readText((await run('go', args, GO_ENVIRONMENT)).trim())
+  const line = manifest.split('\n').find((text) => text.includes(`${forked} =>`))
+  return line === undefined ? '' : `replace ${line.slice(line.indexOf(forked))}`
+}

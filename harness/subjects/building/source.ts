@@ -1,0 +1,52 @@
+/** Resolves the text after `@` in `NAME@…` to a release or a checkout. */
+import { existsSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
+import { resolve } from 'node:path'
+import type { Machine } from '../../machine/doctor/finding.ts'
+import { UserError } from '../../machine/errors.ts'
+import { sourceAdvice, toolchainProblem } from './build-failure.ts'
+import { stepRunner } from './build-step.ts'
+import { checkoutVersion } from './checkout.ts'
+import type { Library, Source } from './library.ts'
+
+/** Neither pattern admits a leading dash, a space, a quote or markup, so a match is safe in commands and manifests. */
+const EXACT_VERSION = /^v?(\d{1,9}\.\d{1,9}\.\d[\w.+-]{0,80})$/
+const REVISION = /^\w[\w.+-]{0,100}$/
+const PATH = /^\.|[/\\]/
+
+/** Without `place`, the pinned version. Only a branch, a commit or a partial version needs the registry. */
+export async function resolveSource(
+  library: Library,
+  place: string | undefined,
+  machine: Machine,
+): Promise<Source> {
+  const { name, pinned } = library
+  const release = (version: string): Source => ({
+    from: 'release',
+    version,
+    isPinned: version === pinned,
+  })
+  const refusal = (message: string) =>
+    new UserError(message, { suggestion: sourceAdvice(library), exitCode: 2 })
+  if (place === undefined) return release(pinned)
+
+  // Shells do not expand a tilde after `@`.
+  const folder = resolve(place.replace(/^~(?=\/)/, homedir))
+  if (await library.isIn(folder)) {
+    return { from: 'checkout', folder, version: await checkoutVersion(folder, machine) }
+  }
+  if (PATH.test(place)) {
+    const problem = existsSync(folder) ? `is not a checkout of ${name}` : 'does not exist'
+    throw refusal(`${JSON.stringify(folder)} ${problem}`)
+  }
+
+  const [, exact] = EXACT_VERSION.exec(place) ?? []
+  if (exact !== undefined) return release(pinned.startsWith('v') ? `v${exact}` : exact)
+  if (library.resolve === undefined || !REVISION.test(place)) {
+    throw refusal(`${JSON.stringify(place)} is not a valid version of ${name}`)
+  }
+  const target = { library, version: place }
+  const problem = await toolchainProblem(target, machine)
+  if (problem !== undefined) throw problem
+  return release(await library.resolve(place, stepRunner(target, tmpdir())))
+}

@@ -1,0 +1,40 @@
+/** A language's compiler and package manager. */
+import type { Machine } from '../../machine/doctor/finding.ts'
+
+export interface Toolchain {
+  readonly name: string
+  /** Whether members also need it to run, as with an interpreter. */
+  readonly isRuntime?: boolean
+  /** Source files in this folder that all its members use. They are copied next to a library's `files`. */
+  readonly sharedFiles?: readonly string[]
+  /** Matches the names of environment variables that change a build. They are part of the cache key. */
+  readonly buildVariables?: RegExp
+  /** Undefined if it is not installed. */
+  findVersion(machine: Machine): Promise<string | undefined>
+  /** A further tool that builds need and that is not installed. */
+  missingTool?(machine: Machine): Promise<string | undefined>
+  /** Whether it downloads a newer version of itself when a build needs one. */
+  upgradesItself?(machine: Machine): Promise<boolean>
+  /** A command that installs version `minimum` or later. */
+  install(machine: Machine, minimum: string): string
+  /** What to check when its registry does not answer. */
+  readonly registryAdvice: string
+  /** Patterns for the output of a failed step; the first match wins. Group 1 of `old-toolchain` is the version needed. */
+  readonly failures: readonly (readonly [FailureKind, RegExp])[]
+}
+
+export type FailureKind =
+  | 'missing-toolchain'
+  | 'old-toolchain'
+  | 'unknown-version'
+  | 'unreachable-registry'
+  | 'incompatible-api'
+  | 'other'
+
+/** Compares dotted version numbers; a missing part counts as 0. */
+export function isAtLeast(version: string, minimum: string): boolean {
+  const partsOf = (text: string) => text.match(/\d+/g)?.map(Number) ?? []
+  const parts = partsOf(version)
+  const differences = partsOf(minimum).map((part, index) => (parts[index] ?? 0) - part)
+  return (differences.find((difference) => difference !== 0) ?? 0) >= 0
+}

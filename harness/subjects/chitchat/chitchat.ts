@@ -1,0 +1,90 @@
+/** chitchat: Quickwit's Rust library, with Scuttlebutt gossip and a phi accrual detector. The member is `main.rs`. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
+import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Member } from '../adapter.ts'
+import { crateCommand, crateLibrary } from '../building/crate.ts'
+import { libraryAdapter } from '../building/library-adapter.ts'
+import { builtIn } from '../from-adapter.ts'
+import { DETECTOR, detectionRange, phiThreshold } from './phi-accrual.ts'
+
+const DEFAULTS = { gossipIntervalMs: 1000, reapMs: 86_400_000 }
+const WARMUP_MS = 60_000
+
+export const chitchatCrate = crateLibrary({
+  name: 'chitchat',
+  pinned: '0.13.0',
+  oldest: '0.10.0',
+  toolchainMin: '1.86',
+  sources: ['main.rs'],
+  legacyFeatures: { 'before-0-12': '0.12.0' },
+})
+
+export const chitchat = builtIn({
+  ...libraryAdapter(chitchatCrate),
+  command,
+  overridable: ['name', 'advertise'],
+  settings: ['gossipIntervalMs', 'suspicionMs', 'reapMs'],
+  defaults: DEFAULTS,
+  configure,
+  warmupMs: WARMUP_MS,
+  notes: [
+    'chitchat has no default gossip interval; the adapter uses 1 s.',
+    'There is no suspect state: --suspicion divided by --gossip-interval sets the phi threshold, 8 by default.',
+    'Detection gets faster as the window of 1,000 heartbeats fills, so a member that has just restarted is slow to detect a crash.',
+    'Members publish no keys, run on one Tokio thread, and compress digests (protocol V1, since 0.12).',
+  ],
+  predictDetection: (protocol, nodes, uptimeMs = WARMUP_MS) =>
+    detectionRange(protocol, nodes, uptimeMs),
+  guarantees,
+})
+
+function command(member: Member): string[] {
+  const { name, protocol, changed } = member
+  const isThresholdSet =
+    changed.includes('suspicionMs') || phiThreshold(protocol) !== DETECTOR.threshold
+  const isReapSet = changed.includes('reapMs') || protocol.reapMs !== DEFAULTS.reapMs
+  return crateCommand(member, {
+    name,
+    gossipIntervalMs: protocol.gossipIntervalMs,
+    ...(isThresholdSet && { phiThreshold: phiThreshold(protocol) }),
+    ...(isReapSet && { reapMs: protocol.reapMs }),
+  })
+}
+
+/** A gossip round is chitchat's protocol period, so it also stands in for the probe interval. */
+function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
+  const { gossipIntervalMs = DEFAULTS.gossipIntervalMs } = changed
+  if (gossipIntervalMs <= 0 || gossipIntervalMs >= DETECTOR.gapMaxMs) {
+    const limit = `${DETECTOR.gapMaxMs / 1000}s`
+    throw new UserError(`chitchat needs gossip, and ignores heartbeats more than ${limit} apart`, {
+      suggestion: `Set --gossip-interval above 0 and below ${limit}.`,
+      exitCode: 2,
+    })
+  }
+  return configFrom(preset, {
+    probeIntervalMs: gossipIntervalMs,
+    suspicionStretch: 1,
+    suspicionMs: DETECTOR.threshold * gossipIntervalMs,
+    ...changed,
+  })
+}
+
+function guarantees(protocol: ProtocolConfig): Guarantees {
+  const { gossipIntervalMs } = protocol
+  return {
+    // Detection is slowest for a peer that has just joined, and fastest once the window is full.
+    detectionMs: detectionRange(protocol, CASE_MEMBERS, 0).maxMs,
+    toleratedOutageMs: detectionRange(protocol, CASE_MEMBERS, Infinity).minMs / 2,
+    // Dead peers and seeds are contacted at random, in at least one round in five.
+    repairMs: 30 * gossipIntervalMs,
+    syncIntervalMs: gossipIntervalMs,
+    warmupMs: WARMUP_MS,
+    notGuaranteed: {
+      'graceful-leave': 'chitchat has no leave message.',
+      'udp-blocked': 'chitchat uses only UDP.',
+      churn: 'Dead members stay in every digest for half the grace period, 12 hours by default.',
+    },
+  }
+}

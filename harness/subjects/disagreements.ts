@@ -1,0 +1,28 @@
+/** Turns the cells of the validation table in docs/simulation.md that miss their margin into warnings. */
+import type { Fault } from '../../analysis/records/fault.ts'
+import type { Warning } from '../../analysis/records/run-record.ts'
+
+/** It applies to a run with a fault of this kind, and at least this amount. */
+export type Disagreement = {
+  readonly kind: Fault['kind']
+  readonly amountMin?: number
+  readonly message: string
+}
+
+/** Real processes are compared at 0 %, 30 % and 40 % loss. A result at 30 % is taken to hold from here on. */
+export const HEAVY_LOSS = 0.25
+
+export function disagreementWarnings(
+  known: readonly Disagreement[],
+  faults: readonly Pick<Fault, 'kind' | 'amount'>[],
+): Warning[] {
+  return known
+    .filter(({ kind, amountMin = 0 }) =>
+      faults.some((fault) => fault.kind === kind && (fault.amount ?? 0) >= amountMin),
+    )
+    .map(({ kind, message }) => ({
+      code: `simulated-${kind}-disagrees`,
+      message,
+      advice: 'Confirm the result with swimbench run. docs/simulation.md has the comparison.',
+    }))
+}

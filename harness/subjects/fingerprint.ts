@@ -1,0 +1,109 @@
+/** Hashes the files that a member program consists of, so that a resumed measurement can name what has changed. */
+import { createHash } from 'node:crypto'
+import { createReadStream, statSync } from 'node:fs'
+import { readdir, readFile } from 'node:fs/promises'
+import { basename, dirname, extname, join, relative, resolve } from 'node:path'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import { findProgram } from '../machine/command.ts'
+import type { MemberOptions, MemberProgram } from './implementation.ts'
+
+/** A short hash by file name, and the program's version under `version`. */
+export type Fingerprint = Readonly<Record<string, string>>
+
+const SAMPLE: MemberOptions = {
+  addresses: ['10.77.0.2:9000'],
+  join: ['10.77.0.1:9000'],
+  clusterName: 'sample',
+  seed: 0,
+  protocol: configFrom('default'),
+  spans: false,
+  transport: 'auto',
+}
+const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|sh|pl|lua|exs?|go|java)$/
+/** Members write these, so they change while the program does not. */
+const OUTPUT = /\.(?:log|out|err|pid|lock|jsonl)$/
+const SCRIPT_BYTES_MAX = 1024 ** 2
+const FILES_MAX = 500
+
+/** Covers the executable, the files on its command line, and the scripts and executables that those name. */
+export async function fingerprintOf(program: MemberProgram): Promise<Fingerprint> {
+  const { file, args, cwd = '.' } = program.start(SAMPLE)
+  const named = [
+    ...args.flatMap((word) => [word, ...word.split(/[=:\s]/)]),
+    ...(program.files ?? []),
+  ]
+  const executable = file.includes('/') ? file : (findProgram(file) ?? file)
+  const files = new Set(
+    [executable, ...named, ...(program.sources ?? [])]
+      .map((word) => resolve(cwd, word))
+      .filter((path) => modeOf(path) !== undefined && !OUTPUT.test(path)),
+  )
+  const entry = program.isOurs ? [...files].find((path) => SCRIPT.test(path)) : undefined
+  if (entry !== undefined) return { 'the agent': await hashFolder(dirname(entry)) }
+  const { version } = program
+  return { ...(version !== undefined && { version }), ...(await fingerprintOfFiles(files, cwd)) }
+}
+
+/** Includes the scripts and executables that they name. Paths without a file are left out. */
+export async function fingerprintOfFiles(paths: Iterable<string>, cwd = '.'): Promise<Fingerprint> {
+  const files = new Set([...paths].filter((path) => modeOf(path) !== undefined))
+  const hashes = new Map<string, string>()
+  // The loop also visits the files that it adds.
+  for (const path of files) {
+    const name = relative(cwd, path).startsWith('..') ? basename(path) : relative(cwd, path)
+    hashes.set(name, `${hashes.get(name) ?? ''}${await hashFiles([path])}`)
+    if (files.size < FILES_MAX) for (const used of await usedBy(path, cwd)) files.add(used)
+  }
+  return Object.fromEntries(hashes)
+}
+
+/** The names whose hashes differ, or that only one side has. */
+export function changedFiles(before: Fingerprint, after: Fingerprint): string[] {
+  return Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name])
+}
+
+/** Any word of a script may be an import or a command. This finds those that are files beside it or in `cwd`. */
+async function usedBy(script: string, cwd: string): Promise<string[]> {
+  if (statSync(script).size > SCRIPT_BYTES_MAX) return []
+  const text = await readFile(script, 'latin1').catch(() => '')
+  if (!SCRIPT.test(script) && !text.startsWith('#!')) return []
+  const extension = extname(script)
+  return [...new Set(text.match(/[\w./-]+/g))]
+    .flatMap((word) => [
+      word,
+      `.${word}`,
+      `${word.replaceAll(/(?<=\w)\.(?=\w)/g, '/')}${extension}`,
+    ])
+    .filter((word) => !word.startsWith('/'))
+    .flatMap((word) => [resolve(dirname(script), word), resolve(cwd, word)])
+    .filter((path) => {
+      const mode = modeOf(path)
+      return mode !== undefined && (SCRIPT.test(path) || (mode & 0o111) !== 0)
+    })
+}
+
+/** Undefined for anything but a regular file, including words that cannot be paths. */
+function modeOf(path: string): number | undefined {
+  try {
+    const stats = statSync(path, { throwIfNoEntry: false })
+    return stats?.isFile() === true ? stats.mode : undefined
+  } catch {
+    return undefined
+  }
+}
+
+async function hashFolder(folder: string): Promise<string> {
+  const names = (await readdir(folder, { recursive: true })).filter((name) => SCRIPT.test(name))
+  return await hashFiles(names.sort().map((name) => join(folder, name)))
+}
+
+async function hashFiles(paths: readonly string[]): Promise<string> {
+  const hash = createHash('sha256')
+  try {
+    for (const path of paths) for await (const chunk of createReadStream(path)) hash.update(chunk)
+  } catch {
+    // An executable need not be readable.
+    return 'unreadable'
+  }
+  return hash.digest('hex').slice(0, 12)
+}

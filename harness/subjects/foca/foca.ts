@@ -1,0 +1,151 @@
+/** foca: a Rust SWIM library without Lifeguard. The member program is `main.rs`, and the simulator `simulator.rs`. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
+import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Member, Setting } from '../adapter.ts'
+import { crateCommand, crateLibrary } from '../building/crate.ts'
+import { libraryAdapter } from '../building/library-adapter.ts'
+import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
+import { builtIn } from '../from-adapter.ts'
+import type { LibrarySimulator } from '../simulator.ts'
+import { swimDetection } from '../swim-detection.ts'
+import { swimGuarantees } from '../swim-guarantees.ts'
+
+/** The period of `periodic_announce_to_down_members`, which heals partitions. No flag changes it. */
+const ANNOUNCE_TO_DOWN_MS = { lan: 65_000, wan: 125_000 }
+
+const DEFAULTS = {
+  suspicionStretch: 1,
+  confirmationCount: 0,
+  localHealthMax: 0,
+  buddy: false,
+  nack: false,
+  reapMs: 86_400_000,
+}
+
+const SETTINGS: readonly Setting[] = [
+  'probeIntervalMs',
+  'probeTimeoutMs',
+  'relayCount',
+  'suspicionMs',
+  'gossipIntervalMs',
+  'gossipFanout',
+  'antiEntropyMs',
+  'reapMs',
+  'datagramBytesMax',
+]
+
+const CRATE = {
+  name: 'foca',
+  pinned: '2.0.0',
+  oldest: '0.11.0',
+  toolchainMin: '1.88',
+  legacyFeatures: { 'before-0-17': '0.17.0', 'before-0-18': '0.18.0' },
+  publicDependencies: ['rand'],
+}
+const SHARED_SOURCES = ['fields.rs', 'identity.rs', 'member.rs', 'settings.rs', 'view.rs']
+
+export const focaCrate = crateLibrary({
+  ...CRATE,
+  binary: 'foca-member',
+  sources: ['main.rs', 'runtime.rs', ...SHARED_SOURCES],
+})
+
+const DISAGREEMENTS: readonly Disagreement[] = [
+  {
+    kind: 'loss',
+    amountMin: HEAVY_LOSS,
+    message:
+      'under heavy loss, simulated detection time and traffic are not confirmed by real processes: foca clusters fell apart in the comparison at 30 % and 40 %',
+  },
+]
+
+const simulator: LibrarySimulator = {
+  library: crateLibrary({
+    ...CRATE,
+    binary: 'foca-simulator',
+    sources: ['simulator.rs', 'cluster.rs', 'network.rs', ...SHARED_SOURCES],
+  }),
+  settings: memberSettings,
+  isRepeatable: true,
+  notes: [
+    'Simulated members take no CPU time, and their timers fire 0.1 ms late.',
+    'A paused member buffers 256 datagrams. Datagrams are never fragmented.',
+    'At 32 members without loss, mean detection time was 13 % above that of real processes. The sample is too small to show either agreement or a difference.',
+  ],
+  // Each member has two lists of all the others, and under loss or delay an update and a link for each.
+  memoryBytes: (nodes) => 16 * 2 ** 20 + 100_000 * nodes + 400 * nodes ** 2,
+  warnings: ({ faults }) => disagreementWarnings(DISAGREEMENTS, faults),
+}
+
+export const foca = builtIn({
+  ...libraryAdapter(focaCrate),
+  command: (member) => crateCommand(member, memberSettings(member)),
+  overridable: ['advertise'],
+  presets: ['lan', 'wan'],
+  settings: SETTINGS,
+  fixedSettings: ['suspicionGrows', 'suspicionStretch', 'localHealthMax', 'buddy', 'nack'],
+  defaults: DEFAULTS,
+  configure,
+  notes: [
+    'foca does no I/O: the adapter supplies a UDP socket and timers, and uses the postcard codec.',
+    'An identity is an address, a start time and a counter, and renews itself when it is declared down.',
+    'A member announces itself to its seeds every second until it first joins, and never afterwards.',
+    'The preset is sized for the most members seen so far, and for at least 10.',
+    'Suspicions are read from the member list after each packet and timer.',
+  ],
+  predictDetection: swimDetection,
+  guarantees,
+  simulator,
+})
+
+/** As in foca's presets, the suspicion timeout follows the probe interval unless it is set too. */
+function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
+  if (changed.relayCount === 0) {
+    throw new UserError('foca cannot run without indirect probes', {
+      suggestion: 'Set --relays to 1 or more.',
+      exitCode: 2,
+    })
+  }
+  const { suspicionMs, probeIntervalMs } = PRESETS[preset]
+  const intervals = suspicionMs / probeIntervalMs
+  return configFrom(preset, {
+    suspicionMs: intervals * (changed.probeIntervalMs ?? probeIntervalMs),
+    ...changed,
+  })
+}
+
+/** What `settings.rs` reads. */
+function memberSettings(member: Pick<Member, 'preset' | 'protocol' | 'changed' | 'own'>): object {
+  const own = Object.entries(member.own ?? {}).map(([name, { value }]) => [name, value])
+  return { preset: member.preset, ...changedSettings(member), own: Object.fromEntries(own) }
+}
+
+/** The settings that the user changed, and those that follow from them. */
+export function changedSettings({
+  preset,
+  protocol,
+  changed,
+}: Pick<Member, 'preset' | 'protocol' | 'changed'>): Partial<ProtocolConfig> {
+  const usual = configure(preset, DEFAULTS)
+  const keys = SETTINGS.filter((key) => changed.includes(key) || protocol[key] !== usual[key])
+  return Object.fromEntries(keys.map((key) => [key, protocol[key]]))
+}
+
+function guarantees(protocol: ProtocolConfig): Guarantees {
+  const swim = swimGuarantees(protocol)
+  // No flag changes `leaveMs` for foca, so it identifies the preset.
+  const announceMs = ANNOUNCE_TO_DOWN_MS[protocol.leaveMs === PRESETS.wan.leaveMs ? 'wan' : 'lan']
+  return {
+    ...swim,
+    // A member that misses the gossip must wait for its own probe to fail: only that starts a suspicion timer.
+    detectionMs: swim.detectionMs + 2 * protocol.probeIntervalMs,
+    repairMs: 2 * Math.max(announceMs, protocol.antiEntropyMs) + swim.detectionMs,
+    retentionMs: undefined,
+    notGuaranteed: {
+      'graceful-leave': 'foca reports a member that left as down, like one that failed.',
+      'udp-blocked': 'foca has no fallback transport, and the adapter uses UDP.',
+    },
+  }
+}

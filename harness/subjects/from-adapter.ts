@@ -1,0 +1,178 @@
+/** Turns an adapter into the implementation that the harness runs. */
+import { join as joinPath } from 'node:path'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import { configFrom } from '../../agent/protocol/presets.ts'
+import type { Finding, Machine } from '../machine/doctor/finding.ts'
+import { temporaryFolder } from '../machine/files/temporary-folder.ts'
+import type { Adapter, Member, Prepared, Traits } from './adapter.ts'
+import { decoderOf } from './adapter-decoder.ts'
+import { buildMember } from './building/build-member.ts'
+import { hostOf, identityOf, portOf } from './identity.ts'
+import type { Implementation, KnownImplementation, MemberOptions } from './implementation.ts'
+import type { LibrarySimulator } from './simulator.ts'
+
+export const POLL_INTERVAL_MS = 250
+
+const SIMULATED_NOTE =
+  'Simulated on virtual time: members start as a converged cluster and take no CPU time, and a packet takes 0.1 ms.'
+
+const SAMPLE_PEER = '10.77.0.253:9000'
+/** A member that is never started. Its command shows whether the adapter works, and what it needs. */
+const SAMPLE = {
+  addresses: ['10.77.0.2:9000'],
+  join: ['10.77.0.1:9000'],
+  peers: ['10.77.0.1:9000', SAMPLE_PEER],
+}
+
+/** An adapter that `doctor` lists. */
+export type BuiltInAdapter = Adapter &
+  Pick<KnownImplementation, 'packages' | 'isIn'> & {
+    /** Builds nothing. Undefined if it cannot be run here. */
+    findVersion(machine: Machine, at: string | undefined): Promise<string | undefined>
+    examine?(machine: Machine): Promise<Finding>
+    readonly simulator?: LibrarySimulator
+  }
+
+export function builtIn(adapter: BuiltInAdapter, at?: string): KnownImplementation {
+  const { packages, isIn, examine, simulator } = adapter
+  const implementation = fromAdapter(adapter, at)
+  return {
+    ...implementation,
+    open: async (...request) => ({ ...(await implementation.open(...request)), isBuiltIn: true }),
+    ...(packages && { packages }),
+    ...(isIn && { isIn }),
+    ...(examine && { examine }),
+    ...(simulator && {
+      simulated: {
+        simulator,
+        implementation: fromAdapter(simulatorAdapter(adapter, simulator), at),
+      },
+    }),
+    findVersion: (machine) => adapter.findVersion(machine, at),
+    at: (place) => builtIn(adapter, place),
+  }
+}
+
+function simulatorAdapter(adapter: Adapter, { library, notes }: LibrarySimulator): Adapter {
+  return {
+    ...adapter,
+    notes: [...(adapter.notes ?? []), SIMULATED_NOTE, ...notes],
+    command: ({ program }) => program,
+    async prepare({ at, note }) {
+      const { folder, version, checkout } = await buildMember(library, at, note)
+      const executable = joinPath(folder, library.name)
+      return { program: [executable], files: [executable], version, checkout }
+    },
+  }
+}
+
+export function fromAdapter(adapter: Adapter, at?: string): Implementation {
+  const { name, presets = [], settings = [], fixedSettings = [], overridable = [] } = adapter
+  const { configure = configFrom, defaults, decoder } = adapter
+  const traits = traitsOf(adapter)
+  return {
+    ...traits,
+    name,
+    presets,
+    knobs: settings,
+    configure: (preset, changed) => configure(preset, { ...defaults, ...changed }),
+    async open(preset, note, changed = [], own = undefined) {
+      const prepared: Prepared = (await adapter.prepare?.({ at, note })) ?? { program: [] }
+      const { program, version, checkout, cwd, files = [] } = prepared
+      const member = (options: MemberOptions) =>
+        memberOf(options, { program, version, preset, changed, ...(own && { own }) })
+      const protocol = defaultProtocol(adapter)
+      const given = settings.filter((one) => !adapter.reportsSettings || changed.includes(one))
+      await using folder = await temporaryFolder()
+      const home = { index: 1, dataDir: folder.path }
+      const sample = memberOf({ ...SAMPLE, home, protocol }, { program, version, preset, changed })
+      // The adapter's errors come here, before any member starts.
+      const configuration = [
+        ...adapter.command(sample),
+        ...Object.values({ ...adapter.environment?.(sample), ...adapter.files?.(sample) }),
+      ]
+      return {
+        ...traits,
+        name,
+        version,
+        checkout,
+        files,
+        overridable,
+        ...(own && { own }),
+        isOurs: false,
+        localOnly: localFeature(adapter, sample, configuration),
+        takesPeers: configuration.some((text) => text.includes(hostOf(SAMPLE_PEER))),
+        settings: [...new Set([...fixedSettings, ...given])],
+        adapted: { adapter, member },
+        ...(decoder && { decoder: decoderOf(decoder) }),
+        start(options) {
+          const [file = '', ...args] = adapter.command(member(options))
+          return { file, args, ...(cwd !== undefined && { cwd }) }
+        },
+      }
+    },
+  }
+}
+
+export function defaultProtocol(adapter: Adapter): ProtocolConfig {
+  const { presets: [preset = 'lan'] = [], configure = configFrom, defaults = {} } = adapter
+  return configure(preset, defaults)
+}
+
+export function speaksContract({ patterns, poll }: Adapter): boolean {
+  return patterns === undefined && poll === undefined
+}
+
+/** Undefined if its members leave on a command. */
+export function leaveSignalOf(adapter: Adapter): Adapter['leave'] {
+  return adapter.leave ?? (speaksContract(adapter) ? undefined : 'none')
+}
+
+function localFeature(
+  adapter: Adapter,
+  sample: Member,
+  words: readonly string[],
+): string | undefined {
+  if (words.some((word) => word.includes(sample.dataDir))) return 'a data folder'
+  return (['files', 'poll', 'join'] as const).find((feature) => adapter[feature] !== undefined)
+}
+
+function traitsOf({
+  warmupMs = 0,
+  notes = [],
+  poll,
+  predictDetection,
+  suspicionTimeoutMs,
+  guarantees,
+}: Adapter): Traits {
+  const polling = `The member list is polled every ${poll?.intervalMs ?? POLL_INTERVAL_MS} ms. Changes are seen up to that much late, and answering counts as the member's CPU time.`
+  return {
+    warmupMs,
+    notes: poll === undefined ? notes : [...notes, polling],
+    ...(predictDetection && { predictDetection }),
+    ...(suspicionTimeoutMs && { suspicionTimeoutMs }),
+    ...(guarantees && { guarantees }),
+  }
+}
+
+function memberOf(
+  options: Pick<
+    MemberOptions,
+    'addresses' | 'name' | 'home' | 'join' | 'peers' | 'overrides' | 'protocol'
+  >,
+  shared: Pick<Member, 'program' | 'version' | 'preset' | 'changed' | 'own'>,
+): Member {
+  const { home = { index: 0, dataDir: '' }, join, overrides, protocol } = options
+  const identity = identityOf(options)
+  return {
+    ...shared,
+    ...identity,
+    ...home,
+    host: hostOf(identity.address),
+    port: portOf(identity.address),
+    seeds: join.filter((seed) => seed !== identity.address),
+    peers: options.peers ?? [],
+    key: overrides?.key?.base64,
+    protocol,
+  }
+}

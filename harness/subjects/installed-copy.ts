@@ -1,0 +1,22 @@
+/** What users are told when a bare name selects an installed copy instead of the pinned version. */
+import { type Finding, finding, type Machine } from '../machine/doctor/finding.ts'
+import { examineLibrary } from './building/build-member.ts'
+import type { Library } from './building/library.ts'
+
+export function installedCopyNote({ name, pinned }: Library, version: string): string {
+  return `Using the installed ${name} ${version}. For the pinned version, use ${name}@${pinned}.`
+}
+
+/** `installed` is the installed copy's version, if there is one. */
+export async function examineBothCopies(
+  library: Library,
+  installed: string | undefined,
+  machine: Machine,
+): Promise<Finding> {
+  const { name } = library
+  const pinned = await examineLibrary(library, machine)
+  if (installed === undefined) return pinned
+  return pinned.status === 'ok'
+    ? finding(name, 'ok', `${installed} installed; ${name}@${pinned.detail}`)
+    : finding(name, 'warn', `${installed} installed; ${pinned.detail}`, pinned.advice)
+}

@@ -1,0 +1,24 @@
+/** Installs kinship next to our member program, where Python finds it first. */
+import { join } from 'node:path'
+import { copyFiles } from '../../machine/files/cached-folder.ts'
+import { readManifest } from '../building/checkout.ts'
+import type { Library } from '../building/library.ts'
+import { pipInstall, python } from '../building/python.ts'
+
+export const library: Library = {
+  name: 'kinship',
+  pinned: '0.4.0',
+  supported: '0.1.0 to 0.4.0',
+  toolchain: python,
+  toolchainMin: '3.11',
+  files: ['member.py', 'requirements.txt'],
+  isIn: async (folder) =>
+    /^name\s*=\s*["']kinship["']/m.test(await readManifest(folder, 'pyproject.toml')),
+  async compile(build) {
+    const { scratch, output, run } = build
+    await pipInstall('kinship', build)
+    await copyFiles(scratch, output, ['member.py'])
+    // Fails now, and not in every member, if this version lacks a name that the member imports.
+    await run('python3', [join(output, 'member.py'), '--help'])
+  },
+}

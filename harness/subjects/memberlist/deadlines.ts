@@ -1,0 +1,14 @@
+/** The deadlines of `swimbench check` for programs built on memberlist. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { swimGuarantees } from '../swim-guarantees.ts'
+
+/** `GossipToTheDeadTime` in the LAN preset. In every preset it equals the state sync interval. */
+const GOSSIP_TO_THE_DEAD_MS = 30_000
+
+export function memberlistDeadlines(protocol: ProtocolConfig): Guarantees {
+  // Expired members are removed at the end of a probe round.
+  const roundMs = CASE_MEMBERS * protocol.probeIntervalMs
+  const retentionMs = Math.max(GOSSIP_TO_THE_DEAD_MS, protocol.antiEntropyMs) + 2 * roundMs
+  return { ...swimGuarantees(protocol), retentionMs }
+}

@@ -1,0 +1,70 @@
+/** Builds the memberlist member, from Go modules or from Debian's source packages. */
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import type { Machine } from '../../machine/doctor/finding.ts'
+import { BuildError } from '../building/build-failure.ts'
+import { copyCheckout } from '../building/checkout.ts'
+import { GO_ENVIRONMENT, go, goModule } from '../building/go.ts'
+import type { Build, Library } from '../building/library.ts'
+import { debianVersion } from '../versions.ts'
+
+export const MODULE = 'github.com/hashicorp/memberlist'
+export const DEBIAN_PACKAGE = 'golang-github-hashicorp-memberlist-dev'
+/** Where Debian installs the sources of Go libraries. */
+export const GO_PATH = '/usr/share/gocode'
+
+const DEBIAN_SOURCE = join(GO_PATH, 'src', MODULE)
+const fromModules = goModule(MODULE)
+
+export const library: Library = {
+  ...fromModules,
+  name: 'memberlist',
+  pinned: 'v0.7.0',
+  supported: 'v0.2.2 to v0.7.0',
+  toolchainMin: '1.25',
+  files: ['member.go', 'go.mod', 'go.sum'],
+  async compile(build) {
+    try {
+      await fromModules.compile(build)
+    } catch (error) {
+      const { source } = build
+      const canRetry = error instanceof BuildError && existsSync(DEBIAN_SOURCE)
+      if (!canRetry || source.from !== 'checkout') throw error
+      // Debian's packages may have the checkout's dependencies.
+      await placeInGoPath(source.folder, build)
+      await compileInGoPath(build).catch((second: unknown) => {
+        throw /cannot find package|is not in (?:GOROOT|std)/.test(String(second)) ? error : second
+      })
+    }
+  },
+}
+
+/** Debian's copy, if it and Go are installed. */
+export async function installedLibrary(machine: Machine): Promise<Library | undefined> {
+  const pinned = await debianVersion(machine, DEBIAN_PACKAGE)
+  if (pinned === undefined || (await go.findVersion(machine)) === undefined) return undefined
+  return {
+    ...library,
+    pinned,
+    toolchainMin: '1.16',
+    files: ['member.go'],
+    compile: compileInGoPath,
+  }
+}
+
+/** Without modules, Go finds a library by its path. Debian keeps some dependencies in memberlist's vendor folder. */
+async function placeInGoPath(checkout: string, { scratch }: Build): Promise<void> {
+  const copy = join(scratch, 'src', MODULE)
+  await copyCheckout(checkout, copy)
+  const vendor = join(copy, 'vendor')
+  if (!existsSync(vendor)) await copyCheckout(join(DEBIAN_SOURCE, 'vendor'), vendor)
+}
+
+async function compileInGoPath({ scratch, output, run }: Build): Promise<void> {
+  await run('go', ['build', '-o', join(output, library.name), 'member.go', 'contract.go'], {
+    ...GO_ENVIRONMENT,
+    GO111MODULE: 'off',
+    GOTMPDIR: scratch,
+    GOPATH: [scratch, GO_PATH].join(delimiter),
+  })
+}

@@ -1,0 +1,40 @@
+/** HashiCorp's memberlist, the library under Serf, Consul and Nomad. A bare `memberlist` prefers Debian's copy. */
+import { thisMachine } from '../../machine/doctor/examine.ts'
+import { libraryAdapter } from '../building/library-adapter.ts'
+import { builtIn } from '../from-adapter.ts'
+import type { KnownImplementation } from '../implementation.ts'
+import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
+import { memberlistDeadlines } from './deadlines.ts'
+import { GO_MEMBER, JOIN_NOTE } from './go-member.ts'
+import { DEBIAN_PACKAGE, installedLibrary, library } from './library.ts'
+import { simulator } from './simulator.ts'
+
+const fromRegistry = libraryAdapter(library)
+
+export const memberlist: KnownImplementation = builtIn({
+  ...GO_MEMBER,
+  ...fromRegistry,
+  packages: `golang-go ${DEBIAN_PACKAGE}`,
+  async findVersion(machine, at) {
+    const installed = at === undefined ? await installedLibrary(machine) : undefined
+    return installed?.pinned ?? fromRegistry.findVersion(machine, at)
+  },
+  examine: async (machine) =>
+    examineBothCopies(library, (await installedLibrary(machine))?.pinned, machine),
+  async prepare(request) {
+    const installed = request.at === undefined ? await installedLibrary(thisMachine()) : undefined
+    if (installed === undefined) return fromRegistry.prepare(request)
+    request.note(installedCopyNote(library, installed.pinned))
+    return libraryAdapter(installed).prepare(request)
+  },
+  notes: [JOIN_NOTE],
+  simulator,
+  guarantees: (protocol) => ({
+    ...memberlistDeadlines(protocol),
+    notGuaranteed: {
+      'graceful-leave': 'NotifyLeave does not distinguish a graceful leave from a failure.',
+      'long-partition':
+        'memberlist forgets dead members and never contacts them again. The application must rejoin.',
+    },
+  }),
+})

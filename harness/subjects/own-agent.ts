@@ -1,0 +1,105 @@
+/** Our own agent, of this build or another one. */
+import { agentEntry } from '../../agent/entry.ts'
+import { agentNodeFlags } from '../../agent/process/node-flags.ts'
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import { EVERY_SETTING, PRESETS, type PresetName } from '../../agent/protocol/presets.ts'
+import type { Guarantees } from '../../analysis/conformance/guarantees.ts'
+import type { CommandLine } from '../machine/namespaces.ts'
+import type { Traits } from './adapter.ts'
+import type { Implementation, MemberOptions, MemberProgram, Setting } from './implementation.ts'
+import { swimDetection } from './swim-detection.ts'
+import { swimGuarantees } from './swim-guarantees.ts'
+import { swimbenchDecoder } from './swimbench-decoder.ts'
+
+const DAY_MS = 86_400_000
+const ALL_SETTINGS = Object.keys(EVERY_SETTING) as Setting[]
+
+const TRAITS: Traits = {
+  notes: [
+    'The agent records and prints every probe cycle, which counts in its CPU time and memory.',
+  ],
+  predictDetection: swimDetection,
+  guarantees: ownGuarantees,
+}
+
+export function ownGuarantees(protocol: ProtocolConfig): Guarantees {
+  return {
+    ...swimGuarantees(protocol),
+    notGuaranteed: {
+      ...(!protocol.tcpPing && {
+        'udp-blocked': 'As in the SWIM paper, probes use UDP only. There is no TCP fallback.',
+      }),
+      ...(protocol.relayCount === 0 && { 'cut-link': 'Indirect probes are disabled.' }),
+      ...(protocol.gossipIntervalMs === 0 && {
+        'short-pause': 'Gossip rounds are disabled, so a refutation can arrive too late.',
+      }),
+      ...(protocol.antiEntropyMs === 0 && {
+        'long-partition': 'State sync is disabled, so forgotten members are never contacted again.',
+      }),
+    },
+  }
+}
+
+export const swimbench: Implementation = {
+  ...TRAITS,
+  name: 'swimbench',
+  presets: Object.keys(PRESETS) as PresetName[],
+  knobs: ALL_SETTINGS,
+  open: async () => ownAgent(),
+}
+
+/**
+ * `build`: the entry file of a build, by default this one. All builds get the same Node options, so that they can be
+ * compared. A command line is run as given, followed by the agent's flags.
+ */
+export function ownAgent(
+  build?: string | (CommandLine & { readonly cwd?: string }),
+): MemberProgram {
+  return {
+    ...TRAITS,
+    name: 'swimbench',
+    isOurs: true,
+    // An agent's identity is its address: with another name or advertise address it would be another member.
+    overridable: ['key'],
+    settings: ALL_SETTINGS,
+    decoder: () => swimbenchDecoder,
+    start(member) {
+      const nodeFlags = agentNodeFlags(
+        member.addresses.length,
+        member.protocol.probeIntervalMs,
+        process.versions.node,
+      )
+      const { args, ...rest } =
+        typeof build === 'object'
+          ? build
+          : { file: process.execPath, args: [...nodeFlags, build ?? agentEntry()] }
+      return { ...rest, args: [...args, ...agentFlags(withOverrides(member))] }
+    },
+  }
+}
+
+/** An agent with the wrong key keeps trying to join for as long as the fault lasts. */
+function withOverrides(member: MemberOptions): MemberOptions {
+  const keyFile = member.overrides?.key?.path
+  if (keyFile === undefined) return member
+  return { ...member, keyFile, protocol: { ...member.protocol, joinTimeoutMs: DAY_MS } }
+}
+
+function agentFlags(member: MemberOptions): string[] {
+  return [
+    ...member.addresses.flatMap((address) => ['--bind', address]),
+    ...member.join.flatMap((address) => ['--join', address]),
+    '--cluster',
+    member.clusterName,
+    ...(member.keyFile === undefined ? [] : ['--key-file', member.keyFile]),
+    '--seed',
+    String(member.seed),
+    '--config',
+    JSON.stringify(member.protocol),
+    ...(member.spans ? [] : ['--no-spans']),
+    // Builds from before there was a choice do not know this option.
+    ...(member.transport === 'auto' ? [] : ['--transport', member.transport]),
+    ...(member.realtime === true ? ['--realtime'] : []),
+    ...(member.reportMs === undefined ? [] : ['--report-ms', String(member.reportMs)]),
+  ]
+}

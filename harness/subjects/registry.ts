@@ -1,0 +1,71 @@
+/** What can be measured: implementations that are known by name, adapter files, and commands. */
+import { closest } from '../machine/closest.ts'
+import { UserError } from '../machine/errors.ts'
+import type { Adapter } from './adapter.ts'
+import { commandLine } from './command-line.ts'
+import type { Implementation, KnownImplementation } from './implementation.ts'
+import { LIBRARIES } from './libraries.ts'
+import { swimbench } from './own-agent.ts'
+import { alertmanager } from './servers/alertmanager.ts'
+import { consul } from './servers/consul.ts'
+import { valkey } from './servers/valkey.ts'
+import { adapterObject, userAdapter } from './user/find-adapter.ts'
+import { installedVersion } from './versions.ts'
+
+/** A built-in name, a command, the path of an adapter file, an adapter object, or one of these after lookup. */
+export type SubjectSpec = string | Adapter | Implementation
+
+/** The built-in implementations besides our agent. */
+export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, alertmanager, valkey]
+
+const ALL: readonly Implementation[] = [swimbench, ...KNOWN]
+/** No name has one of these. */
+const OF_COMMANDS = /[\s/{]/
+/** `memberlist@../checkout`, `memberlist@v0.5.0` */
+const AT = /^([a-z]+)@(.+)$/
+const HAS_PLACES = /\{(?:address|port)\}/
+
+/** By name, adapter file or command; undefined for anything else, such as a stored run or a commit. */
+export function implementationNamed(asked: string, folder?: string): Implementation | undefined {
+  const known = ALL.find(({ name }) => name === asked)
+  if (known !== undefined) return known
+  if (HAS_PLACES.test(asked)) return commandLine(asked, folder)
+  const [, name, place] = AT.exec(asked) ?? []
+  const versioned =
+    place === undefined ? undefined : KNOWN.find((one) => one.name === name)?.at?.(place)
+  return versioned ?? userAdapter(asked, folder)
+}
+
+/** The one whose source a folder has. */
+export async function implementationIn(folder: string): Promise<KnownImplementation | undefined> {
+  for (const one of KNOWN) if (await one.isIn?.(folder)) return one.at?.(folder)
+  return undefined
+}
+
+/** What is installed of it; undefined where nobody can say. */
+export async function versionOf(implementation: Implementation): Promise<string | undefined> {
+  return 'findVersion' in implementation
+    ? installedVersion(implementation as KnownImplementation)
+    : undefined
+}
+
+/** Builds and starts nothing. Relative paths start in `folder`, by default the working directory. */
+export function findImplementation(asked: SubjectSpec, folder?: string): Implementation {
+  if (typeof asked !== 'string') return isImplementation(asked) ? asked : adapterObject(asked)
+  const named = implementationNamed(asked, folder)
+  if (named !== undefined) return named
+  if (OF_COMMANDS.test(asked)) return commandLine(asked, folder)
+  const names = ALL.map(({ name }) => name)
+  const near = closest(asked, names)
+  throw new UserError(`unknown implementation ${asked}`, {
+    suggestion:
+      near === undefined
+        ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
+        : `Did you mean ${near}?`,
+    exitCode: 2,
+  })
+}
+
+function isImplementation(value: unknown): value is Implementation {
+  return typeof value === 'object' && value !== null && 'knobs' in value && 'open' in value
+}

@@ -1,0 +1,26 @@
+/** HashiCorp's Serf. A bare `serf` prefers an installed agent; `serf@…` is always the library in a member of ours. */
+import { findProgram } from '../../machine/command.ts'
+import { libraryAdapter } from '../building/library-adapter.ts'
+import { type BuiltInAdapter, builtIn } from '../from-adapter.ts'
+import type { KnownImplementation } from '../implementation.ts'
+import { GO_MEMBER, JOIN_NOTE } from '../memberlist/go-member.ts'
+import { serfAgent } from './agent.ts'
+import { serfGuarantees } from './guarantees.ts'
+import { library } from './library.ts'
+
+const serfLibrary: BuiltInAdapter = {
+  ...GO_MEMBER,
+  ...libraryAdapter(library),
+  // Leave waits up to 5 s for each of two broadcasts, and then 1 s.
+  defaults: { leaveMs: 11_000 },
+  notes: [
+    'Runs the Serf library with its default configuration: no event coalescing, snapshot or RPC server.',
+    JOIN_NOTE,
+  ],
+  guarantees: serfGuarantees,
+}
+
+export const serf: KnownImplementation = {
+  ...builtIn(findProgram('serf') === undefined ? serfLibrary : serfAgent),
+  at: (place) => builtIn(serfLibrary, place),
+}

@@ -1,0 +1,84 @@
+/** Finds a server that is run as installed: on the PATH, or at the path after `NAME@`. */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { thisMachine } from '../../machine/doctor/examine.ts'
+import { finding, type Machine } from '../../machine/doctor/finding.ts'
+import { ToolUnavailableError, UserError } from '../../machine/errors.ts'
+import type { BuiltInAdapter } from '../from-adapter.ts'
+
+export type Server = {
+  readonly name: string
+  /** In order of preference. */
+  readonly executables: readonly string[]
+  /** Captures the version in the output of `--version`. */
+  readonly version: RegExp
+  readonly install: string
+}
+
+type Found = { readonly file: string; readonly version: string }
+
+export function installedServer(
+  server: Server,
+): Pick<BuiltInAdapter, 'name' | 'findVersion' | 'examine' | 'prepare'> {
+  const { name, executables, install } = server
+  return {
+    name,
+    async findVersion(machine, at) {
+      if (at !== undefined) return (await findServer(server, machine, at)).version
+      return (await identify(server, machine, executables))[0]?.version
+    },
+    async examine(machine) {
+      const [found] = await identify(server, machine, executables)
+      return found
+        ? finding(name, 'ok', found.version)
+        : finding(name, 'missing', 'not installed', install)
+    },
+    async prepare({ at }) {
+      const { file, version } = await findServer(server, thisMachine(), at)
+      return { program: [file], version }
+    },
+  }
+}
+
+/** `at`: a path, a version, or the start of a version. */
+async function findServer(
+  server: Server,
+  machine: Machine,
+  at: string | undefined,
+): Promise<Found> {
+  const { name, executables, install } = server
+  const byPath = `${name}@/path/to/${executables[0]}`
+  if (at?.includes('/')) {
+    const [found] = await identify(server, machine, [resolve(at)])
+    if (found !== undefined) return found
+    const problem = existsSync(at) ? `is not a working ${name} executable` : 'does not exist'
+    throw new UserError(`${at} ${problem}`, {
+      suggestion: `Name the executable itself: ${byPath}.`,
+      exitCode: 2,
+    })
+  }
+  const installed = await identify(server, machine, executables)
+  if (installed.length === 0)
+    throw new ToolUnavailableError(`${name} is not installed`, { suggestion: install })
+  const prefix = at === undefined ? '' : `${at.replace(/^v/, '')}.`
+  const found = installed.find(({ version }) => `${version}.`.startsWith(prefix))
+  if (found !== undefined) return found
+  const versions = installed.map(({ version }) => version).join(' and ')
+  throw new ToolUnavailableError(`${name} ${at} is not installed (found ${versions})`, {
+    suggestion: `swimbench does not download ${name}. Install that version and pass ${byPath}.`,
+  })
+}
+
+async function identify(
+  server: Server,
+  machine: Machine,
+  files: readonly string[],
+): Promise<Found[]> {
+  const found: Found[] = []
+  for (const file of files) {
+    const output = await machine.run(file, ['--version'])
+    const [, version] = server.version.exec(output?.text ?? '') ?? []
+    if (version !== undefined) found.push({ file, version })
+  }
+  return found
+}

@@ -1,0 +1,172 @@
+/** Chooses a subject's protocol settings, and refuses those that it cannot take, naming the user's flags. */
+import type { ProtocolConfig } from '../../agent/protocol/config.ts'
+import { configFrom, type PresetName } from '../../agent/protocol/presets.ts'
+import { configProblems } from '../../agent/protocol/validate-config.ts'
+import { writeDuration } from '../machine/duration.ts'
+import { UserError } from '../machine/errors.ts'
+import type { Implementation, Setting } from './implementation.ts'
+
+/** The flag of each setting, without dashes. */
+export const SETTING_FLAGS = {
+  probeIntervalMs: 'probe-interval',
+  probeTimeoutMs: 'probe-timeout',
+  relayCount: 'relays',
+  suspicionMs: 'suspicion',
+  suspicionGrows: 'suspicion-grows',
+  suspicionStretch: 'suspicion-stretch',
+  confirmationCount: 'confirmations',
+  localHealthMax: 'local-health-max',
+  buddy: 'buddy',
+  nack: 'nack',
+  retransmitFactor: 'retransmit-factor',
+  gossipIntervalMs: 'gossip-interval',
+  gossipFanout: 'gossip-fanout',
+  antiEntropyMs: 'anti-entropy',
+  reapMs: 'reap',
+  datagramBytesMax: 'datagram-bytes-max',
+  joinBackoffMs: 'join-backoff',
+  joinTimeoutMs: 'join-timeout',
+  leaveMs: 'leave',
+  contextOnWire: 'context-on-wire',
+  tcpPing: 'tcp-ping',
+  trustClosedPort: 'trust-closed-port',
+  pauseGraceMs: 'pause-grace',
+  witnessCount: 'witnesses',
+  isolationMs: 'isolation-timeout',
+} as const satisfies Record<Setting, string>
+
+export type SettingsRequest = {
+  readonly preset?: PresetName | undefined
+  /** What the user set. A setting that the subject lacks is an error. */
+  readonly changed?: Partial<ProtocolConfig> | undefined
+  /**
+   * What the command would like, most important first. Each applies only if the subject has the setting, the user left
+   * it alone, and the result is valid.
+   */
+  readonly preferred?:
+    | Partial<ProtocolConfig>
+    | ((subject: Implementation) => Partial<ProtocolConfig>)
+    | undefined
+}
+
+export type Settings = {
+  readonly preset: PresetName
+  readonly protocol: ProtocolConfig
+  /** The changed and preferred settings in force. The subject keeps its own defaults for the rest. */
+  readonly changed: readonly Setting[]
+}
+
+/** The harness applies these itself, so every subject accepts them. */
+const HARNESS_SETTINGS: readonly Setting[] = ['joinTimeoutMs']
+const SETTING_NAME = new RegExp(`\\b(?:${Object.keys(SETTING_FLAGS).join('|')})\\b`, 'g')
+
+export function chooseSettings(
+  implementation: Implementation,
+  { preset: asked, changed = {}, preferred: wishes = {} }: SettingsRequest = {},
+): Settings {
+  const { presets, knobs } = implementation
+  const preferred = typeof wishes === 'function' ? wishes(implementation) : wishes
+  if (asked !== undefined && !presets.includes(asked)) {
+    throw unsupported(implementation, `--preset ${asked}`)
+  }
+  const lacking = settingsIn(changed).find((key) => !canSet(implementation, key))
+  if (lacking !== undefined) throw unsupported(implementation, flagOf(lacking))
+  // For a program with unknown settings, assume the most common ones.
+  const preset = asked ?? presets[0] ?? 'lan'
+  const extra = settingsIn(preferred).filter((key) => knobs.includes(key) && !(key in changed))
+  for (; extra.length > 0; extra.pop()) {
+    const added = Object.fromEntries(extra.map((key) => [key, preferred[key]]))
+    try {
+      return validated(implementation, preset, { ...added, ...changed })
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error
+    }
+  }
+  return validated(implementation, preset, changed)
+}
+
+/** Rewrites a problem from `configProblems` with flags for settings, and durations as they are typed. */
+export function inFlagWords(problem: string): string {
+  const text = /^\w+Ms\b/.test(problem)
+    ? problem.replaceAll(/\b\d+(?:\.\d+)?\b/g, (ms) => writeDuration(Number(ms)))
+    : problem
+  return text.replaceAll(SETTING_NAME, (key) => flagOf(key as Setting))
+}
+
+function validated(
+  implementation: Implementation,
+  preset: PresetName,
+  changes: Partial<ProtocolConfig>,
+): Settings {
+  const protocol = (implementation.configure ?? configFrom)(preset, changes)
+  const changed = settingsIn(changes)
+  const problems = problemsOf(implementation, protocol)
+  if (problems.length === 0) return { preset, protocol, changed }
+  const message = problems.map(inFlagWords).join('; ')
+  const unset = [...new Set(problems.flatMap(namedIn))].filter((key) => !changed.includes(key))
+  if (unset.length === 0 || changed.length === 0) {
+    const suggestion = 'See swimbench run --help for the protocol settings.'
+    throw new UserError(message, { suggestion, exitCode: 2 })
+  }
+  const given = changed.map(flagOf).join(' and ')
+  const switches = problems.flatMap((problem) => switchOff(problem, unset, protocol) ?? [])
+  const remedy =
+    switches.length === problems.length
+      ? `add ${[...new Set(switches)].join(' ')}`
+      : `set ${unset.map(flagOf).join(' and ')} too, instead of the default`
+  throw new UserError(message, { suggestion: `Change ${given}, or ${remedy}.`, exitCode: 2 })
+}
+
+/** The flag that turns off a mechanism of the preset whose prerequisite the user has turned off. */
+function switchOff(
+  problem: string,
+  unset: readonly Setting[],
+  protocol: ProtocolConfig,
+): string | undefined {
+  const mechanism = unset.find((key) => problem.startsWith(`${key} needs `))
+  if (mechanism === undefined) return undefined
+  const isNumber = typeof protocol[mechanism] === 'number'
+  return isNumber ? `${flagOf(mechanism)} 0` : `--no-${SETTING_FLAGS[mechanism]}`
+}
+
+/** The limits are those of our agent. They do not bind a setting that another program derives or lacks. */
+function problemsOf(implementation: Implementation, protocol: ProtocolConfig): string[] {
+  const applies = (problem: string): boolean =>
+    namedIn(problem).every((key) => canSet(implementation, key))
+  // A value out of bounds hides the problems between settings, so those are checked with defaults in its place.
+  const defaults = configFrom('default')
+  const ignored = configProblems(protocol).filter((problem) => !applies(problem))
+  const replaced = ignored.flatMap(namedIn).filter((key) => !canSet(implementation, key))
+  const checked = {
+    ...protocol,
+    ...Object.fromEntries(replaced.map((key) => [key, defaults[key]])),
+  }
+  return configProblems(checked).filter(applies)
+}
+
+function canSet({ knobs }: Implementation, key: Setting): boolean {
+  return knobs.includes(key) || HARNESS_SETTINGS.includes(key)
+}
+
+function namedIn(problem: string): Setting[] {
+  return (problem.match(SETTING_NAME) ?? []) as Setting[]
+}
+
+function settingsIn(settings: Partial<ProtocolConfig>): Setting[] {
+  return Object.keys(settings) as Setting[]
+}
+
+function flagOf(key: Setting): string {
+  return `--${SETTING_FLAGS[key]}`
+}
+
+function unsupported({ name, presets, knobs }: Implementation, asked: string): UserError {
+  const supported = [...presets.map((preset) => `--preset ${preset}`), ...knobs.map(flagOf)]
+  return new UserError(`${name} does not support ${asked}`, {
+    suggestion:
+      supported.length === 0
+        ? 'Pass settings through placeholders in the command, such as {probeIntervalMs} for --probe-interval. An adapter lists them in its settings field.'
+        : `Supported: ${supported.join(', ')}.`,
+    exitCode: 2,
+  })
+}

@@ -1,0 +1,127 @@
+/** Drafts an adapter for a command that prints plain logs, with patterns made from its own lines. */
+import { commandWords } from '../machine/command-words.ts'
+import { maskCommand } from '../machine/credentials.ts'
+import { hostOf } from './identity.ts'
+
+/** A line of output, and the address of the member that it is about. */
+export type Example = { readonly line: string; readonly address: string }
+export type Examples = { readonly [Name in PatternName]?: Example | undefined }
+type PatternName = 'ready' | 'alive' | 'suspect' | 'dead' | 'rtt'
+
+/** Words that logs commonly use for each event. */
+export const WORDS = {
+  ready: /listen|bound|bind|start|ready|running|serving|accepting/i,
+  alive: /join|alive|added|new (?:member|peer|node)|discover|welcome|online|(?:\b|member)up\b/i,
+  suspect: /suspect|suspicio/i,
+  dead: /dead|died|down\b|fail|remov|lost|offline|evict|gone|faulty|unreachable|expired/i,
+  rtt: /\b(?:rtt|round.?trip|latency)\b\W*[\d.]+ ?(?:ns|µs|us|ms|s)\b/i,
+} as const
+/** One neighbouring word. It has no digits, so the context never reaches into a timestamp. */
+const CONTEXT_BEFORE = /(?:\b[a-z]+ )?[a-z]*$/i
+const CONTEXT_AFTER = /^[a-z]*(?: [a-z]+\b)?/i
+const DURATION = /\d+(?:\.\d+)? ?(?:ns|µs|us|ms|s)\b/
+const PLACEHOLDER = /\{(\w+)\}/g
+const LISTS = ['{seeds}', '{peers}']
+const MEMBER_FIELDS = ['address', 'host', 'port', 'name', 'advertise', 'dataDir', 'key']
+
+/** Patterns without an example are guesses, and are marked as such. */
+export function startingAdapter(command: string, examples: Examples): string {
+  const words = commandWords(maskCommand(command))
+  const { ready, alive, suspect, dead, rtt } = examples
+  const guess = (verb: string): string => `/(?<address>\\S+:\\d+) ${verb}/, // edit to match a line`
+  return [
+    'export default {',
+    `  name: ${quoted(words[0]?.replace(/.*\//, '') ?? 'mine')},`,
+    '  command: (member) => [',
+    ...argumentsOf(words).map((argument) => `    ${argument},`),
+    '  ],',
+    `  ready: ${ready ? `${patternOf(ready, 'ready')},` : '/./, // the first line of output'}`,
+    '  patterns: {',
+    `    alive: ${alive ? `${patternOf(alive, 'alive')},` : guess('joined')}`,
+    ...(suspect
+      ? [`    // suspect: ${patternOf(suspect, 'suspect')}, if alive also matches a recovery`]
+      : []),
+    `    dead: ${dead ? `${patternOf(dead, 'dead')},` : guess('is dead')}`,
+    ...(rtt ? [`    rtt: ${patternOf(rtt, 'rtt')},`] : []),
+    '  },',
+    '}',
+  ].join('\n')
+}
+
+export function exampleIn(
+  lines: readonly string[],
+  address: string,
+  words: RegExp,
+): Example | undefined {
+  const line = lines.find((one) => mentions(one, hostOf(address)) && words.test(one))
+  return line === undefined ? undefined : { line, address }
+}
+
+/** The text from the word that names the event to the address, with a little context. Whatever has digits is left open. */
+function patternOf({ line, address }: Example, name: PatternName): RegExp {
+  const named = mentions(line, address) ? address : hostOf(address)
+  const at = indexIn(line, named)
+  const group = named === address ? '\\b(?<address>[\\d.]+:\\d+)' : '\\b(?<host>\\d+(?:\\.\\d+){3})'
+  const keyword = WORDS[name].exec(line)
+  const first = Math.min(at, keyword?.index ?? at)
+  const last = Math.max(at + named.length, (keyword?.index ?? 0) + (keyword?.[0].length ?? 0))
+  const before = CONTEXT_BEFORE.exec(line.slice(0, first))?.[0] ?? ''
+  const after = CONTEXT_AFTER.exec(line.slice(last))?.[0] ?? ''
+  const parts = [before + line.slice(first, at), line.slice(at + named.length, last) + after]
+  return new RegExp(parts.map((text) => generalized(text, name === 'rtt')).join(group))
+}
+
+/** Whether the line has this address or host, and not just a longer one that starts like it. */
+function mentions(line: string, addressOrHost: string): boolean {
+  return indexIn(line, addressOrHost) >= 0
+}
+
+function indexIn(line: string, addressOrHost: string): number {
+  return line.search(new RegExp(`(?<![\\d.])${escaped(addressOrHost)}(?!\\d)`))
+}
+
+function generalized(text: string, hasRtt: boolean): string {
+  const duration = hasRtt ? DURATION.exec(text) : null
+  if (duration !== null) {
+    return `${generalized(text.slice(0, duration.index), false)}(?<rtt>[\\d.]+ ?[nµum]?s)`
+  }
+  return text
+    .split(/([\w.:-]*\d[\w.:µ-]*|\s+)/)
+    .map((part) => (/\d/.test(part) ? '\\S+?' : /\s/.test(part) ? '\\s+' : escaped(part)))
+    .join('')
+}
+
+function escaped(text: string): string {
+  return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+}
+
+/** As in a quoted command, an option before a list is repeated with each address. */
+function argumentsOf(words: readonly string[]): string[] {
+  return words.flatMap((word, index) => {
+    if (word.startsWith('-') && LISTS.includes(words[index + 1] ?? '')) return []
+    const list = LISTS.find((one) => word.includes(one))
+    if (list === undefined) return [expressionOf(word)]
+    const before = words[index - 1] ?? ''
+    const option = word === list && before.startsWith('-') ? [quoted(before)] : []
+    const each = [...option, expressionOf(word)].join(', ')
+    const addresses = `...member.${list.slice(1, -1)}`
+    return [each === 'peer' ? addresses : `${addresses}.flatMap((peer) => [${each}])`]
+  })
+}
+
+function expressionOf(word: string): string {
+  if (LISTS.includes(word)) return 'peer'
+  if (word.match(PLACEHOLDER) === null) return quoted(word)
+  const value = (place: string, name: string): string => {
+    if (LISTS.includes(place)) return 'peer'
+    return MEMBER_FIELDS.includes(name) ? `member.${name}` : `member.protocol.${name}`
+  }
+  const template = word
+    .replaceAll(/[\\`]/g, '\\$&')
+    .replaceAll(PLACEHOLDER, (place, name: string) => `\${${value(place, name)}}`)
+  return `\`${template}\``
+}
+
+function quoted(text: string): string {
+  return `'${text.replaceAll(/[\\']/g, '\\$&')}'`
+}

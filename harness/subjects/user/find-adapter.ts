@@ -1,0 +1,85 @@
+/** Users' adapters: in a file, or passed to the library as an object. */
+import { existsSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { requireUserModule } from '../../machine/user-module.ts'
+import type { Adapter } from '../adapter.ts'
+import { fromAdapter } from '../from-adapter.ts'
+import type { Implementation } from '../implementation.ts'
+import { withGuardedCallbacks } from './guard-callbacks.ts'
+import { validateAdapter } from './validate-adapter.ts'
+
+/** `./mine.ts`, `./mine.ts@v1.2` */
+const FILE = /^(.+\.[cm]?[jt]s)(?:@(.+))?$/
+/** No git ref starts like this. */
+const PATH = /^\.{0,2}\/\S+$/
+
+const objects = new Map<string, Implementation>()
+
+/** Jobs take their arguments as text, so they refer to an adapter object by a key. No git ref can have that name. */
+export function registerAdapter(value: unknown): Disposable & { readonly key: string } {
+  const implementation = adapterObject(value)
+  let key = `${implementation.name} (adapter)`
+  for (let copy = 2; objects.has(key); copy++) key = `${implementation.name} (adapter ${copy})`
+  objects.set(key, implementation)
+  return { key, [Symbol.dispose]: () => void objects.delete(key) }
+}
+
+export function adapterObject(value: unknown): Implementation {
+  return fromAdapter(checked(value, 'adapter'))
+}
+
+/**
+ * Undefined if `asked` names neither a registered object nor an adapter file. With `folder`, a checkout of another
+ * commit, members run there, and the adapter is that commit's. A commit from before the adapter gets the current one.
+ */
+export function userAdapter(asked: string, folder?: string): Implementation | undefined {
+  const [, path, at] = FILE.exec(asked) ?? []
+  if (path === undefined || objects.has(asked)) return objects.get(asked)
+  if (existsSync(path) || existsSync(resolve(folder ?? '.', path)))
+    return adapterIn(path, at, folder)
+  if (!PATH.test(path)) return undefined
+  throw new UserError(`adapter ${path} does not exist`, {
+    suggestion: 'Check the path. It is relative to the working directory.',
+    exitCode: 2,
+  })
+}
+
+function adapterIn(path: string, at: string | undefined, folder?: string): Implementation {
+  const place =
+    folder === undefined || path.startsWith('..') ? resolve(path) : resolve(folder, path)
+  const source = existsSync(place) ? place : resolve(path)
+  const adapter = checked(load(path, source, place), `adapter ${path}`)
+  if (at !== undefined && adapter.prepare === undefined) {
+    const suggestion = `Remove @${at}, or add a prepare({ at }) function.`
+    throw new UserError(`adapter ${path} cannot select a version`, { suggestion, exitCode: 2 })
+  }
+  const prepare: Adapter['prepare'] = async (request) => {
+    const prepared = (await adapter.prepare?.(request)) ?? { program: [] }
+    return folder === undefined
+      ? prepared
+      : { ...prepared, cwd: resolve(folder, prepared.cwd ?? '.') }
+  }
+  const implementation = fromAdapter({ ...adapter, prepare }, at)
+  return {
+    ...implementation,
+    open: async (...request) => ({ ...(await implementation.open(...request)), sources: [source] }),
+  }
+}
+
+function load(path: string, source: string, place: string): unknown {
+  try {
+    return requireUserModule(source, place)
+  } catch (error) {
+    throw new UserError(`adapter ${path} cannot be read: ${messageOf(error)}`, {
+      suggestion: `The file must be a TypeScript or JavaScript module with "export default { … }" and no top-level await. To run it as a member instead, quote a command: 'node ${path} {address} {seeds}'.`,
+      exitCode: 2,
+      cause: error,
+    })
+  }
+}
+
+function checked(value: unknown, subject: string): Adapter {
+  validateAdapter(value, subject)
+  return withGuardedCallbacks(value, subject)
+}

@@ -1,0 +1,191 @@
+/** Wraps a user's callbacks, so that one that throws, hangs or returns the wrong thing is named in a clear error. */
+import { runInNewContext } from 'node:vm'
+import { z } from 'zod'
+import { MEMBER_STATES } from '../../../agent/protocol/event.ts'
+import { CASE_NAMES, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
+import { maskCommand } from '../../machine/credentials.ts'
+import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
+import type { Adapter, Poll, Prepared, PrepareRequest } from '../adapter.ts'
+import { callback, fields, oneOf, problemWith, protocol } from './validate-adapter.ts'
+
+export type Limits = { readonly callMs: number; readonly prepareMs: number }
+
+const LIMITS: Limits = { callMs: 10_000, prepareMs: 600_000 }
+const PREPARE_NOTE_MS = 5000
+/** What a template literal makes of a misspelt field. */
+const UNDEFINED_VALUE = /^(?:\S*[=:])?undefined(?:$|[:/])/
+
+const text = z
+  .string({
+    error: ({ input }) => {
+      if (typeof input === 'number') return 'expected a string; convert the number with String()'
+      return Array.isArray(input) ? 'expected a string; spread or join the array' : undefined
+    },
+  })
+  .refine((value) => !value.includes('\0'), 'contains a NUL character')
+const duration = z.number().nonnegative()
+const optionalText = z.string().optional()
+
+const RESULTS = {
+  prepare: fields({
+    program: z.array(text),
+    version: optionalText,
+    checkout: optionalText,
+    cwd: optionalText,
+    files: z.array(text).optional(),
+  }),
+  command: z
+    .array(
+      text.refine(
+        (word) => !UNDEFINED_VALUE.test(word),
+        'contains "undefined"; check the names of the member fields',
+      ),
+    )
+    .refine(([file]) => file, 'the executable is missing'),
+  environment: z.record(text, text),
+  files: z
+    .record(text, z.string())
+    .refine(
+      (files) => Object.keys(files).every((name) => !/^\/|^$|(?:^|\/)\.\.(?:\/|$)/.test(name)),
+      'file names must stay inside the data folder',
+    ),
+  configure: protocol,
+  decoder: z.object({ datagram: callback }),
+  predictDetection: fields({ minMs: duration, maxMs: duration }).refine(
+    ({ minMs, maxMs }) => minMs <= maxMs,
+    'minMs exceeds maxMs',
+  ),
+  suspicionTimeoutMs: duration,
+  guarantees: fields({
+    detectionMs: duration,
+    repairMs: duration,
+    toleratedOutageMs: duration,
+    retentionMs: duration.optional(),
+    syncIntervalMs: duration.optional(),
+    warmupMs: duration.optional(),
+    notGuaranteed: fields(
+      Object.fromEntries(CASE_NAMES.map((name) => [name, optionalText])),
+    ).optional(),
+  } satisfies Record<keyof Guarantees, z.ZodType>),
+}
+
+const peers = z.array(
+  z
+    .object({
+      state: oneOf('state', MEMBER_STATES),
+      address: optionalText,
+      name: optionalText,
+      id: optionalText,
+    })
+    .refine(({ address, name, id }) => address || name || id, 'needs an address, a name or an id'),
+)
+
+export function withGuardedCallbacks(adapter: Adapter, subject: string, limits = LIMITS): Adapter {
+  const fail = (step: string, problem: string): never => {
+    throw new UserError(`${subject}: ${step} ${maskCommand(problem)}`, {
+      suggestion: `Fix the adapter's ${step} function. See docs/your-implementation.md.`,
+      exitCode: 2,
+    })
+  }
+  const checked = <Result>(step: keyof typeof RESULTS, result: Result): Result => {
+    if (result instanceof Promise) {
+      result.catch(() => {})
+      fail(step, 'must not be async; do slow work in prepare')
+    }
+    const problem = problemWith(result, RESULTS[step])
+    return problem === undefined ? result : fail(step, `returned an invalid value: ${problem}`)
+  }
+  const guarded =
+    <Args extends unknown[], Result>(step: keyof typeof RESULTS, own: (...args: Args) => Result) =>
+    (...args: Args): Result => {
+      let result: Result
+      try {
+        result = callWithin(limits.callMs, () => own.apply(adapter, args))
+      } catch (error) {
+        return fail(step, `failed: ${messageOf(error)}`)
+      }
+      return checked(step, result)
+    }
+  const {
+    prepare,
+    command,
+    environment,
+    files,
+    configure,
+    decoder,
+    poll,
+    predictDetection,
+    suspicionTimeoutMs,
+    guarantees,
+  } = adapter
+  return {
+    ...adapter,
+    command: guarded('command', command),
+    ...(environment && { environment: guarded('environment', environment) }),
+    ...(files && { files: guarded('files', files) }),
+    ...(configure && { configure: guarded('configure', configure) }),
+    ...(typeof decoder === 'function' && { decoder: guarded('decoder', decoder) }),
+    ...(predictDetection && { predictDetection: guarded('predictDetection', predictDetection) }),
+    ...(suspicionTimeoutMs && {
+      suspicionTimeoutMs: guarded('suspicionTimeoutMs', suspicionTimeoutMs),
+    }),
+    ...(guarantees && { guarantees: guarded('guarantees', guarantees) }),
+    ...(poll && { poll: withCheckedPeers(poll) }),
+    ...(prepare && {
+      prepare: (request) =>
+        prepareWithin(limits.prepareMs, prepare.bind(adapter), request).then(
+          (prepared) => checked('prepare', prepared),
+          (error: unknown) => fail('prepare', `failed: ${messageOf(error)}`),
+        ),
+    }),
+  }
+}
+
+/** A script's timeout is the only way to interrupt synchronous code. */
+function callWithin<Result>(timeout: number, call: () => Result): Result {
+  try {
+    return runInNewContext('call()', { call }, { timeout })
+  } catch (error) {
+    throw systemCode(error) === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? tooSlow(timeout) : error
+  }
+}
+
+async function prepareWithin(
+  timeoutMs: number,
+  prepare: NonNullable<Adapter['prepare']>,
+  request: PrepareRequest,
+): Promise<Prepared> {
+  const { promise: hung, reject } = Promise.withResolvers<never>()
+  const timers = [
+    setTimeout(
+      () => request.note("Waiting for the adapter's prepare step."),
+      PREPARE_NOTE_MS,
+    ).unref(),
+    setTimeout(() => reject(tooSlow(timeoutMs)), timeoutMs).unref(),
+  ]
+  const whenIdle = () => reject(new Error('its promise never resolves'))
+  process.once('beforeExit', whenIdle)
+  try {
+    return await Promise.race([callWithin(timeoutMs, () => prepare(request)), hung])
+  } finally {
+    process.off('beforeExit', whenIdle)
+    for (const timer of timers) clearTimeout(timer)
+  }
+}
+
+function tooSlow(timeoutMs: number): Error {
+  return new Error(`it did not return within ${timeoutMs / 1000} s`)
+}
+
+/** The member's watchdog reports polls that keep failing. */
+function withCheckedPeers(poll: Poll): Poll {
+  return {
+    ...poll,
+    async members(member) {
+      const list = await poll.members(member)
+      const problem = problemWith(list, peers)
+      if (problem !== undefined) throw new Error(`it returned an invalid list: ${problem}`)
+      return list
+    },
+  }
+}

@@ -1,0 +1,161 @@
+/** Checks the shape of a user's adapter, which is loaded without a type check. */
+import { constants } from 'node:os'
+import { z } from 'zod'
+import { MEMBER_STATES } from '../../../agent/protocol/event.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
+import { closest } from '../../machine/closest.ts'
+import { UserError } from '../../machine/errors.ts'
+import type { Adapter } from '../adapter.ts'
+import { groupNames } from '../log-patterns.ts'
+
+const PEER_GROUPS = ['address', 'host', 'name', 'id']
+const GROUPS = [...PEER_GROUPS, 'port']
+const RTT_GROUPS = ['rtt', 'unit', ...GROUPS]
+const HOUR_MS = 3_600_000
+
+function unknown(kind: string, word: string, known: readonly string[]): string {
+  const near = closest(word, known)
+  return `unknown ${kind} ${word} (${near ? `did you mean ${near}?` : `use ${known.join(', ')}`})`
+}
+
+/** An object without other fields than these. */
+export function fields<Shape extends z.ZodRawShape>(shape: Shape) {
+  return z.strictObject(shape, {
+    error: (issue) =>
+      issue.code === 'unrecognized_keys'
+        ? unknown('field', issue.keys[0] ?? '', Object.keys(shape))
+        : undefined,
+  })
+}
+
+export function oneOf(kind: string, known: readonly string[]) {
+  return z.enum(known, { error: ({ input }) => unknown(kind, String(input), known) })
+}
+
+export const callback = z.custom((value) => typeof value === 'function', 'must be a function')
+
+export const protocol = fields(
+  Object.fromEntries(
+    Object.entries(PRESETS.default).map(([name, value]) => [
+      name,
+      typeof value === 'number' ? z.number() : z.boolean(),
+    ]),
+  ),
+)
+
+const pattern = z
+  .instanceof(RegExp, { error: 'must be a regular expression, such as /listening/' })
+  .refine(
+    ({ flags }) => !/[gy]/.test(flags),
+    'remove the g or y flag: it makes a pattern skip lines',
+  )
+  .refine(
+    ({ source }) => !/\\(?:x1b|u001b|033)/i.test(source) && !source.includes('\u001b'),
+    'remove the colour codes: they are stripped from lines before matching',
+  )
+
+const peerPattern = pattern.superRefine((value, context) => {
+  const groups = groupNames(value)
+  const other = groups.find((group) => !GROUPS.includes(group))
+  if (other !== undefined) context.addIssue(unknown('group', other, GROUPS))
+  else if (!groups.some((group) => PEER_GROUPS.includes(group))) {
+    context.addIssue(
+      `needs a named group for the peer, such as (?<address>\\S+); use ${PEER_GROUPS.join(', ')}`,
+    )
+  }
+})
+
+const rttPattern = pattern.superRefine((value, context) => {
+  const groups = groupNames(value)
+  const other = groups.find((group) => !RTT_GROUPS.includes(group))
+  if (other !== undefined) context.addIssue(unknown('group', other, RTT_GROUPS))
+  else if (!groups.includes('rtt')) {
+    context.addIssue('needs a named group for the time and its unit, such as (?<rtt>[\\d.]+ms)')
+  }
+})
+
+const settings = z.array(oneOf('setting', Object.keys(PRESETS.default))).optional()
+
+const adapter = fields({
+  name: z
+    .string()
+    .regex(
+      /^[\p{L}\p{N}][\p{L}\p{N} ._+@-]{0,63}$/u,
+      'must be 1 to 64 letters, digits, spaces or ._+@-',
+    ),
+  prepare: callback.optional(),
+  command: callback,
+  environment: callback.optional(),
+  files: callback.optional(),
+  ready: pattern.optional(),
+  patterns: fields({
+    ...Object.fromEntries(MEMBER_STATES.map((state) => [state, peerPattern.optional()])),
+    rtt: rttPattern.optional(),
+  }).optional(),
+  poll: fields({
+    intervalMs: z.number().min(10).max(10_000).optional(),
+    trigger: pattern.optional(),
+    members: callback,
+  }).optional(),
+  join: callback.optional(),
+  timeoutMs: z.number().positive().max(HOUR_MS).optional(),
+  leave: oneOf('signal', ['none', ...Object.keys(constants.signals)]).optional(),
+  decoder: z
+    .custom(
+      (value) => typeof value === 'function' || value === 'memberlist' || value === 'swimbench',
+      "must be 'memberlist', 'swimbench', or a function that returns a decoder",
+    )
+    .optional(),
+  overridable: z.array(oneOf('field', ['key', 'name', 'advertise'])).optional(),
+  presets: z.array(oneOf('preset', Object.keys(PRESETS))).optional(),
+  settings,
+  fixedSettings: settings,
+  reportsSettings: z.boolean().optional(),
+  defaults: protocol.partial().optional(),
+  configure: callback.optional(),
+  warmupMs: z.number().min(0).max(HOUR_MS).optional(),
+  notes: z.array(z.string()).optional(),
+  predictDetection: callback.optional(),
+  suspicionTimeoutMs: callback.optional(),
+  guarantees: callback.optional(),
+} satisfies Record<keyof Adapter, z.ZodType>)
+  .refine(
+    ({ patterns = {}, poll }) => !poll || Object.keys(patterns).every((key) => key === 'rtt'),
+    'use patterns or poll, not both; only patterns.rtt goes with poll',
+  )
+  .superRefine(({ patterns, poll }, context) => {
+    if (patterns === undefined || poll !== undefined) return
+    const given: Readonly<Record<string, unknown>> = patterns
+    for (const state of ['alive', 'dead'].filter((one) => given[one] === undefined)) {
+      const message = 'must be a regular expression, unless the adapter has poll'
+      context.addIssue({ code: 'custom', path: ['patterns', state], message })
+    }
+  })
+  .refine(
+    ({ patterns, poll, ready }) => !patterns || poll || ready,
+    'with patterns, a ready pattern is required',
+  )
+  .refine(
+    ({ ready, patterns, poll }) => !ready || patterns || poll,
+    'with ready, either patterns or poll is required',
+  )
+
+/** Undefined if the value fits. A misspelt field is reported before the missing field that it causes. */
+export function problemWith(value: unknown, schema: z.ZodType): string | undefined {
+  const issues = schema.safeParse(value).error?.issues ?? []
+  const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]
+  if (issue === undefined) return undefined
+  const path = issue.path.join('.')
+  const place = typeof issue.path[0] === 'number' ? `at index ${path}` : path
+  return place === '' ? issue.message : `${place}: ${issue.message}`
+}
+
+export function validateAdapter(value: unknown, subject: string): asserts value is Adapter {
+  const problem = problemWith(value, adapter)
+  if (problem === undefined) return
+  throw new UserError(`${subject}: ${problem}`, {
+    suggestion:
+      "An adapter looks like { name: 'mine', command: ({ address, seeds }) => […], … }. See docs/your-implementation.md.",
+    exitCode: 2,
+  })
+}

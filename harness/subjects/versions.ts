@@ -1,0 +1,29 @@
+/** Which version of something is installed. */
+import { thisMachine } from '../machine/doctor/examine.ts'
+import type { Machine } from '../machine/doctor/finding.ts'
+import { installCommand } from '../machine/doctor/tools.ts'
+import { ToolUnavailableError } from '../machine/errors.ts'
+import type { KnownImplementation } from './implementation.ts'
+
+/** The first version that a text names. */
+export function versionIn(text: string): string | undefined {
+  return /\d+(?:\.\d+)+/.exec(text)?.[0]
+}
+
+/** That of a Debian package, without what Debian adds to it; undefined where it did not come as one. */
+export async function debianVersion(machine: Machine, name: string): Promise<string | undefined> {
+  const told = await machine.run('dpkg-query', ['--show', name])
+  return told?.code === 0 ? versionIn(told.text) : undefined
+}
+
+/** The version that is installed here; where none is, an error that says how to get it. */
+export async function installedVersion(implementation: KnownImplementation): Promise<string> {
+  const machine = thisMachine()
+  const version = await implementation.findVersion(machine)
+  if (version !== undefined) return version
+  const { name, packages = name } = implementation
+  const examined = await implementation.examine?.(machine)
+  throw new ToolUnavailableError(`${name} is not installed`, {
+    suggestion: examined?.advice ?? installCommand(machine, packages),
+  })
+}

@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict'
+import { mkdir, readdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { buildMember, examineLibrary } from '../../../../harness/subjects/building/build-member.ts'
+import type { Library } from '../../../../harness/subjects/building/library.ts'
+import { FAKE_LIBRARY } from '../../../support/fake-library.ts'
+import { fakeMachine } from '../../../support/fake-machine.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+const WITHOUT_TOOLCHAIN: Library = {
+  ...FAKE_LIBRARY,
+  toolchain: { ...FAKE_LIBRARY.toolchain, findVersion: async () => undefined },
+}
+
+const build = (library: Library, place?: string) => buildMember(library, place, () => {})
+
+function testWithCache(name: string, body: (folder: string) => Promise<void>): void {
+  test(name, async () => {
+    await using base = await temporaryFolder()
+    const before = process.env['XDG_CACHE_HOME']
+    process.env['XDG_CACHE_HOME'] = base.path
+    try {
+      await body(base.path)
+    } finally {
+      if (before === undefined) delete process.env['XDG_CACHE_HOME']
+      else process.env['XDG_CACHE_HOME'] = before
+    }
+  })
+}
+
+describe('a member build', () => {
+  testWithCache('happens once per version, also for concurrent callers', async () => {
+    const built: string[] = []
+    const library: Library = {
+      ...FAKE_LIBRARY,
+      compile: async ({ source }) => void built.push(source.version),
+    }
+    await Promise.all([build(library), build(library, '1.2.3'), build(library, '1.0.0')])
+    await build(library)
+    assert.deepEqual(built.sort(), ['v1.0.0', 'v1.2.3'])
+  })
+
+  testWithCache('needs the compiler only until it is cached', async () => {
+    const status = async () => (await examineLibrary(WITHOUT_TOOLCHAIN, fakeMachine())).status
+    await assert.rejects(build(WITHOUT_TOOLCHAIN), {
+      kind: 'missing-toolchain',
+      suggestion: 'install fake',
+    })
+    assert.equal(await status(), 'missing')
+    const first = await build(FAKE_LIBRARY)
+    assert.deepEqual(await build(WITHOUT_TOOLCHAIN), first)
+    assert.equal(await status(), 'ok')
+  })
+
+  testWithCache('leaves nothing in the cache when it fails', async (folder) => {
+    const library: Library = {
+      ...FAKE_LIBRARY,
+      async compile({ output, run }) {
+        await writeFile(join(output, 'half'), '')
+        await run('sh', ['-c', 'echo no route; exit 1'])
+      },
+    }
+    await assert.rejects(build(library), { kind: 'unreachable-registry' })
+    assert.deepEqual(await readdir(join(folder, 'swimbench/programs')), [])
+  })
+
+  testWithCache("follows a checkout's source, and not the results stored in it", async (folder) => {
+    const checkout = join(folder, 'my checkout')
+    await mkdir(join(checkout, 'results'), { recursive: true })
+    const buildAfter = async (file: string, text: string) => {
+      await writeFile(join(checkout, file), text)
+      return (await build(FAKE_LIBRARY, checkout)).folder
+    }
+    const first = await buildAfter('fake.manifest', 'a')
+    assert.equal(await buildAfter('results/record.json', '{}'), first)
+    assert.notEqual(await buildAfter('fake.manifest', 'b'), first)
+    assert.equal(await buildAfter('fake.manifest', 'a'), first)
+  })
+})

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict'
+import { mkdir, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import type { Source } from '../../../../harness/subjects/building/library.ts'
+import { chitchatCrate } from '../../../../harness/subjects/chitchat/chitchat.ts'
+import { focaCrate } from '../../../../harness/subjects/foca/foca.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+/** The arguments of each Cargo call in a build of foca, given the output of `cargo tree`. */
+async function cargoCalls(source: Source, tree = ''): Promise<(readonly string[])[]> {
+  const calls: (readonly string[])[] = []
+  const run = async (_program: string, args: readonly string[]) => {
+    calls.push(args)
+    return args[0] === 'tree' ? tree : ''
+  }
+  await focaCrate.compile({ source, scratch: '/scratch', output: '/output', run })
+  return calls
+}
+
+function release(version: string): Source {
+  return { from: 'release', version, isPinned: version === focaCrate.pinned }
+}
+
+test('the pinned crate is built from the unchanged lock file', async () => {
+  const calls = await cargoCalls(release(focaCrate.pinned))
+  assert.deepEqual(
+    calls.map((args) => args.includes('--locked')),
+    [true],
+  )
+})
+
+test('another release gets its own version of rand and the features for its API', async () => {
+  for (const [version, isLegacy] of [
+    ['0.16.0', true],
+    ['0.17.0', false],
+  ] as const) {
+    const calls = await cargoCalls(
+      release(version),
+      `foca v${version}\nbytes v1.9.0\nrand v0.8.5\n`,
+    )
+    assert.deepEqual(
+      calls.filter(([verb]) => verb === 'add'),
+      [
+        ['add', `foca@=${version}`],
+        ['add', 'rand@=0.8.5'],
+      ],
+    )
+    assert.equal(calls.at(-1)?.includes('--features=before-0-17'), isLegacy)
+  }
+})
+
+test('a release or checkout older than the supported range is refused', async () => {
+  const checkout: Source = { from: 'checkout', version: '1a2b3c4', folder: '/src/foca' }
+  await assert.rejects(cargoCalls(release('0.9.0')), { kind: 'incompatible-api' })
+  await assert.rejects(cargoCalls(checkout, 'foca v0.10.1 (/src/foca)\n'), {
+    kind: 'incompatible-api',
+  })
+})
+
+test('a checkout is the package or its workspace, not a dependent or a parent folder', async () => {
+  await using folder = await temporaryFolder()
+  const own = "[package]\r\nauthors = [\r\n]\r\nname='chitchat' # crate\r\n"
+  await mkdir(join(folder.path, 'chitchat'))
+  await writeFile(join(folder.path, 'chitchat/Cargo.toml'), own)
+  assert.equal(await chitchatCrate.isIn(folder.path), false)
+  for (const [manifest, expected] of [
+    [own, true],
+    [`\uFEFF${own}`, true],
+    ['[workspace]\nmembers = ["chitchat"]\n', true],
+    [
+      '[[bin]]\nname = "chitchat"\n[package]\nname = "app"\n[dependencies]\nchitchat = "0.13"\n',
+      false,
+    ],
+  ] as const) {
+    await writeFile(join(folder.path, 'Cargo.toml'), manifest)
+    assert.equal(await chitchatCrate.isIn(folder.path), expected, manifest)
+  }
+})

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { configProblems } from '../../../../agent/protocol/validate-config.ts'
+import { chitchat } from '../../../../harness/subjects/chitchat/chitchat.ts'
+import { detectionRange, phiThreshold } from '../../../../harness/subjects/chitchat/phi-accrual.ts'
+import { protocolFrom } from '../../../support/protocol-from.ts'
+
+test('the phi threshold stays 8 at any gossip interval, unless --suspicion sets it', () => {
+  for (const [flags, threshold] of [
+    [{}, 8],
+    [{ 'gossip-interval': 50 }, 8],
+    [{ 'gossip-interval': 500, suspicion: 6000 }, 12],
+    [{ reap: 20_000 }, 8],
+  ] as const) {
+    const { protocol } = protocolFrom(flags, chitchat)
+    assert.equal(phiThreshold(protocol), threshold)
+    assert.deepEqual(configProblems(protocol), [])
+  }
+})
+
+test('chitchat refuses gossip intervals that its detector cannot work with', () => {
+  for (const intervalMs of [0, 10_000]) {
+    assert.throws(() => protocolFrom({ 'gossip-interval': intervalMs }, chitchat), { exitCode: 2 })
+  }
+})
+
+test('predicted detection falls with uptime until the heartbeat window is full', () => {
+  const { protocol } = protocolFrom({}, chitchat)
+  const uptimesMs = [0, 60_000, 600_000, Infinity]
+  const fastestMs = uptimesMs.map((ms) => Math.round(detectionRange(protocol, 8, ms).minMs))
+  // 8 × (measured gaps + 25 s) / (their number + 5), with gaps of 400 ms.
+  assert.deepEqual(fastestMs, [40_000, 4387, 3383, 3383])
+})

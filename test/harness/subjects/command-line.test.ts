@@ -1,0 +1,74 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { configFrom } from '../../../agent/index.ts'
+import { commandLine } from '../../../harness/subjects/command-line.ts'
+
+const MEMBER = {
+  addresses: ['10.77.0.3:9000'],
+  join: ['10.77.0.1:9000', '10.77.0.2:9000'],
+  clusterName: 'test',
+  seed: 1,
+  protocol: configFrom('default', { probeIntervalMs: 250 }),
+  spans: false,
+  transport: 'auto',
+} as const
+
+/** The words that start a member which joins through `join`. */
+async function started(text: string, join: readonly string[] = MEMBER.join): Promise<string[]> {
+  const program = await commandLine(text).open('lan', () => {})
+  const { file, args } = program.start({ ...MEMBER, join })
+  return [file, ...args]
+}
+
+describe('a command that starts members', () => {
+  test('is split into words as a shell does it, and nothing in it is run by one', async () => {
+    const words = await started(`./mine 'two words' --a="b c" $HOME;ls {address} {seeds}`)
+    assert.deepEqual(words.slice(0, 5), [
+      './mine',
+      'two words',
+      '--a=b c',
+      '$HOME;ls',
+      '10.77.0.3:9000',
+    ])
+  })
+
+  test('has an option once for each member to join through, and not at all for the first', async () => {
+    const text = './mine --bind {address} --join {seeds}'
+    const bound = ['./mine', '--bind', '10.77.0.3:9000']
+    const [one, other] = MEMBER.join
+    assert.deepEqual(await started(text), [...bound, '--join', one, '--join', other])
+    assert.deepEqual(await started(text, []), bound)
+  })
+
+  test('has places for host, port and settings', async () => {
+    const words = await started(
+      'mine -h {host} -p {port} --join={seeds} --every={probeIntervalMs}ms',
+    )
+    const joins = MEMBER.join.map((seed) => `--join=${seed}`)
+    assert.deepEqual(words, ['mine', '-h', '10.77.0.3', '-p', '9000', ...joins, '--every=250ms'])
+  })
+
+  test('can be told those settings that it has a place for, and no others', () => {
+    assert.deepEqual(commandLine('mine {address} {seeds} {probeIntervalMs}').knobs, [
+      'probeIntervalMs',
+    ])
+  })
+
+  test('names its file, and that lies in the checkout whose commit is measured', async () => {
+    const open = async (text: string) =>
+      commandLine(`${text} {address} {seeds}`).open('lan', () => {})
+    const { files, checkout } = await open('env test/architecture.test.ts')
+    assert.deepEqual([files, checkout], [['test/architecture.test.ts'], 'test'])
+    assert.equal((await open('mine')).checkout, undefined)
+  })
+
+  test('is refused when it does not say where a member listens, or whom it joins', () => {
+    assert.throws(() => commandLine('./mine --join {seeds}'), /is missing \{address\}/)
+    assert.throws(() => commandLine('./mine {address}'), /is missing \{seeds\}/)
+    assert.throws(() => commandLine('./mine {address} {seeds} {mood}'), /unknown \{mood\}/)
+  })
+
+  test('is refused when its program lies here, and not on the PATH', () => {
+    assert.throws(() => commandLine('README.md {address} {seeds}'), /README\.md is not on the PATH/)
+  })
+})

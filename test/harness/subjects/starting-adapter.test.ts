@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { startingAdapter } from '../../../harness/subjects/starting-adapter.ts'
+import { openSubject } from '../../../harness/subjects/subject.ts'
+
+const load = async (text) =>
+  (await import(`data:text/javascript,${encodeURIComponent(text)}`)).default
+const MEMBER = {
+  addresses: ['10.0.0.3:9'],
+  join: ['10.0.0.1:9'],
+  peers: ['10.0.0.1:9', '10.0.0.2:9'],
+  protocol: { probeIntervalMs: 250 },
+}
+
+const COMMANDS = {
+  './mine {address} {seeds}': '10.0.0.3:9 10.0.0.1:9',
+  './mine --bind={host}:{port} --join {peers} -i {probeIntervalMs}ms':
+    '--bind=10.0.0.3:9 --join 10.0.0.1:9 --join 10.0.0.2:9 -i 250ms',
+  './mine "it\'s `a` \\ b" `{address}` --seed=udp://{seeds}':
+    "it's `a` \\ b `10.0.0.3:9` --seed=udp://10.0.0.1:9",
+}
+
+for (const [command, args] of Object.entries(COMMANDS)) {
+  test(`the draft starts a member as the command does: ${command}`, async () => {
+    const draft = await load(startingAdapter(command, {}))
+    for (const spec of [command, draft]) {
+      const { program } = await openSubject(spec)
+      assert.equal(program.start(MEMBER).args.join(' '), args)
+      assert.equal(program.takesPeers, command.includes('{peers}'))
+    }
+  })
+}
+
+test('the draft has no secret of the command', () => {
+  assert.ok(!startingAdapter('./mine --token hunter22 {address} {seeds}', {}).includes('hunter22'))
+})
+
+/** The example, a later line of the same kind about 10.77.0.12, and a line of another kind. */
+const LINES = [
+  [
+    'Dec 25 10:00:01 INFO Member 10.77.0.3:9000 is now DEAD (silent for 2s)',
+    'Jan 02 11:30:59 INFO Member 10.77.0.12:9000 is now DEAD (silent for 14s)',
+    'Jan 02 11:30:59 INFO Member 10.77.0.12:9000 is now SUSPECT',
+  ],
+  [
+    '2026/12/25 10:00:01 [INFO] serf: EventMemberFailed: node-3 10.77.0.3',
+    '2027/01/02 11:30:59 [INFO] serf: EventMemberFailed: node-12 10.77.0.12',
+    '2027/01/02 11:30:59 [INFO] serf: EventMemberJoin: node-12 10.77.0.12',
+  ],
+  [
+    '{"time":"2026-12-25T10:00:01Z","msg":"peer down","peer":"10.77.0.3:9000"}',
+    '{"time":"2027-01-02T11:30:59Z","msg":"peer down","peer":"10.77.0.12:9000"}',
+    '{"time":"2027-01-02T11:30:59Z","msg":"peer up","peer":"10.77.0.12:9000"}',
+  ],
+  [
+    'level=warn msg="member dead" inc=3 gen=4 zone=a rack=b addr=10.77.0.3:9000',
+    'level=warn msg="member dead" inc=5 gen=9 zone=a rack=b addr=10.77.0.12:9000',
+    'level=warn msg="member joined" inc=5 gen=9 zone=a rack=b addr=10.77.0.12:9000',
+  ],
+  [
+    'member 7f3a9c (10.77.0.3:9000) at incarnation 2 was declared dead',
+    'member abcdef (10.77.0.12:9000) at incarnation 31 was declared dead',
+    'member abcdef (10.77.0.12:9000) at incarnation 31 was declared alive',
+  ],
+]
+
+for (const [line, later, other] of LINES) {
+  test(`a pattern made from a line matches its kind only: ${line}`, async () => {
+    const dead = { line, address: '10.77.0.3:9000' }
+    const { patterns } = await load(startingAdapter('./mine {address} {seeds}', { dead }))
+    const { address, host } = patterns.dead.exec(later).groups
+    assert.equal(address ?? `${host}:9000`, '10.77.0.12:9000')
+    assert.equal(patterns.dead.test(other), false)
+  })
+}
+
+test('an RTT pattern takes the duration in any unit', async () => {
+  const line =
+    '2026-12-25T10:00:01.5Z  INFO node: Received ACK seq=5 from 10.77.0.3:9000 (RTT: 234.56µs)'
+  const rtt = { line, address: '10.77.0.3:9000' }
+  const { patterns } = await load(startingAdapter('./mine {address} {seeds}', { rtt }))
+  assert.deepEqual(
+    {
+      ...patterns.rtt.exec('… INFO node: Received ACK seq=61 from 10.77.0.2:9000 (RTT: 1.2ms)')
+        .groups,
+    },
+    { address: '10.77.0.2:9000', rtt: '1.2ms' },
+  )
+})
