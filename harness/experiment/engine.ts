@@ -2,7 +2,7 @@
 import { plural } from '../../analysis/figures/format.ts'
 import { type RunProblem, runProblem } from '../../analysis/figures/invalid-runs.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { inParallel } from '../cluster/in-parallel.ts'
+import { inParallel } from '../cluster/processes/in-parallel.ts'
 import { UserError } from '../machine/errors.ts'
 import { freeName } from '../records/store/run-id.ts'
 import { type Partner, rendezvous } from '../run/rendezvous.ts'

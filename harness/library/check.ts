@@ -163,7 +163,7 @@ async function openChecked(
     const run = { ...agent.run, isSimulated: true }
     return { subject: { ...agent, run }, simulation: simulationOf(undefined, runs) }
   }
-  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  const { openSimulated } = await import('../cluster/simulation/library/simulated-subject.ts')
   const subject = await openSimulated(spec, {
     ...settingsRequest(given),
     nodes: CASE_MEMBERS,

@@ -210,7 +210,7 @@ async function subjectOptions(
   }
   if (parseDuration(spec).ok)
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)
-  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  const { openSimulated } = await import('../cluster/simulation/library/simulated-subject.ts')
   const note = (text: string): void => session.note(text)
   return (await openSimulated(spec, { ...request, own, nodes: values.nodes, note })).run
 }

@@ -1,6 +1,6 @@
 /** Opens the subject that a command measures, with the settings in its options. */
 
-import type { SimulatedSubject } from '../cluster/simulator/simulated-subject.ts'
+import type { SimulatedSubject } from '../cluster/simulation/library/simulated-subject.ts'
 import { parseDuration } from '../machine/duration.ts'
 import { refuse, type Values } from '../machine/option.ts'
 import type { RunOptions } from '../run/run-options.ts'
@@ -59,6 +59,6 @@ async function checkOwnSettings(
       'It is for memberlist and foca. Use the protocol flags, such as --probe-interval.',
     )
   }
-  const { openSimulated } = await import('../cluster/simulator/simulated-subject.ts')
+  const { openSimulated } = await import('../cluster/simulation/library/simulated-subject.ts')
   return await openSimulated(spec, { ...settingsRequest(values), own, nodes, note })
 }

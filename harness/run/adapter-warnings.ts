@@ -1,6 +1,6 @@
 /** Warnings for results that may reflect the adapter instead of the program. */
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
-import type { LaunchedProcess } from '../cluster/launched-process.ts'
+import type { LaunchedProcess } from '../cluster/processes/launched-process.ts'
 
 type Adapted = Pick<LaunchedProcess, 'name'> &
   Partial<Pick<LaunchedProcess, 'unmatchedDeadPattern' | 'adapterFailure'>>

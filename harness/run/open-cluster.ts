@@ -1,12 +1,12 @@
 /** Starts the cluster of a run in the world that it is for: processes of this machine, or members that are simulated. */
 import type { MemberLine } from '../../agent/contract.ts'
-import type { Cluster } from '../cluster/cluster.ts'
-import type { ProcessObserver } from '../cluster/launched-process.ts'
+import type { Cluster } from '../cluster/members/cluster.ts'
+import type { Place } from '../cluster/members/place.ts'
 import type { LiveObserver } from '../cluster/packets/live-observer.ts'
-import type { Place } from '../cluster/place.ts'
-import { ProcessCluster } from '../cluster/process-cluster.ts'
-import { type Heard, SimulatedCluster } from '../cluster/simulated/simulated-cluster.ts'
-import { SimulatorCluster } from '../cluster/simulator/simulator-cluster.ts'
+import type { ProcessObserver } from '../cluster/processes/launched-process.ts'
+import { ProcessCluster } from '../cluster/processes/process-cluster.ts'
+import { type Heard, SimulatedCluster } from '../cluster/simulation/agent/simulated-cluster.ts'
+import { SimulatorCluster } from '../cluster/simulation/library/simulator-cluster.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
 import type { RunOptions } from './run-options.ts'
 

@@ -1,5 +1,5 @@
 /** Waits for probe cycles: those that a threshold still needs, and those that were open when the measurement ended. */
-import type { Cluster } from '../cluster/cluster.ts'
+import type { Cluster } from '../cluster/members/cluster.ts'
 import type { Measurement } from './recording/measurement.ts'
 import type { RunOptions } from './run-options.ts'
 

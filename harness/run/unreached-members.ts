@@ -2,7 +2,7 @@
 import { plural } from '../../analysis/figures/format.ts'
 import { MEMBERS_UNREACHED } from '../../analysis/figures/record-warnings.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
-import type { Cluster } from '../cluster/cluster.ts'
+import type { Cluster } from '../cluster/members/cluster.ts'
 import { boundSockets, heldBy } from '../machine/port-owner.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 

@@ -4,7 +4,7 @@
  */
 import { parseArgs } from 'node:util'
 import type { ProtocolConfig } from '../../agent/index.ts'
-import type { SimulatedCluster } from '../../harness/cluster/simulated/simulated-cluster.ts'
+import type { SimulatedCluster } from '../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import { clusterOf, NEVER, type Setup } from '../simulation/published/experiment.ts'
 

@@ -1,6 +1,6 @@
 /** `--advise` and `check --simulate` on each library's simulator. A library whose toolchain is missing is skipped. */
 import assert from 'node:assert/strict'
-import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
+import { openSimulated } from '../../harness/cluster/simulation/library/simulated-subject.ts'
 import { check, simulate } from '../../harness/library/api.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'

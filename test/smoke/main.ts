@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { inParallel } from '../../harness/cluster/in-parallel.ts'
+import { inParallel } from '../../harness/cluster/processes/in-parallel.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'

@@ -1,7 +1,7 @@
 /** Builds each library's simulator, and checks its records under faults. One whose toolchain is missing is skipped. */
 import assert from 'node:assert/strict'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { openSimulated } from '../../harness/cluster/simulator/simulated-subject.ts'
+import { openSimulated } from '../../harness/cluster/simulation/library/simulated-subject.ts'
 import {
   check,
   run as runProcesses,

@@ -10,7 +10,7 @@ import { agentEntry } from '../../agent/entry.ts'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
-import { memberLines } from '../../harness/cluster/member-rows.ts'
+import { memberLines } from '../../harness/cluster/members/member-rows.ts'
 
 /** Quick enough for a test; every deadline is generous beside what a busy machine may take. */
 const KNOBS: Partial<ProtocolConfig> = {

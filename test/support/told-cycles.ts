@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type AgentEvent, ATTRIBUTES, SPAN_NAMES } from '../../agent/index.ts'
-import { plainAttributes, spansOf } from '../../harness/cluster/receiver/otlp.ts'
+import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
 
 /** A directly acked cycle. */
 export type ToldCycle = {

@@ -1,7 +1,7 @@
 /** What one agent does, as lines: changes as they happen, and now and then a line about its members and RTTs. */
 import { formatDuration, plural } from '../../../analysis/figures/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
-import type { HeardEvent } from '../../cluster/member-rows.ts'
+import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { memberChange } from './member-change.ts'
 import type { Paint } from './paint.ts'
 import { joinFitting } from './text.ts'

@@ -1,5 +1,5 @@
 /** A cluster at one moment, one line per agent. */
-import type { AgentStatus } from '../../cluster/agent-status.ts'
+import type { AgentStatus } from '../../cluster/processes/agent-status.ts'
 import type { Layout, PaintFormat } from './paint.ts'
 import { type Cell, type Column, table } from './table.ts'
 

@@ -7,7 +7,7 @@ import { text as readText } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { systemCode } from '../../machine/errors.ts'
 import type { Member, RunningMember } from '../../subjects/adapter.ts'
-import type { MemberProcess } from '../member-process.ts'
+import type { MemberProcess } from '../members/member-process.ts'
 
 const RELAY = fileURLToPath(new URL(`./port-relay${extname(import.meta.url)}`, import.meta.url))
 let relaysStarted = 0

@@ -1,8 +1,8 @@
 /** Resolves the peers that one member names to addresses, and finds the changes between its member lists. */
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { Peer } from '../../subjects/adapter.ts'
-import type { MemberDirectory } from '../member-directory.ts'
-import { isLiving } from '../peer-lives.ts'
+import type { MemberDirectory } from '../members/member-directory.ts'
+import { isLiving } from '../members/peer-lives.ts'
 
 export type Report = Pick<MemberLine, 'peer' | 'state' | 'id'>
 

@@ -21,7 +21,7 @@ import {
 } from '../../machine/process-sampler.ts'
 import type { Request, WireOptions } from '../../network/messages.ts'
 import { examineImplementations } from '../../subjects/examine.ts'
-import type { Program } from '../member-process.ts'
+import type { Program } from '../members/member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
 import type { HostAddress, HostServices, Introduction } from './messages.ts'
 import type { Outbox } from './outbox.ts'

@@ -7,7 +7,7 @@ import type { Exit } from '../../machine/command.ts'
 import type { Finding } from '../../machine/doctor/finding.ts'
 import type { ProcessUsage } from '../../machine/process-sampler.ts'
 import type { Request, WireOptions } from '../../network/messages.ts'
-import type { Program } from '../member-process.ts'
+import type { Program } from '../members/member-process.ts'
 
 /** An IPv4 address of a host, and the network that it is in: `10.0.0.7`, `10.0.0.0/24`. */
 export type HostAddress = { readonly address: string; readonly network: string }

@@ -5,7 +5,7 @@ import {
   TOO_FEW_MESSAGES,
 } from '../../../analysis/figures/latency/infer-cycles.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import type { ObservedCycle } from '../spans/cycle-spans.ts'
+import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
 
 /** Undefined for a host without a member. */

@@ -9,8 +9,8 @@ import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import type { HeardEvent, HeardProbes } from '../member-rows.ts'
-import { type ObservedCycle, outcomeOf } from '../spans/cycle-spans.ts'
+import type { HeardEvent, HeardProbes } from '../members/member-rows.ts'
+import { type ObservedCycle, outcomeOf } from '../telemetry/cycle-spans.ts'
 import { PacketStatistics } from './packet-statistics.ts'
 
 export type CycleListener = (ping: Ping, endedNs: number) => void

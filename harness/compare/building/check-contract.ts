@@ -1,6 +1,6 @@
 /** Checks that a build of our agent starts with the measurement's settings, and reports `ready` in our contract version. */
 import { CONTRACT_VERSION } from '../../../agent/contract.ts'
-import { LaunchedProcess } from '../../cluster/launched-process.ts'
+import { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { interrupted, messageOf } from '../../machine/errors.ts'
 import { takePorts } from '../../machine/ports.ts'
 import type { RunOptions } from '../../run/run-options.ts'

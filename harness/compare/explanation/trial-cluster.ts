@@ -1,10 +1,10 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 import { UNTYPED } from '../../../analysis/figures/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
-import type { ClusterOptions } from '../../cluster/cluster-options.ts'
+import { loopback, virtualHosts } from '../../cluster/members/place.ts'
 import { LiveObserver } from '../../cluster/packets/live-observer.ts'
-import { loopback, virtualHosts } from '../../cluster/place.ts'
-import { ProcessCluster } from '../../cluster/process-cluster.ts'
+import type { ClusterOptions } from '../../cluster/processes/cluster-options.ts'
+import { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { ProbeLog, type TimeWindow } from '../../inspect/target/probe-log.ts'
 import { type AgentLaunch, REPORT_MS_MAX } from '../../inspect/target/started-member.ts'
 import { cycleOrigin, isNodeCommand } from '../../inspect/target/subject-cluster.ts'

@@ -1,7 +1,7 @@
 /** Finds the log lines in which a program reports itself ready and a peer alive or dead, by trying it in a cluster. */
 
-import { virtualHosts } from '../../cluster/place.ts'
-import { ProcessCluster } from '../../cluster/process-cluster.ts'
+import { virtualHosts } from '../../cluster/members/place.ts'
+import { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { VirtualNetwork } from '../../network/virtual-network.ts'
 import type { Adapter } from '../../subjects/adapter.ts'

@@ -1,6 +1,6 @@
 /** A member that was started only to be inspected. Disposing of it stops it, with any tool that it runs under. */
 import type { AgentEvent } from '../../../agent/contract.ts'
-import type { LaunchedProcess } from '../../cluster/launched-process.ts'
+import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'

@@ -6,8 +6,8 @@ import { join } from 'node:path'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import type { SummaryOptions } from '../../../analysis/figures/syscalls/summarize.ts'
-import { parseAgentLine } from '../../cluster/parse-agent-line.ts'
-import { plainAttributes, spansOf } from '../../cluster/receiver/otlp.ts'
+import { parseAgentLine } from '../../cluster/members/parse-agent-line.ts'
+import { plainAttributes, spansOf } from '../../cluster/telemetry/otlp.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'
 
 export class ReportedRtts {

@@ -5,7 +5,11 @@
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { z } from 'zod'
-import { type MemberProcess, type StartProgram, startHere } from '../../cluster/member-process.ts'
+import {
+  type MemberProcess,
+  type StartProgram,
+  startHere,
+} from '../../cluster/members/member-process.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 

@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { HeardEvent } from '../../cluster/member-rows.ts'
+import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { readProcess } from '../../machine/process-info.ts'

@@ -3,7 +3,7 @@
  * reported outcome yet.
  */
 import type { AgentEvent, IdentityEvent } from '../../../agent/contract.ts'
-import type { LaunchedProcess } from '../../cluster/launched-process.ts'
+import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>
 type Ready = Extract<AgentEvent, { event: 'ready' }>

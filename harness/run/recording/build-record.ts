@@ -13,7 +13,7 @@ import {
   SCHEMA_VERSION,
   type Warning,
 } from '../../../analysis/records/run-record.ts'
-import { ownText } from '../../cluster/simulator/simulated-subject.ts'
+import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
 import type { Setting } from '../../subjects/implementation.ts'

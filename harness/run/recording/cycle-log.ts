@@ -14,7 +14,7 @@ import {
 import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { HeardProbes } from '../../cluster/member-rows.ts'
+import type { HeardProbes } from '../../cluster/members/member-rows.ts'
 import { SegmentJoin } from './segment-join.ts'
 
 type AnswersEvent = Extract<AgentEvent, { event: 'answers' }>

@@ -4,7 +4,7 @@
  */
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import type { SlowCycle } from '../../../analysis/records/run-record.ts'
-import { type OtlpSpan, plainAttributes, spansOf } from '../../cluster/receiver/otlp.ts'
+import { type OtlpSpan, plainAttributes, spansOf } from '../../cluster/telemetry/otlp.ts'
 import { openRegular } from '../../machine/files/read.ts'
 
 const PIECE_BYTES = 4 * 1024 * 1024

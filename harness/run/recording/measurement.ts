@@ -4,7 +4,7 @@
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
-import type { HeardProbes } from '../../cluster/member-rows.ts'
+import type { HeardProbes } from '../../cluster/members/member-rows.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, type MeasuredProcess } from './agent-life.ts'
 import { CycleLog } from './cycle-log.ts'

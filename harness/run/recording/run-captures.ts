@@ -3,8 +3,8 @@
  * `spans.jsonl` and `metrics.jsonl` in the format of the OpenTelemetry Collector's file exporter.
  */
 import { join } from 'node:path'
-import type { LaunchedProcess } from '../../cluster/launched-process.ts'
-import { Receiver } from '../../cluster/receiver/receiver.ts'
+import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import { Receiver } from '../../cluster/telemetry/receiver.ts'
 import type { UserError } from '../../machine/errors.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import type { RunFolders } from '../../records/store/store.ts'

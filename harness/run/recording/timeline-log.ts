@@ -3,7 +3,7 @@ import type { MemberLine } from '../../../agent/contract.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Life, Mark, StateReport, Timeline } from '../../../analysis/records/timeline.ts'
 import type { NetworkTraffic } from '../../../analysis/records/traffic.ts'
-import type { Cluster, MemberLife } from '../../cluster/cluster.ts'
+import type { Cluster, MemberLife } from '../../cluster/members/cluster.ts'
 import type { AgentLife } from './agent-life.ts'
 import { TrafficLog } from './traffic-log.ts'
 

@@ -1,7 +1,7 @@
 /** Reads the virtual switch's per-member counters at both ends of the measurement and, for a timeline, in between. */
 import type { TrafficSample } from '../../../analysis/records/timeline.ts'
 import type { MemberTraffic, NetworkTraffic } from '../../../analysis/records/traffic.ts'
-import type { Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/members/cluster.ts'
 
 type Reading = { readonly atNs: number; readonly members: readonly MemberTraffic[] }
 type Source = Pick<Cluster, 'traffic' | 'nowNs' | 'lives' | 'every'>

@@ -1,8 +1,8 @@
 /** A scenario together with what this run asks of it, once it is certain that the cluster can have it done to it. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { refusePacketSizes } from '../../cluster/simulated/simulated-network.ts'
-import { refuseUnmodelled } from '../../cluster/simulator/simulated-subject.ts'
+import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
+import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { UserError } from '../../machine/errors.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import type { RunOptions } from '../run-options.ts'

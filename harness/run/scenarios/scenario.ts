@@ -5,7 +5,7 @@
  */
 
 import type { Timeline } from '../../../analysis/records/timeline.ts'
-import type { PeerView } from '../../cluster/reported-views.ts'
+import type { PeerView } from '../../cluster/members/reported-views.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 
 /** `Option` is the union of the scenario's option names. */

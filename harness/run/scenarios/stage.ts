@@ -9,7 +9,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { faultText } from '../../../analysis/figures/fault-text.ts'
 import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import type { Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { conditionsProblems } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'

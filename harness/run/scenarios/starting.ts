@@ -1,6 +1,6 @@
 /** The stage's operations that start a member at a new address or under a new name. */
 import { z } from 'zod'
-import type { Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import type { Member, StartOptions } from './scenario.ts'

@@ -1,5 +1,5 @@
 /** Waits for a scenario's own condition. It runs inside the cluster's event handling, where it must not throw. */
-import type { Cluster } from '../../cluster/cluster.ts'
+import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 
 /** For conditions on time or traffic, which no event announces. */

@@ -3,7 +3,7 @@
  * counts it from packets.
  */
 import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
-import type { HeardEvent } from '../../cluster/member-rows.ts'
+import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
 

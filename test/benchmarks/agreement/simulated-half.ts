@@ -1,6 +1,6 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
 import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
-import { openSimulated } from '../../../harness/cluster/simulator/simulated-subject.ts'
+import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'
 import { buildRecord } from '../../../harness/run/recording/build-record.ts'
 import { Parts } from '../../../harness/run/recording/parts.ts'

@@ -14,8 +14,8 @@ import { describeDatagram } from '../../../agent/wire/describe-datagram.ts'
 import { originOf, seal } from '../../../agent/wire/seal.ts'
 import { decodeState, encodeState } from '../../../agent/wire/state-codec.ts'
 import { readMemberlistDatagram } from '../../../analysis/readers/memberlist/datagram.ts'
-import { parseAgentLine } from '../../../harness/cluster/parse-agent-line.ts'
-import { plainAttributes, spansOf } from '../../../harness/cluster/receiver/otlp.ts'
+import { parseAgentLine } from '../../../harness/cluster/members/parse-agent-line.ts'
+import { plainAttributes, spansOf } from '../../../harness/cluster/telemetry/otlp.ts'
 import { member, message } from '../../support/arbitrary-messages.ts'
 import {
   compound,

@@ -1,7 +1,7 @@
 /** A published result, and what simulated members make of the same experiment. */
 import { configFrom, type PresetName, type ProtocolConfig } from '../../../agent/index.ts'
-import type { HeardEvent } from '../../../harness/cluster/member-rows.ts'
-import { SimulatedCluster } from '../../../harness/cluster/simulated/simulated-cluster.ts'
+import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts'
+import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Conditions } from '../../../harness/network/conditions/conditions.ts'
 
 export type Result = {

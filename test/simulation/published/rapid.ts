@@ -1,5 +1,5 @@
 /** What the authors of Rapid (Suresh et al., USENIX ATC 2018) saw of memberlist at a thousand processes. */
-import type { SimulatedCluster } from '../../../harness/cluster/simulated/simulated-cluster.ts'
+import type { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { clusterOf, NEVER, type Result } from './experiment.ts'
 
 /** One member in a hundred hears nothing for 20 s in every 40. */

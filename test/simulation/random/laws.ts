@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { supersedes } from '../../../agent/index.ts'
 import { areFarApart } from '../../../agent/protocol/precedence.ts'
-import type { HeardEvent } from '../../../harness/cluster/member-rows.ts'
+import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts'
 
 type Told = Extract<HeardEvent, { event: 'member' }>
 

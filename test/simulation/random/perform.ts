@@ -1,7 +1,7 @@
 /** Has a random scenario happen to a simulated cluster. Throws where a law is broken, or where members do not agree in the end. */
 import assert from 'node:assert/strict'
 import { configFrom, seededRandom, suspicionTimeoutMs } from '../../../agent/index.ts'
-import { SimulatedCluster } from '../../../harness/cluster/simulated/simulated-cluster.ts'
+import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Disturbance } from '../../../harness/network/virtual-network.ts'
 import { LIES, type Scene } from '../../support/liars.ts'
 import { Laws } from './laws.ts'

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { AgentView } from '../../../../harness/cli/terminal/agent-view.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
 import { paintText } from '../../../../harness/cli/terminal/paint-text.ts'
-import type { HeardEvent } from '../../../../harness/cluster/member-rows.ts'
+import type { HeardEvent } from '../../../../harness/cluster/members/member-rows.ts'
 
 const common = { agent: 'a:1', timeNs: 1 }
 

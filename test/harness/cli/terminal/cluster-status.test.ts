@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { clusterStatus } from '../../../../harness/cli/terminal/cluster-status.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
-import type { AgentStatus } from '../../../../harness/cluster/agent-status.ts'
+import type { AgentStatus } from '../../../../harness/cluster/processes/agent-status.ts'
 
 const statuses: readonly AgentStatus[] = [
   {

@@ -5,8 +5,8 @@ import { AdaptedMember } from '../../../../harness/cluster/adapted/adapted-membe
 import { MemberAccess } from '../../../../harness/cluster/adapted/member-access.ts'
 import { redactor } from '../../../../harness/cluster/adapted/redaction.ts'
 import { Watchdog } from '../../../../harness/cluster/adapted/watchdog.ts'
-import { MemberDirectory } from '../../../../harness/cluster/member-directory.ts'
-import { startHere } from '../../../../harness/cluster/member-process.ts'
+import { MemberDirectory } from '../../../../harness/cluster/members/member-directory.ts'
+import { startHere } from '../../../../harness/cluster/members/member-process.ts'
 import type { Adapter } from '../../../../harness/subjects/adapter.ts'
 
 const LOGGING = {

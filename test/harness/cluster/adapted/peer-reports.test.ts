@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PeerReports } from '../../../../harness/cluster/adapted/peer-reports.ts'
-import { MemberDirectory } from '../../../../harness/cluster/member-directory.ts'
-import { PeerLives } from '../../../../harness/cluster/peer-lives.ts'
+import { MemberDirectory } from '../../../../harness/cluster/members/member-directory.ts'
+import { PeerLives } from '../../../../harness/cluster/members/peer-lives.ts'
 
 const [name, id, address] = ['bob', 'b7', 'b:1']
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
-import { SimulatedCluster } from '../../../../harness/cluster/simulated/simulated-cluster.ts'
+import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { ByHand } from '../../../../harness/run/live/by-hand.ts'
 import { visit } from '../../../../harness/run/live/visit.ts'
 import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'

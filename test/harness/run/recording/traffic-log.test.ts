@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { MemberTraffic } from '../../../../analysis/records/traffic.ts'
-import type { MemberLife } from '../../../../harness/cluster/cluster.ts'
+import type { MemberLife } from '../../../../harness/cluster/members/cluster.ts'
 import { TrafficLog } from '../../../../harness/run/recording/traffic-log.ts'
 
 function sent(member: string, udp: number, tcp: number): MemberTraffic {

@@ -1,0 +1,52 @@
+/** Says who sees whom in a cluster that has not converged, and what to do about the shape that this has. */
+import { plural } from '../../../analysis/figures/format.ts'
+import type { MemberViews } from './views.ts'
+
+export type PartialViews = {
+  readonly description: string
+  /** Undefined unless the members see some of their peers, which shows that their reports are being read. */
+  readonly advice: string | undefined
+}
+
+const NAMED_MAX = 4
+const PASS_PEERS =
+  'If it has no gossip, give each member all the others: {peers} instead of {seeds} in a command, or member.peers in an adapter.'
+
+/** The first member is the seed. */
+export function describeViews(
+  views: Pick<MemberViews, 'of'>,
+  members: readonly string[],
+): PartialViews {
+  const [seed = '', ...others] = members
+  const seenBy = (observer: string): string[] =>
+    members.filter((peer) => peer !== observer && views.of(observer, peer)?.state === 'alive')
+  const seen = new Map(members.map((observer) => [observer, seenBy(observer)]))
+  if ([...seen.values()].every((peers) => peers.length === 0)) {
+    return { description: 'no member sees another', advice: undefined }
+  }
+  const whom = (observer: string): string => {
+    const peers = seen.get(observer) ?? []
+    if (peers.length === others.length) return 'all others'
+    return peers.length === 0 ? 'no peer' : `only ${listed(peers)}`
+  }
+  const groups = [...Map.groupBy(members, whom)].map(
+    ([peers, observers]) =>
+      `${listed(observers)} ${observers.length === 1 ? 'sees' : 'see'} ${peers}`,
+  )
+  const omitted = groups.length > NAMED_MAX ? ['and so on'] : []
+  const description = [...groups.slice(0, NAMED_MAX), ...omitted].join('; ')
+  const isStar =
+    others.length > 1 && others.every((one) => seen.get(one)?.every((peer) => peer === seed))
+  return isStar
+    ? {
+        description: `the members form a star around their seed: ${description}`,
+        advice: `The program does not pass members on, or does not report those it learns from gossip. ${PASS_PEERS}`,
+      }
+    : { description, advice: `Check how the program learns of members. ${PASS_PEERS}` }
+}
+
+function listed(members: readonly string[]): string {
+  if (members.length <= NAMED_MAX) return members.join(', ')
+  const more = members.length - NAMED_MAX + 1
+  return `${members.slice(0, NAMED_MAX - 1).join(', ')} and ${plural(more, 'other')}`
+}

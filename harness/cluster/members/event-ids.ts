@@ -1,0 +1,111 @@
+/**
+ * Tells an `id` that names a member's life from one that a program prints for its own purposes, such as an event number.
+ * With the latter, each report would be about a new life, and the life first seen alive would never die.
+ */
+import type { MemberLine } from '../../../agent/contract.ts'
+import { isLiving } from './peer-lives.ts'
+
+/** What the whole cluster has said about one address. */
+type Address = {
+  starts: number
+  /** The identities that its members have announced. */
+  readonly announced: Set<string>
+  readonly seenAlive: Set<string>
+  /** By observer: the id in its first report, if the address had been started only once by then. */
+  readonly firstIds: Map<string, string>
+}
+
+const IDS_MAX = 256
+
+/** One for each cluster. */
+export class ClusterIds {
+  readonly #addresses = new Map<string, Address>()
+
+  started(address: string): void {
+    this.#at(address).starts += 1
+  }
+
+  announced(address: string, id: string): void {
+    remember(this.#at(address).announced, id)
+  }
+
+  wasAnnounced(address: string, id: string): boolean {
+    return this.#at(address).announced.has(id)
+  }
+
+  reportedAlive(observer: string, peer: string, id: string): void {
+    const { starts, seenAlive, firstIds } = this.#at(peer)
+    remember(seenAlive, id)
+    if (starts <= 1 && !firstIds.has(observer)) firstIds.set(observer, id)
+  }
+
+  /** Whether `id` can be a life at `peer` that an observer has missed. `known`: the ids that it has reported alive. */
+  isOtherLife(peer: string, id: string, known: ReadonlySet<string>): boolean {
+    const { announced, seenAlive } = this.#at(peer)
+    if (announced.has(id)) return true
+    const knowsAnnounced = [...known].some((one) => announced.has(one))
+    return (seenAlive.has(id) || knowsAnnounced) && this.#observersAgree()
+  }
+
+  /** Observers give one life the same id. Counters can coincide, but not at every address. */
+  #observersAgree(): boolean {
+    return [...this.#addresses.values()].every(
+      ({ firstIds, announced }) =>
+        new Set([...firstIds.values()].filter((id) => !announced.has(id))).size <= 1,
+    )
+  }
+
+  #at(address: string): Address {
+    const found = this.#addresses.get(address) ?? {
+      starts: 0,
+      announced: new Set(),
+      seenAlive: new Set(),
+      firstIds: new Map(),
+    }
+    this.#addresses.set(address, found)
+    return found
+  }
+}
+
+/** One for each member process. */
+export class ObserverIds {
+  readonly #cluster: ClusterIds
+  /** By peer: the lives that this member has reported alive, and those that it still lists. */
+  readonly #peers = new Map<string, { readonly known: Set<string>; readonly listed: Set<string> }>()
+  /** Set by the first report that cannot be about a life of its own. */
+  #isUnrelated = false
+
+  constructor(cluster: ClusterIds) {
+    this.#cluster = cluster
+  }
+
+  /** Returns the report itself or, if its id is unrelated, a copy for each life that it is really about. */
+  resolve(line: MemberLine): MemberLine[] {
+    const { agent, peer, id, state, replaces } = line
+    if (id === undefined) return [line]
+    const { known, listed } = this.#peers.get(peer) ?? { known: new Set(), listed: new Set() }
+    this.#peers.set(peer, { known, listed })
+    const isNew = listed.size > 0 && !known.has(id) && replaces === undefined
+    const isUnrelated =
+      isNew &&
+      (state !== 'alive' || this.#isUnrelated) &&
+      !this.#cluster.isOtherLife(peer, id, known)
+    this.#isUnrelated ||= isUnrelated
+    const ids = isUnrelated ? [...listed] : [id]
+    if (replaces !== undefined) listed.delete(replaces)
+    if (state === 'alive' && !isUnrelated) this.#cluster.reportedAlive(agent, peer, id)
+    for (const life of ids) {
+      if (isLiving(state)) for (const lives of [known, listed]) remember(lives, life)
+      else listed.delete(life)
+    }
+    return isUnrelated ? ids.map((life) => ({ ...line, id: life })) : [line]
+  }
+}
+
+function remember(ids: Set<string>, id: string): void {
+  ids.add(id)
+  for (const oldest of ids) {
+    if (ids.size <= IDS_MAX) return
+    ids.delete(oldest)
+  }
+}

@@ -1,0 +1,81 @@
+/** A process that has members, as the harness drives it, whether it runs on this machine or on another. */
+import { type Exit, type RunningCommand, startCommand } from '../../machine/command.ts'
+import type { CommandLine } from '../../machine/namespaces.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+
+export type Program = CommandLine & { readonly cwd?: string }
+
+/** A line, and when it was written, as far as that is known. */
+export type Heard = { readonly text: string; readonly atNs: number }
+
+export interface MemberProcess {
+  readonly pid: number
+  readonly exit: Exit | undefined
+  /** When it is gone; what it wrote may not have been read yet. */
+  readonly exited: Promise<Exit>
+  readonly stderrTail: string
+  /** What it writes. It may have to wait when that is not read. */
+  lines(): AsyncIterable<Heard>
+  write(text: string): void
+  endInput(): void
+  /** Returns whether there still was a process to signal. */
+  signal(signal: NodeJS.Signals): boolean
+  /** SIGKILL; returns when it was sent. */
+  kill(): Promise<number>
+}
+
+export type StartProgram = (
+  program: Program,
+  environment: Readonly<Record<string, string>>,
+) => Promise<MemberProcess>
+
+export const startHere: StartProgram = async ({ file, args, ...place }, environment) => {
+  const options = { ...place, environment, stdin: 'pipe', wholeTree: true } as const
+  return new LocalProcess(await startCommand(file, args, options))
+}
+
+class LocalProcess implements MemberProcess {
+  readonly #command: RunningCommand
+
+  constructor(command: RunningCommand) {
+    this.#command = command
+  }
+
+  get pid(): number {
+    return this.#command.pid
+  }
+
+  get exit(): Exit | undefined {
+    return this.#command.exit
+  }
+
+  get exited(): Promise<Exit> {
+    return this.#command.exited
+  }
+
+  get stderrTail(): string {
+    return this.#command.stderrTail
+  }
+
+  async *lines(): AsyncGenerator<Heard, void> {
+    for await (const text of this.#command.lines()) yield { text, atNs: nowNs() }
+  }
+
+  write(text: string): void {
+    this.#command.stdin?.write(text)
+  }
+
+  endInput(): void {
+    this.#command.stdin?.end()
+  }
+
+  signal(signal: NodeJS.Signals): boolean {
+    return this.#command.signal(signal)
+  }
+
+  async kill(): Promise<number> {
+    const atNs = nowNs()
+    this.signal('SIGKILL')
+    return atNs
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Reads `members` lines, each of which says what an agent thinks of many members. They are taken apart into
+ * `member` lines, so that nobody else has to know both forms. When a thousand agents join there are a
+ * million rows: these are checked by hand, because a schema would take longer than everything that follows.
+ */
+import type { AgentEvent, ProbesEvent } from '../../../agent/contract.ts'
+import { MEMBER_REASONS, MEMBER_STATES } from '../../../agent/protocol/event.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
+
+type MemberLine = Extract<AgentEvent, { event: 'member' }>
+type MembersEvent = Extract<AgentEvent, { event: 'members' }>
+export type MemberRow = MembersEvent['rows'][number]
+
+/** Probe cycles, with their origin unless a member reported them itself. */
+export type HeardProbes = ProbesEvent & {
+  readonly source?: RttSource
+  /** The source does not show probes that got no answer. */
+  readonly isAnsweredOnly?: boolean
+}
+
+/** The events that listeners get. */
+export type HeardEvent = Exclude<AgentEvent, MembersEvent | ProbesEvent> | HeardProbes
+
+const states: ReadonlySet<unknown> = new Set(MEMBER_STATES)
+const reasons: ReadonlySet<unknown> = new Set(MEMBER_REASONS)
+
+/** Whether each row is `[timeNs, peer, state, incarnation, why]`, with or without `by` at its end. */
+export function areMemberRows(value: unknown): value is readonly MemberRow[] {
+  return Array.isArray(value) && value.every(isMemberRow)
+}
+
+/** The same as `member` lines, one for each row. */
+export function memberLines({ agent, peers, rows }: MembersEvent): MemberLine[] {
+  return rows.map(([timeNs, index, state, incarnation, why, by]) => {
+    const peer = peers[index] ?? ''
+    const line = { event: 'member', agent, timeNs, peer, state, incarnation, why } as const
+    return by === undefined ? line : { ...line, by: peers[by] ?? '' }
+  })
+}
+
+function isMemberRow(row: unknown): boolean {
+  if (!Array.isArray(row) || (row.length !== 5 && row.length !== 6)) return false
+  const [timeNs, peer, state, incarnation, why, by = 0] = row
+  return (
+    Number.isSafeInteger(timeNs) &&
+    isCount(peer) &&
+    isCount(incarnation) &&
+    isCount(by) &&
+    states.has(state) &&
+    reasons.has(why)
+  )
+}
+
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= 0
+}

@@ -1,0 +1,188 @@
+/**
+ * Reads the lines that agents write. Every field is checked before anything relies on it, because any
+ * implementation may have written them. A line that is no event of the contract is a problem that is
+ * returned, never an exception.
+ */
+import { z } from 'zod'
+import type { AgentEvent } from '../../../agent/contract.ts'
+import { MEMBER_REASONS, MEMBER_STATES, PROBE_OUTCOMES } from '../../../agent/protocol/event.ts'
+import { areMemberRows, type MemberRow } from './member-rows.ts'
+
+const count = z.number().int().nonnegative()
+const timeNs = z.number().int()
+const agent = z.string().min(1)
+const id = z.union([z.string().min(1).max(256), z.number().transform(String)])
+const common = { agent, timeNs }
+const outcome = z.enum(PROBE_OUTCOMES)
+
+const traffic = z.record(z.string(), z.object({ count, bytes: count }))
+const counts = z.record(z.string(), count)
+const durations = z.object({ count, totalNs: count, maxNs: count })
+
+const totals = {
+  members: z.object({ alive: count, suspect: count, dead: count, left: count }),
+  incarnation: count,
+  localHealth: count,
+  probesInFlight: count,
+  counters: z.object({
+    probesIntended: count,
+    probesSkipped: count,
+    probesSent: count,
+    probesAcked: count,
+    probesAckedIndirect: count,
+    probesTimedOut: count,
+    acksLate: count,
+    acksStray: count,
+    suspicionsStarted: count,
+    suspicionsRefuted: count,
+    suspicionsConfirmed: count,
+    selfRefutations: count,
+    exchangesCompleted: count,
+    exchangesFailed: count,
+  }),
+  refused: counts.exactOptional(),
+  messages: z.object({ sent: traffic, received: traffic, malformed: counts, sendErrors: counts }),
+  telemetry: z.object({
+    spansStarted: count,
+    spansExported: count,
+    spansDropped: count,
+    eventsDropped: count,
+  }),
+  runtime: z
+    .object({
+      telemetryDelay: durations,
+      gc: z.object({ protocol: durations, telemetry: durations }),
+    })
+    .exactOptional(),
+}
+
+const agentEvent: z.ZodType<AgentEvent> = z.discriminatedUnion('event', [
+  z.object({
+    event: z.literal('ready'),
+    ...common,
+    id: id.exactOptional(),
+    contract: count.exactOptional(),
+    pid: count.exactOptional(),
+    implementation: z
+      .object({ name: z.string(), version: z.string().exactOptional() })
+      .exactOptional(),
+    transport: z.string().exactOptional(),
+    rttMethod: z.string().max(200).exactOptional(),
+    settings: z.record(z.string(), z.union([z.number(), z.boolean()])).exactOptional(),
+  }),
+  z.object({ event: z.literal('identity'), ...common, id }),
+  z.object({ event: z.literal('joined'), ...common, seed: agent.exactOptional() }),
+  z.object({
+    event: z.literal('member'),
+    ...common,
+    peer: agent,
+    state: z.enum(MEMBER_STATES),
+    id: id.exactOptional(),
+    replaces: id.exactOptional(),
+    incarnation: count.exactOptional(),
+    why: z.enum(MEMBER_REASONS).exactOptional(),
+    by: agent.exactOptional(),
+  }),
+  z.object({
+    event: z.literal('members'),
+    ...common,
+    peers: z.array(agent),
+    rows: z.custom<readonly MemberRow[]>(areMemberRows, 'invalid member rows'),
+  }),
+  z.object({
+    event: z.literal('suspicion'),
+    ...common,
+    peer: agent,
+    incarnation: count,
+    startedNs: timeNs,
+    outcome: z.enum(['refuted', 'confirmed', 'superseded']),
+    accusers: z.array(z.object({ by: agent, evidence: z.enum(['probe', 'gossip']) })),
+  }),
+  z.object({
+    event: z.literal('probes'),
+    ...common,
+    targets: z.array(agent),
+    rows: z.array(z.tuple([count, count, timeNs, timeNs, timeNs.nullable(), outcome])),
+    arrivals: z.array(z.tuple([count, timeNs, timeNs]).nullable()).exactOptional(),
+  }),
+  z.object({
+    event: z.literal('answers'),
+    ...common,
+    peers: z.array(agent),
+    rows: z.array(z.tuple([count, count, timeNs, timeNs, timeNs])),
+  }),
+  z.object({ event: z.literal('stats'), ...common, ...totals }),
+  z.object({ event: z.literal('left'), ...common }),
+  z.object({ event: z.literal('summary'), ...common, ...totals }),
+  z.object({
+    event: z.literal('error'),
+    ...common,
+    code: z.string(),
+    message: z.string(),
+    fatal: z.boolean(),
+  }),
+])
+
+export type ParsedLine =
+  | { readonly ok: true; readonly event: AgentEvent }
+  | { readonly ok: false; readonly problem: string }
+
+const PROBLEM_TEXT_CHARS = 160
+
+/** What goes without saying: whose line it is where a process hosts one agent, and when it came. */
+export type Unsaid = { readonly agent?: string; readonly timeNs?: number }
+
+/** Reads one line of an agent's stdout. */
+export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
+  let value: unknown
+  try {
+    value = JSON.parse(line)
+  } catch {
+    return { ok: false, problem: `not JSON: ${excerpt(line)}` }
+  }
+  const parsed = agentEvent.safeParse(
+    isObject(value) ? { ...unsaid, ...withoutUnusable(value) } : value,
+  )
+  if (!parsed.success) {
+    const [issue] = parsed.error.issues
+    const where = issue?.path.join('.') ?? ''
+    return { ok: false, problem: `${where}: ${issue?.message ?? 'invalid'}: ${excerpt(line)}` }
+  }
+  const event = parsed.data
+  if (event.event === 'probes' && event.rows.some((row) => row[1] >= event.targets.length)) {
+    return { ok: false, problem: `a row names a target that is not listed: ${excerpt(line)}` }
+  }
+  if (
+    event.event === 'probes' &&
+    (event.arrivals?.length ?? event.rows.length) !== event.rows.length
+  ) {
+    return { ok: false, problem: `arrivals and rows differ in number: ${excerpt(line)}` }
+  }
+  const isUnlisted =
+    (event.event === 'answers' && event.rows.some((row) => row[0] >= event.peers.length)) ||
+    (event.event === 'members' &&
+      event.rows.some(({ 1: peer, 5: by = 0 }) => Math.max(peer, by) >= event.peers.length))
+  if (isUnlisted) {
+    return { ok: false, problem: `a row names a peer that is not listed: ${excerpt(line)}` }
+  }
+  return { ok: true, event }
+}
+
+/** An event counts without an unknown reason or an unset identity, which serializers print as null or "". */
+function withoutUnusable(line: object): object {
+  if (!('why' in line || 'id' in line || 'replaces' in line)) return line
+  const isUsable = ([key, value]: [string, unknown]) => {
+    if (key === 'why') return MEMBER_REASONS.some((reason) => reason === value)
+    return (key !== 'id' && key !== 'replaces') || id.safeParse(value).success
+  }
+  return Object.fromEntries(Object.entries(line).filter(isUsable))
+}
+
+function isObject(value: unknown): value is object {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function excerpt(line: string): string {
+  const short = line.length > PROBLEM_TEXT_CHARS ? `${line.slice(0, PROBLEM_TEXT_CHARS)}…` : line
+  return JSON.stringify(short)
+}

@@ -1,0 +1,69 @@
+/** The options of a cluster of processes, and the launch options that follow from them for each process. */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { TransportChoice } from '../../../agent/transport/transport.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import type { Place } from '../members/place.ts'
+import type { LiveObserver } from '../packets/live-observer.ts'
+import type { LaunchOptions } from './launched-process.ts'
+import { type PhasePosition, withOwnInterval } from './probe-phases.ts'
+
+export type ClusterOptions = {
+  /** Agents only understand members of a cluster with the same name. */
+  readonly name?: string
+  /** The cluster key file (see `key-file.ts`). Without one, any peer that reaches the agents can join. */
+  readonly keyFile?: string | undefined
+  readonly nodes: number
+  readonly agentsPerProcess: number
+  /** On loopback, 0 takes free ports; undefined those from 9000 on, or free ones. */
+  readonly basePort: number | undefined
+  /** Loopback when left out. */
+  readonly place?: Place
+  readonly protocol: ProtocolConfig
+  readonly seed: number
+  readonly spans: boolean
+  readonly transport: TransportChoice
+  /** SCHED_FIFO for the agents' protocol threads. */
+  readonly realtime?: boolean
+  /** How often our own agents report probe cycles; their default when left out. */
+  readonly reportMs?: number
+  /** Keeps the members from probing in step. */
+  readonly phasePosition?: PhasePosition
+  /** Members start only as fast as the machine has CPU for them, because other clusters are being measured. */
+  readonly startsGradually?: boolean
+  /** Added to the agents' environment. */
+  readonly environment: Readonly<Record<string, string>>
+  readonly signal: AbortSignal
+  /** Our own agent of this build when left out. */
+  readonly program?: MemberProgram
+  /** Sees their packets, where members do not tell all by themselves. */
+  readonly packetObserver?: LiveObserver | undefined
+}
+
+export function takesProbeInterval({ program }: ClusterOptions): boolean {
+  if (program === undefined || program.isOurs) return true
+  return program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
+}
+
+export function launchOptions(
+  options: ClusterOptions,
+  own: Pick<
+    LaunchOptions,
+    'number' | 'name' | 'directory' | 'addresses' | 'join' | 'peers' | 'run' | 'overrides'
+  >,
+): LaunchOptions {
+  const { name = 'swimbench', seed, reportMs, program, phasePosition, ...shared } = options
+  return {
+    ...shared,
+    ...own,
+    ...(phasePosition !== undefined &&
+      takesProbeInterval(options) && {
+        protocol: withOwnInterval(shared.protocol, own.number, shared.nodes, phasePosition),
+      }),
+    clusterName: name,
+    // Spread out, so that runs with neighbouring seeds share no process's seed.
+    seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,
+    // Where other machines reach them, our agents have a key.
+    isWithoutKey: true,
+    ...(program === undefined ? { reportMs } : { program }),
+  }
+}

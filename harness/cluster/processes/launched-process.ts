@@ -1,0 +1,383 @@
+/**
+ * The harness's end of a process that it has launched, which hosts one agent or many. It reads what they
+ * write, passes commands on, and makes sure that the process ends. Lines that are no events are counted,
+ * and the first few are kept.
+ */
+import type { AgentCommand, AgentEvent, MemberLine } from '../../../agent/contract.ts'
+import { type Exit, endWithin } from '../../machine/command.ts'
+import { UserError } from '../../machine/errors.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
+import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
+import { plainLine } from '../../subjects/log-patterns.ts'
+import { ownAgent } from '../../subjects/own-agent.ts'
+import type { AdaptedMember } from '../adapted/adapted-member.ts'
+import { type Launch, type StartedMember, startMember } from '../adapted/start-member.ts'
+import { ObserverIds } from '../members/event-ids.ts'
+import { MemberDirectory } from '../members/member-directory.ts'
+import {
+  type Heard,
+  type MemberProcess,
+  type StartProgram,
+  startHere,
+} from '../members/member-process.ts'
+import { type HeardEvent, memberLines } from '../members/member-rows.ts'
+import { type ParsedLine, parseAgentLine } from '../members/parse-agent-line.ts'
+import { PeerLives } from '../members/peer-lives.ts'
+import { PlainLogError, startupAdvice } from './startup-advice.ts'
+
+export type LaunchOptions = MemberOptions & {
+  /** Processes are numbered in the order of their start. */
+  readonly number: number
+  /** Shared by the processes of a cluster. */
+  readonly directory?: MemberDirectory
+  /** It may listen without a key where other machines reach it. */
+  readonly isWithoutKey?: boolean
+  readonly environment: Readonly<Record<string, string>>
+  /** Runs a program where the process has its addresses; on this machine when left out. */
+  readonly run?: StartProgram
+  /** Our own agent of this build when left out. */
+  readonly program?: MemberProgram
+}
+
+export interface ProcessObserver {
+  /** Called for every line, events or not. The process cannot write more until this resolves. */
+  line(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
+  /** `member` events give the state of an address, whatever lives it has had. */
+  event(process: LaunchedProcess, event: HeardEvent): void
+  /** Every `member` event as the member reported it, per identity. Called before `event`. */
+  report?(process: LaunchedProcess, line: MemberLine): void
+  /** Something that the user should see while waiting. */
+  note?(text: string): void
+  /** The process is gone and its last line has been read. */
+  ended(process: LaunchedProcess): void
+}
+
+/** `stopped`: it was told to end; `killed`: by a fault; `died`: by itself. */
+export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
+
+const PROBLEMS_KEPT_MAX = 5
+const LAST_LINES = 5
+/** A program may log for a long time before its first event, so plain logs get a notice and are not yet an error. */
+const PLAIN_LOG_NOTICE_MS = 4000
+/** How long an agent may take to send its last telemetry when it ends, after it has said goodbye. */
+const FLUSH_MS = 5000
+const ABANDON_MS = 500
+/** Serf goes on for some seconds after its goodbye, so that everybody hears it. */
+const GOODBYE_MS = 10_000
+
+export class LaunchedProcess {
+  readonly number: number
+  readonly addresses: readonly string[]
+  readonly startedAtNs: number
+  /** Lines that were no events: how many, and the first few. */
+  problemCount = 0
+  readonly problems: string[] = []
+  /** When the process is gone and everything it wrote has been read. */
+  readonly finished: Promise<void>
+  readonly program: MemberProgram
+  readonly #directory: MemberDirectory
+  readonly #adapted: AdaptedMember | undefined
+  readonly #speaksContract: boolean
+  readonly #redact: (text: string) => string
+  readonly #lives = new PeerLives((peer, id) => this.#directory.ids.wasAnnounced(peer, id))
+  readonly #ids: ObserverIds
+  /** The end of the log of a program that does not speak the contract. */
+  #lastLines: readonly string[] = []
+  #command: MemberProcess
+  #observer: ProcessObserver
+  #leaveMs: number
+  #condition: ProcessCondition = 'starting'
+  #ending: 'stopped' | 'killed' | undefined
+  #ready = new Set<string>()
+  #left = new Set<string>()
+  #lastError:
+    | { readonly agent: string; readonly code: string; readonly message: string }
+    | undefined
+  /** The first lines on stdout, until one of them is an event. */
+  #plainLines: string[] | undefined = []
+  #becameReady = Promise.withResolvers<void>()
+
+  static async start(options: LaunchOptions, observer: ProcessObserver): Promise<LaunchedProcess> {
+    const { program = ownAgent(), run = startHere, directory = new MemberDirectory() } = options
+    const startedAtNs = nowNs()
+    const environment = {
+      ...options.environment,
+      ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
+    }
+    const launch = { ...options, program, run, directory, environment }
+    return new LaunchedProcess(await startMember(launch), launch, observer, startedAtNs)
+  }
+
+  private constructor(
+    { command, redact, drive }: StartedMember,
+    options: LaunchOptions & Launch,
+    observer: ProcessObserver,
+    startedAtNs: number,
+  ) {
+    this.number = options.number
+    this.addresses = options.addresses
+    this.startedAtNs = startedAtNs
+    this.program = options.program
+    this.#command = command
+    this.#observer = observer
+    this.#leaveMs = options.protocol.leaveMs
+    this.#directory = options.directory
+    this.#ids = new ObserverIds(options.directory.ids)
+    this.#redact = redact
+    const adapter = this.program.adapted?.adapter
+    this.#speaksContract = adapter === undefined || speaksContract(adapter)
+    this.#adapted = drive?.({
+      event: (event) => this.#takeDerived(event),
+      problem: (text) => this.#distrust(text),
+      failure: (message) => this.#abandon(message),
+    })
+    // When the process ends, nobody may be waiting for it to be ready any more.
+    this.#becameReady.promise.catch(() => {})
+    this.finished = this.#listen()
+  }
+
+  /** What it is called in messages. */
+  get name(): string {
+    const [first = ''] = this.addresses
+    return this.addresses.length === 1 ? first : `${first} and ${this.addresses.length - 1} more`
+  }
+
+  get pid(): number {
+    return this.#command.pid
+  }
+
+  get condition(): ProcessCondition {
+    return this.#condition
+  }
+
+  get isRunning(): boolean {
+    return this.#command.exit === undefined
+  }
+
+  get exit(): Exit | undefined {
+    return this.#command.exit
+  }
+
+  /** When the process is gone; what it wrote may not have been read yet. */
+  get exited(): Promise<Exit> {
+    return this.#command.exited
+  }
+
+  get stderrTail(): string {
+    return this.#redact([...this.#lastLines, this.#command.stderrTail].join('\n'))
+  }
+
+  get adapterFailure(): string | undefined {
+    return this.#lastError?.code === 'adapter' ? this.#lastError.message : undefined
+  }
+
+  /** The adapter's pattern for dead peers, as long as it has matched for no member of the cluster. */
+  get unmatchedDeadPattern(): RegExp | undefined {
+    const pattern = this.program.adapted?.adapter.patterns?.dead
+    return this.#directory.reportedStates.has('dead') ? undefined : pattern
+  }
+
+  /** Whether its member lists more than one living identity at this address. */
+  hasSeveralLives(peer: string): boolean {
+    return this.addresses.some((agent) => this.#lives.hasSeveral(agent, peer))
+  }
+
+  /** Resolves when every agent of the process listens. */
+  async ready(defaultDeadlineMs: number): Promise<void> {
+    const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
+    const timer = setTimeout(() => {
+      const missing = this.addresses.filter((address) => !this.#ready.has(address))
+      this.#becameReady.reject(
+        this.#failure(`agent ${missing.join(', ')} was not ready within ${deadlineMs / 1000} s`),
+      )
+    }, deadlineMs)
+    const notice = setTimeout(() => {
+      if (this.#plainLog.length === 0) return
+      this.#observer.note?.(
+        `${this.name} prints plain logs instead of events: ${JSON.stringify(this.#plainLog[0])}. Waiting up to ${deadlineMs / 1000} s for {"event": "ready"}.`,
+      )
+    }, PLAIN_LOG_NOTICE_MS)
+    try {
+      await this.#becameReady.promise
+    } finally {
+      clearTimeout(timer)
+      clearTimeout(notice)
+    }
+  }
+
+  send(command: AgentCommand): void {
+    if (this.#speaksContract) this.#command.write(`${JSON.stringify(command)}\n`)
+  }
+
+  pause(): void {
+    this.#adapted?.watchdog.pause()
+    if (this.#command.signal('SIGSTOP')) this.#condition = 'paused'
+  }
+
+  resume(): void {
+    this.#adapted?.watchdog.resume()
+    if (this.#command.signal('SIGCONT') && this.#condition === 'paused') this.#condition = 'running'
+  }
+
+  /** Sends SIGKILL, as a fault. Waits until the process is gone, and returns when the signal was sent. */
+  async kill(): Promise<number> {
+    this.#ending ??= 'killed'
+    const atNs = await this.#command.kill()
+    await this.finished
+    return atNs
+  }
+
+  /** Tells one agent to say goodbye; the process ends with its last agent, by force when that takes too long. */
+  leave(agent: string): void {
+    const signal = this.#leaveSignal
+    this.#left.add(agent)
+    if (signal === undefined) this.send({ command: 'leave', agent })
+    else this.#command.signal(signal)
+    if (this.#left.size < this.addresses.length) return
+    this.#ending ??= 'stopped'
+    void endWithin(this.#command, this.#leaveMs + GOODBYE_MS)
+  }
+
+  /** Tells the process to end, and kills it when its goodbye and its last telemetry take too long. */
+  async stop(flushMs = FLUSH_MS): Promise<void> {
+    this.#ending ??= 'stopped'
+    this.resume()
+    this.send({ command: 'shutdown' })
+    this.#command.endInput()
+    if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
+    // Only a running member that speaks the contract has final events worth waiting for.
+    const isAbandoned = this.#condition === 'starting' || !this.#speaksContract
+    await endWithin(this.#command, isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs)
+    await this.finished
+  }
+
+  /** The first lines of a running program that should print events, and prints only other text. */
+  get #plainLog(): string[] {
+    const { stderrTail, program } = this
+    const isExpected =
+      this.#speaksContract && !program.isOurs && !program.isBuiltIn && this.isRunning
+    if (!isExpected || this.#plainLines === undefined || stderrTail.includes('"event"')) return []
+    const lines = [...this.#plainLines, ...stderrTail.split('\n')].map(plainLine)
+    return lines.filter((line) => line.trim() !== '').slice(0, LAST_LINES)
+  }
+
+  /** Undefined if it leaves on a command. */
+  get #leaveSignal(): NodeJS.Signals | undefined {
+    const leave = this.program.adapted && leaveSignalOf(this.program.adapted.adapter)
+    return leave === 'none' ? 'SIGTERM' : leave
+  }
+
+  async #listen(): Promise<void> {
+    for await (const heard of this.#command.lines()) {
+      const text = this.#redact(heard.text)
+      if (!this.#speaksContract) {
+        await this.#observer.line(this, text, false)
+        this.#lastLines = [...this.#lastLines, plainLine(text)].slice(-LAST_LINES)
+        this.#adapted?.read(plainLine(heard.text), heard.atNs)
+        continue
+      }
+      const parsed = this.#read(heard)
+      if (parsed.ok || text.includes('"event"')) this.#plainLines = undefined
+      else if (this.#plainLines && this.#plainLines.length < LAST_LINES) this.#plainLines.push(text)
+      await this.#observer.line(this, text, parsed.ok && text === heard.text)
+      if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
+      else
+        this.#distrust(
+          parsed.ok ? `an event for an unknown agent: ${parsed.event.agent}` : parsed.problem,
+        )
+    }
+    await this.#command.exited
+    await this.#adapted?.[Symbol.asyncDispose]()
+    this.#condition = this.#ending ?? 'died'
+    this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
+    this.#observer.ended(this)
+  }
+
+  #read({ text, atNs: timeNs }: Heard): ParsedLine {
+    const [agent = ''] = this.addresses
+    return parseAgentLine(text, this.addresses.length === 1 ? { agent, timeNs } : { timeNs })
+  }
+
+  /** Events from patterns and polling are captured like contract lines. */
+  #takeDerived(event: AgentEvent): void {
+    void this.#observer.line(this, JSON.stringify(event), true)
+    this.#take(event)
+  }
+
+  /** Ends a member whose adapter has failed: its frozen view would pass for a measurement. */
+  #abandon(reason: string): void {
+    if (this.#ending !== undefined) return
+    const [agent = ''] = this.addresses
+    const message = this.#redact(reason)
+    this.#takeDerived({
+      event: 'error',
+      agent,
+      timeNs: nowNs(),
+      code: 'adapter',
+      message,
+      fatal: true,
+    })
+    this.#command.signal('SIGKILL')
+  }
+
+  #take(event: AgentEvent): void {
+    if (event.event === 'ready' || event.event === 'identity') {
+      this.#directory.identify(event.agent, event.id)
+    }
+    if (event.event === 'ready') {
+      this.#ready.add(event.agent)
+      if (this.#ready.size === this.addresses.length && this.#condition === 'starting') {
+        this.#condition = 'running'
+        this.#becameReady.resolve()
+        void this.#adapted?.join()
+      }
+    }
+    if (event.event === 'error') this.#lastError = event
+    if (event.event === 'members') for (const line of memberLines(event)) this.#takeMember(line)
+    else if (event.event !== 'member') this.#observer.event(this, event)
+    else if (!this.#speaksContract) this.#takeMember(event)
+    else for (const line of this.#ids.resolve(event)) this.#takeMember(line)
+  }
+
+  #takeMember(line: MemberLine): void {
+    this.#observer.report?.(this, line)
+    const change = this.#lives.take(line, this.#directory.idAt(line.peer))
+    if (change !== undefined) this.#observer.event(this, change)
+  }
+
+  #distrust(problem: string): void {
+    this.problemCount += 1
+    if (this.problems.length < PROBLEMS_KEPT_MAX) this.problems.push(this.#redact(problem))
+  }
+
+  /** How the process ended and its last output, for an error or a warning. */
+  describeEnd(): string {
+    const error = this.#lastError
+    const speaker = this.addresses.length === 1 ? '' : `${error?.agent}: `
+    const words = error
+      ? this.#redact(`${speaker}${error.message}`)
+      : this.stderrTail.trim().split('\n').slice(-LAST_LINES).join('\n')
+    const how = describeExit(this.exit)
+    return this.adapterFailure ?? (words === '' ? how : `${how}: ${words}`)
+  }
+
+  #failure(what: string): UserError {
+    if (this.#plainLog.length > 0) return new PlainLogError(this.program, this.name, this.#plainLog)
+    const said = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
+    const { program, exit, stderrTail } = this
+    const suggestion = startupAdvice({
+      program,
+      exit,
+      stderrTail,
+      errorCode: this.#lastError?.code,
+      hasSpoken: this.#plainLines?.length !== 0,
+    })
+    return new UserError(`${what} (${this.describeEnd()})${said}`, { suggestion })
+  }
+}
+
+function describeExit(exit: Exit | undefined): string {
+  if (exit === undefined) return 'still running'
+  return exit.signal === undefined ? `exit code ${exit.code}` : `killed by ${exit.signal}`
+}

@@ -1,0 +1,76 @@
+/**
+ * Keeps members from probing in step. A probe that always follows another one finds an awake core and warm caches, so
+ * fixed phases give each run an RTT of its own, however long it is.
+ * To check: make `withOwnInterval` return `protocol`, and see the sd that `npm run bench:compare -- --only resample` prints.
+ */
+import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { configProblems } from '../../../agent/protocol/validate-config.ts'
+
+/** Two clusters that run at once take different positions, so that their members are out of step with each other too. */
+export type PhasePosition = 0 | 1
+
+/** Four members at 50 ms pass through all their relative phases in about a second. */
+const SPREAD_MAX = 0.14
+/** Intervals are whole milliseconds, which is too coarse below this. */
+const INTERVAL_MS_MIN = 10
+/** The usual probe interval. Starts that are spread over it are also spread over a shorter one. */
+const PERIOD_MS = 1000
+
+/** The settings of the member that starts `index`-th. The first keeps the interval, and the others have it as their mean. */
+export function withOwnInterval(
+  protocol: ProtocolConfig,
+  index: number,
+  nodes: number,
+  position: PhasePosition,
+): ProtocolConfig {
+  const { probeIntervalMs, probeTimeoutMs, gossipIntervalMs } = protocol
+  const offset = offsetsFor(nodes)[index] ?? 0
+  if (offset === 0 || probeIntervalMs < INTERVAL_MS_MIN) return protocol
+  const ownMs =
+    probeIntervalMs + (position === 0 ? 1 : -1) * Math.round(offset * SPREAD_MAX * probeIntervalMs)
+  const own = {
+    ...protocol,
+    probeIntervalMs: ownMs,
+    probeTimeoutMs: Math.min(
+      probeTimeoutMs,
+      Math.floor((probeTimeoutMs * ownMs) / probeIntervalMs),
+    ),
+    ...(gossipIntervalMs <= probeIntervalMs && {
+      gossipIntervalMs: Math.min(gossipIntervalMs, ownMs),
+    }),
+  }
+  return configProblems(own).length > configProblems(protocol).length ? protocol : own
+}
+
+/** Between −1 and 1, with a sum of 0. The signs + + − + − − + … make the sum small before it is corrected. */
+function offsetsFor(nodes: number): number[] {
+  const raw = Array.from({ length: nodes - 1 }, (_, index) =>
+    index < 3
+      ? ([1, 2, -3][index] ?? 0)
+      : (index + 1) * ([1, 2].includes((index + 1) % 4) ? -1 : 1),
+  )
+  const mean = raw.reduce((sum, one) => sum + one, 0) / raw.length
+  const largest = Math.max(1, ...raw.map((one) => Math.abs(one - mean)))
+  return [0, ...raw.map((one) => (one - mean) / largest)]
+}
+
+/** For members whose interval cannot be set: each starts in a slot of its own within the period. */
+export class StartSlots {
+  readonly #free: number[]
+
+  constructor(nodes: number, position: PhasePosition) {
+    this.#free = Array.from(
+      { length: nodes },
+      (_, index) => (PERIOD_MS * (2 * index + position)) / (2 * nodes),
+    )
+  }
+
+  /** Takes the next free slot, and returns the time until it begins. */
+  take(nowMs: number): number {
+    const waits = this.#free.map((atMs) => (atMs - (nowMs % PERIOD_MS) + PERIOD_MS) % PERIOD_MS)
+    if (waits.length === 0) return 0
+    const waitMs = Math.min(...waits)
+    this.#free.splice(waits.indexOf(waitMs), 1)
+    return waitMs
+  }
+}

@@ -1,0 +1,399 @@
+/**
+ * A cluster whose members are processes, here or on other hosts: started, watched, disturbed and ended. Use it with `await
+ * using`: when it is disposed of, none of its processes is left.
+ */
+
+import { UserError } from '../../machine/errors.ts'
+import { waitFor } from '../../machine/wait.ts'
+import { hostOf } from '../../subjects/identity.ts'
+import type { MemberOverrides } from '../../subjects/implementation.ts'
+import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
+import { Incarnations } from '../members/incarnations.ts'
+import { MemberDirectory } from '../members/member-directory.ts'
+import { MemberNames } from '../members/member-names.ts'
+import type { HeardEvent } from '../members/member-rows.ts'
+import { loopback, type Place } from '../members/place.ts'
+import { type PeerView, ReportedViews } from '../members/reported-views.ts'
+import { MemberViews } from '../members/views.ts'
+import { type ClusterOptions, launchOptions } from './cluster-options.ts'
+import { onePerTurn } from './in-parallel.ts'
+import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
+import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
+import { startInOrder } from './start-order.ts'
+import { Waiters } from './waiters.ts'
+
+/** What ended an agent, in its own words. */
+export type AgentFailure = {
+  readonly agent: string
+  readonly process: LaunchedProcess
+  readonly message: string
+}
+
+/** On an idle core an agent is ready in half a second. */
+const READY_DEADLINE_MS = 30_000
+/** Agents of one process join one after the other: on few cores the last of many waits for long. */
+const JOIN_MS_PER_AGENT = 200
+/** What can make a difference to those who wait. Probe cycles are told by the thousand, and do not. */
+const RELEVANT: ReadonlySet<HeardEvent['event']> = new Set([
+  'joined',
+  'member',
+  'stats',
+  'left',
+  'error',
+])
+
+export class ProcessCluster implements Cluster {
+  readonly views = new MemberViews()
+  /** Every process that was ever started, in this order. */
+  readonly processes: LaunchedProcess[] = []
+  readonly lives: MemberLife[] = []
+  /** Why the first agent that had to give up did so. */
+  failure: AgentFailure | undefined
+  /** When the first process was started; time to convergence counts from here. */
+  startedAtNs = 0
+  readonly #options: ClusterOptions
+  readonly #place: Place
+  /** By address, in the order of their start. */
+  #slots = new Map<string, Slot>()
+  /** How many processes have been launched, those included that are still starting. */
+  #launches = 0
+  #observers: Set<ProcessObserver>
+  readonly #waiters = new Waiters()
+  readonly #joined = new Set<string>()
+  readonly #incarnations = new Incarnations()
+  readonly #reported = new ReportedViews()
+  readonly #directory = new MemberDirectory()
+  readonly #names = new MemberNames()
+  #reportedAtNs = new Map<string, number>()
+
+  private constructor(options: ClusterOptions, observer: ProcessObserver) {
+    this.#options = options
+    this.#place = options.place ?? loopback(options.basePort)
+    this.#observers = new Set([observer])
+    options.packetObserver?.listen(
+      (event) => this.#witness(event),
+      (host) =>
+        this.#directory.memberAt(host) ?? this.addresses.find((one) => hostOf(one) === host),
+    )
+  }
+
+  /**
+   * Starts all agents. Returns when each of them listens and, where a process hosts several, has joined.
+   * Also returns when an agent had to give up: see `failure`.
+   */
+  static async start(options: ClusterOptions, observer: ProcessObserver): Promise<ProcessCluster> {
+    const cluster = new ProcessCluster(options, observer)
+    const addresses = await cluster.#place.take(options.nodes, options.agentsPerProcess)
+    // After Ctrl-C nobody should have to wait for an agent that never becomes ready.
+    const abandon = () => void cluster.stop()
+    options.signal.addEventListener('abort', abandon)
+    try {
+      await cluster.#startAll(addresses)
+    } catch (error) {
+      await cluster.stop()
+      throw error
+    } finally {
+      options.signal.removeEventListener('abort', abandon)
+    }
+    return cluster
+  }
+
+  get addresses(): readonly string[] {
+    return [...this.#slots.keys()]
+  }
+
+  /** Addresses of agents whose process runs and that have not left. */
+  get running(): readonly string[] {
+    return this.slots.filter(isRunning).map((slot) => slot.address)
+  }
+
+  /** Since when all running agents see each other alive; undefined while they do not. */
+  get convergedAtNs(): number | undefined {
+    return this.views.agreedSinceNs
+  }
+
+  /** How many members every running agent sees alive. */
+  get membersAlive(): number {
+    return this.views.membersAlive
+  }
+
+  /** Of the processes that run and are ready. */
+  get pids(): readonly number[] {
+    return this.#runningProcesses()
+      .filter(({ condition }) => condition !== 'starting')
+      .map(({ pid }) => pid)
+  }
+
+  get brokenBy(): string | undefined {
+    const died = this.processes.find(({ condition }) => condition === 'died')
+    if (this.failure === undefined)
+      return died && `agent ${died.name} ended (${died.describeEnd()})`
+    const { agent, process, message } = this.failure
+    const others =
+      process.addresses.length === 1
+        ? ''
+        : `, one of ${process.addresses.length} in process ${process.pid},`
+    return `agent ${agent}${others} ended (${message})`
+  }
+
+  observe(observer: ProcessObserver): () => void {
+    this.#observers.add(observer)
+    return () => this.#observers.delete(observer)
+  }
+
+  nowNs(): number {
+    return Number(process.hrtime.bigint())
+  }
+
+  wait(durationMs: number, signal: AbortSignal): Promise<void> {
+    return waitFor(durationMs, signal)
+  }
+
+  get disturb(): Cluster['disturb'] {
+    return this.#place.disturb
+  }
+
+  get traffic(): Cluster['traffic'] {
+    return this.#place.traffic
+  }
+
+  viewOf(member: string): readonly PeerView[] {
+    const { isOurs } = this.#slot(member).process.program
+    return isOurs ? this.views.peersOf(member) : this.#reported.of(member)
+  }
+
+  get overridable(): Cluster['overridable'] {
+    return this.processes[0]?.program.overridable
+  }
+
+  get slots(): readonly Slot[] {
+    return [...this.#slots.values()]
+  }
+
+  until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    return this.#waiters.until(condition, timeoutMs, signal)
+  }
+
+  async report(
+    timeoutMs: number,
+    signal: AbortSignal,
+    members = this.running,
+  ): Promise<readonly string[]> {
+    const askedAtNs = this.nowNs()
+    const reporting = members.filter((member) => this.#reports(member))
+    const silent = new Set(reporting)
+    const asked = new Set(reporting.map((member) => this.#slot(member).process))
+    for (const one of asked) one.send({ command: 'report' })
+    const haveAllReported = () => {
+      for (const member of silent) {
+        const isOver = !isRunning(this.#slot(member))
+        if (!isOver && (this.#reportedAtNs.get(member) ?? 0) < askedAtNs) return false
+        silent.delete(member)
+      }
+      return true
+    }
+    await this.until(haveAllReported, timeoutMs, signal)
+    await this.#options.packetObserver?.catchUp()
+    return [...silent]
+  }
+
+  async kill(member: string): Promise<number> {
+    return this.#alone(member, 'killed').process.kill()
+  }
+
+  pause(member: string): void {
+    this.#alone(member, 'paused').process.pause()
+  }
+
+  resume(member: string): void {
+    this.#alone(member, 'resumed').process.resume()
+  }
+
+  async leave(member: string): Promise<number> {
+    const slot = this.#slot(member)
+    const toldAtNs = this.nowNs()
+    slot.hasLeft = true
+    this.views.forget(member, toldAtNs)
+    slot.process.leave(member)
+    // One of many in a process is gone when it says so, and the process goes on.
+    if (slot.process.addresses.length === 1) await slot.process.finished
+    return toldAtNs
+  }
+
+  async restart(
+    member: string,
+    overrides?: MemberOverrides,
+    seeds?: readonly string[],
+  ): Promise<void> {
+    const slot = this.#slot(member)
+    if (isRunning(slot)) throw new UserError(`${member} is already running`, { exitCode: 2 })
+    await this.#start([member], seeds, overrides)
+  }
+
+  async replace(member: string, seeds?: readonly string[]): Promise<void> {
+    this.#names.renew(member)
+    this.#incarnations.forget(member)
+    await this.restart(member, undefined, seeds)
+  }
+
+  async join({ seeds, movedFrom, onStart }: JoinOptions = {}): Promise<string> {
+    const [address = ''] = await this.#place.take(1)
+    if (movedFrom !== undefined) this.#names.move(movedFrom, address)
+    onStart?.(address)
+    await this.#start([address], seeds)
+    return address
+  }
+
+  /** Ends all agents. When it resolves, no process of the cluster is left. */
+  async stop(): Promise<void> {
+    await onePerTurn(this.#runningProcesses(), (one) => one.stop())
+    await this.#directory[Symbol.asyncDispose]()
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop()
+  }
+
+  async #startAll(addresses: readonly string[]): Promise<void> {
+    this.startedAtNs = this.nowNs()
+    await startInOrder(addresses, this.#options, this.#place, async (group, seeds) => {
+      this.#options.signal.throwIfAborted()
+      if (this.#options.agentsPerProcess > 1 && this.#isBroken()) return
+      const started = await this.#start(group, seeds)
+      if (group.length > 1) await this.#untilJoined(started)
+    })
+    const order = new Map(addresses.map((address, index) => [address, index]))
+    const place = ([address]: [string, Slot]) => order.get(address) ?? 0
+    this.#slots = new Map([...this.#slots].sort((a, b) => place(a) - place(b)))
+  }
+
+  /** Waits until all agents of the process have joined, or as long as that may take. */
+  async #untilJoined(one: LaunchedProcess): Promise<void> {
+    const { protocol, signal } = this.#options
+    // They join in order, so looking from the end finds one that is missing at once.
+    const isIn = () => one.addresses.findLast((each) => !this.#joined.has(each)) === undefined
+    const isOver = () => this.#isBroken() || isIn()
+    const deadlineMs = protocol.joinTimeoutMs + one.addresses.length * JOIN_MS_PER_AGENT
+    await this.until(isOver, deadlineMs, signal)
+  }
+
+  /** Whether the cluster cannot form any more. */
+  #isBroken(): boolean {
+    return this.failure !== undefined || this.processes.some(({ isRunning }) => !isRunning)
+  }
+
+  /** Launches a process, and waits until its members are ready. */
+  async #start(
+    addresses: readonly string[],
+    seeds = seedsFor(addresses, this.slots),
+    overrides?: MemberOverrides,
+  ): Promise<LaunchedProcess> {
+    const run = this.#place.at(addresses[0] ?? '')
+    const options = launchOptions(this.#options, {
+      number: this.#launches++,
+      addresses,
+      name: this.#names.at(addresses[0] ?? ''),
+      directory: this.#directory,
+      join: seeds,
+      peers: this.#options.program && peersFor(addresses, this.slots),
+      overrides,
+      run,
+    })
+    const started = await LaunchedProcess.start(options, {
+      line: async (one, text, isEvent) => {
+        for (const observer of this.#observers) await observer.line(one, text, isEvent)
+      },
+      event: (one, event) => {
+        if (this.#options.packetObserver?.admits(event) !== false) this.#take(one, event)
+      },
+      report: (one, line) => {
+        for (const observer of this.#observers) observer.report?.(one, line)
+        // For our agents `views` holds the same: they have no identities, and nothing is inferred.
+        if (one.program.isOurs) return
+        this.#reported.take(line)
+        this.#waiters.look()
+      },
+      note: (text) => {
+        for (const observer of this.#observers) observer.note?.(text)
+      },
+      ended: (one) => this.#ended(one),
+    })
+    this.processes.push(started)
+    const { startedAtNs } = started
+    for (const member of addresses) {
+      this.#slots.set(member, { address: member, process: started, hasLeft: false })
+      this.views.add(member, startedAtNs)
+      this.lives.push({ member, name: this.#names.at(member), startedAtNs, process: started })
+    }
+    await started.ready(READY_DEADLINE_MS)
+    return started
+  }
+
+  /** Other implementations than ours may have no counters: they are asked once they have told some by themselves. */
+  #reports(member: string): boolean {
+    return this.#slot(member).process.program.isOurs || this.#reportedAtNs.has(member)
+  }
+
+  /** Takes an event inferred from packets, unless it is known already or could be about another life of the peer. */
+  #witness(event: HeardEvent): void {
+    const process = this.#slots.get(event.agent)?.process
+    // Inferred cycles come seconds late, so their member may be gone.
+    if (process === undefined || (!process.isRunning && event.event !== 'probes')) return
+    const isAmbiguous = (peer: string) =>
+      this.#names.isReassigned(peer) || process.hasSeveralLives(peer)
+    if ('peer' in event && isAmbiguous(event.peer)) return
+    this.#incarnations.complete(event)
+    const isRepeated =
+      event.event === 'member' && this.views.of(event.agent, event.peer)?.state === event.state
+    if (!isRepeated) this.#take(process, event)
+  }
+
+  #take(one: LaunchedProcess, heard: HeardEvent): void {
+    const event = this.#incarnations.complete(heard)
+    if (event.event === 'member') this.views.take(event)
+    if (event.event === 'error' && event.fatal) {
+      this.failure ??= { agent: event.agent, process: one, message: event.message }
+    }
+    if (event.event === 'joined') this.#joined.add(event.agent)
+    if (event.event === 'stats') this.#reportedAtNs.set(event.agent, event.timeNs)
+    if (event.event === 'left') {
+      const slot = this.#slots.get(event.agent)
+      if (slot !== undefined) slot.hasLeft = true
+      this.views.forget(event.agent, event.timeNs)
+    }
+    for (const observer of this.#observers) observer.event(one, event)
+    if (RELEVANT.has(event.event)) this.#waiters.look()
+  }
+
+  #ended(one: LaunchedProcess): void {
+    for (const address of one.addresses) {
+      this.views.forget(address, this.nowNs())
+      this.#reported.forget(address)
+      this.#options.packetObserver?.forget(address)
+    }
+    for (const observer of this.#observers) observer.ended(one)
+    this.#waiters.look()
+  }
+
+  #runningProcesses(): LaunchedProcess[] {
+    return this.processes.filter((one) => one.isRunning)
+  }
+
+  #slot(member: string): Slot {
+    const slot = this.#slots.get(member)
+    if (slot === undefined) throw new UserError(`there is no member ${member}`, { exitCode: 2 })
+    return slot
+  }
+
+  /** For what can only be done to a whole process: refuses a member that shares its process with others. */
+  #alone(member: string, what: string): Slot {
+    const slot = this.#slot(member)
+    if (slot.process.addresses.length > 1) {
+      throw new UserError(
+        `${member} cannot be ${what} alone: its process hosts ${slot.process.addresses.length} agents`,
+        { suggestion: 'Start the cluster with one agent per process.', exitCode: 2 },
+      )
+    }
+    return slot
+  }
+}

@@ -1,0 +1,47 @@
+/** The order in which a cluster's first processes start. */
+import { untilCpuFree } from '../../machine/runnable-threads.ts'
+import { waitFor } from '../../machine/wait.ts'
+import type { Place } from '../members/place.ts'
+import { type ClusterOptions, takesProbeInterval } from './cluster-options.ts'
+import { inParallel } from './in-parallel.ts'
+import { StartSlots } from './probe-phases.ts'
+
+const START_TOGETHER_MAX = 4
+
+/** Calls `startProcess` with the addresses of each process. The first address is the seed. */
+export async function startInOrder(
+  addresses: readonly string[],
+  options: ClusterOptions,
+  place: Place,
+  startProcess: (addresses: readonly string[], seeds: readonly string[]) => Promise<void>,
+): Promise<void> {
+  const { agentsPerProcess: size, program, phasePosition, signal } = options
+  const groups: string[][] = []
+  for (let first = 0; first < addresses.length; first += size) {
+    groups.push(addresses.slice(first, first + size))
+  }
+  const slots =
+    phasePosition === undefined || takesProbeInterval(options)
+      ? undefined
+      : new StartSlots(groups.length, phasePosition)
+  const start = async (group: readonly string[]) => {
+    if (slots !== undefined) await waitFor(slots.take(performance.now()), signal)
+    const startedAtMs = performance.now()
+    await startProcess(group, addresses.slice(0, 1))
+    // A program that is slow to start, such as a JVM, stays busy for a while after it is ready.
+    if (options.startsGradually) await untilCpuFree(2 * (performance.now() - startedAtMs), signal)
+  }
+  // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
+  if (program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
+    await inParallel(groups, START_TOGETHER_MAX, start)
+  } else {
+    // The seed starts first, so that the others can join it. Processes with many agents start one at a time:
+    // hundreds of simultaneous joins would leave no core to answer them.
+    await start(groups.shift() ?? [])
+    await inParallel(
+      groups,
+      size > 1 || program?.takesPeers === true ? 1 : place.startsAtOnce,
+      start,
+    )
+  }
+}

@@ -1,0 +1,65 @@
+/** What to try when a member did not become ready. */
+import type { Exit } from '../../machine/command.ts'
+import { UserError } from '../../machine/errors.ts'
+import { speaksContract } from '../../subjects/from-adapter.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { exampleIn, startingAdapter, WORDS } from '../../subjects/starting-adapter.ts'
+
+type FailedStart = {
+  readonly program: MemberProgram
+  /** Undefined if it is still running. */
+  readonly exit: Exit | undefined
+  readonly stderrTail: string
+  readonly errorCode: string | undefined
+  readonly hasSpoken: boolean
+}
+
+const NOT_FOUND_EXIT_CODE = 127
+const SHOWN_CHARS_MAX = 200
+
+/** A member that should print events has printed only other text. */
+export class PlainLogError extends UserError {
+  constructor({ typedCommand }: MemberProgram, address: string, lines: readonly string[]) {
+    const ready = exampleIn(lines, address, WORDS.ready)
+    const suggestion =
+      typedCommand === undefined
+        ? 'Add ready and patterns to the adapter, to match these lines. See docs/your-implementation.md.'
+        : [
+            'To run it unchanged, save this adapter as mine.ts, edit its patterns, and pass ./mine.ts instead of the command. Given the command, swimbench doctor fills in the patterns from a trial crash.',
+            '',
+            startingAdapter(typedCommand, { ready }),
+          ].join('\n')
+    const shown = lines.map((line) => line.slice(0, SHOWN_CHARS_MAX))
+    super([`${address} prints plain logs, and no ready event:`, ...shown].join('\n'), {
+      suggestion,
+    })
+  }
+}
+
+export function startupAdvice(start: FailedStart): string | undefined {
+  const { program, exit, stderrTail, errorCode, hasSpoken } = start
+  if (program.isOurs) {
+    // That agent asked for real-time priority; one started by hand would not, and would show nothing.
+    if (errorCode === 'realtime-refused') return undefined
+    return 'Start an agent manually to see its output: swimbench agent --bind 127.0.0.1:0'
+  }
+  if (exit?.code === 0) {
+    return 'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
+  }
+  if (exit?.code === NOT_FOUND_EXIT_CODE) {
+    return 'Check that the executable is on the PATH, or give its path from the working directory.'
+  }
+  if (exit !== undefined) return undefined
+  const adapter = program.adapted?.adapter
+  if (adapter !== undefined && !speaksContract(adapter)) {
+    return (
+      adapter.ready &&
+      `No line matched the adapter's ready pattern ${adapter.ready}. Check the pattern, and that the program flushes its output.`
+    )
+  }
+  if (stderrTail.includes('"event"'))
+    return 'The member wrote its events to stderr. Write them to stdout instead.'
+  return hasSpoken
+    ? undefined
+    : 'The member printed nothing on stdout. Check that it flushes after each line.'
+}

@@ -1,0 +1,290 @@
+/** Carries what simulated members send to each other, as conditions allow. */
+import type { Input } from '../../../../agent/protocol/input.ts'
+import { seededRandom } from '../../../../agent/runtime/random.ts'
+import { UserError } from '../../../machine/errors.ts'
+import type { Conditions, Protocol } from '../../../network/conditions/conditions.ts'
+import { type Inbox, InFlight } from '../../../network/conditions/in-flight.ts'
+import {
+  type FaultCounts,
+  NetworkConditions,
+  type PacketHeader,
+} from '../../../network/conditions/network-conditions.ts'
+import { type Fate, fateAlone, Link } from '../../../network/conditions/packet-fate.ts'
+import type { SimulatedMember } from './simulated-member.ts'
+
+type Packet = {
+  readonly to: SimulatedMember
+  readonly input: Input
+  readonly sizeBytes: number
+}
+
+/** What a quiet local network takes for a packet. */
+const LOCAL_NETWORK = { delayMs: 0.1, jitterMs: 0.05 }
+export const REFUSED = 'ECONNREFUSED'
+/** How soon TCP sends again what was lost, and how long agents try to open a stream. */
+const SENT_AGAIN_MS = 200
+const STREAM_DEADLINE_MS = 5000
+/** Fewer links than this are never worth the sweeping. */
+const SWEPT_MIN = 4096
+/** Members and their lives after that: so many pairs have numbers. */
+const LIVES_MAX = 2 ** 26
+
+export class SimulatedNetwork {
+  readonly #conditions: NetworkConditions<Packet>
+  readonly #inFlight = new InFlight<Packet>()
+  /** By the number of a member's life. */
+  readonly #inboxes: Inbox<Packet>[] = []
+  /** Those on which packets wait for each other. Between all members of a large cluster there are billions. */
+  readonly #links = new Map<number, Link>()
+  /** How many packets have been sent at the same moment, from whom to whom. */
+  readonly #sent = new Map<number, number>()
+  #sentMs = Number.NaN
+  readonly #seed: number
+  readonly #members: ReadonlyMap<string, SimulatedMember>
+  #sweptAt = SWEPT_MIN
+
+  /** `members`: the current process at each address. */
+  constructor(seed: number, members: ReadonlyMap<string, SimulatedMember>) {
+    this.#members = members
+    this.#seed = Math.floor(seededRandom(seed, 0)() * 2 ** 32)
+    this.#conditions = new NetworkConditions(seed)
+    this.#conditions.begin(LOCAL_NETWORK, 0)
+  }
+
+  begin(conditions: Conditions, nowMs: number): number {
+    if (conditions.largerThanBytes !== undefined) refusePacketSizes()
+    return this.#conditions.begin(conditions, nowMs)
+  }
+
+  end(id: number, nowMs: number): void {
+    this.#conditions.end(id, nowMs)
+  }
+
+  counts(id: number): FaultCounts {
+    return this.#conditions.counts(id)
+  }
+
+  get isKeeping(): boolean {
+    return this.#conditions.isKeeping
+  }
+
+  /** Whether nothing is under way, and whatever is sent arrives, once and soon. */
+  get isCalm(): boolean {
+    const { longestMs, isAnybodyStarved } = this.#conditions
+    const isPlain = longestMs < Number.POSITIVE_INFINITY && !isAnybodyStarved
+    return isPlain && this.nextMs() === Number.POSITIVE_INFINITY
+  }
+
+  /** When `takeDue` has something next; Infinity when nothing is under way. */
+  nextMs(): number {
+    return this.#inFlight.nextMs()
+  }
+
+  takeDue(nowMs: number): Packet | undefined {
+    return this.#inFlight.takeDue(nowMs)?.packet
+  }
+
+  send(from: SimulatedMember, packet: Packet, nowMs: number): void {
+    const fate = this.#fate(from, packet.to, packet.sizeBytes, nowMs, 'udp')
+    if (!fate.arrives || (this.isKeeping && this.#keep(from, packet))) return
+    for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
+  }
+
+  /** Over TCP, which sends again what was lost, and fails where nothing gets through or nobody listens. */
+  stream(from: SimulatedMember, address: string, packet: Packet | undefined, nowMs: number): void {
+    const fail = (reason: string, afterMs: number) => {
+      const input = { kind: 'exchange-failure', from: address, reason } as const
+      this.#add({ to: from, input, sizeBytes: 0 }, nowMs + afterMs)
+    }
+    if (packet?.to.isRunning !== true) {
+      fail(REFUSED, 2 * LOCAL_NETWORK.delayMs)
+      return
+    }
+    const there = this.#fate(from, packet.to, 0, nowMs, 'tcp')
+    const back = this.#fate(packet.to, from, 0, nowMs, 'tcp')
+    const isCut = [there, back].some((fate) => !fate.arrives && fate.because === 'cut')
+    if (isCut || this.#stalls(from, packet.to) || this.#stalls(packet.to, from))
+      fail('deadline', STREAM_DEADLINE_MS)
+    else this.#add(packet, there.arrives ? there.atMs : nowMs + SENT_AGAIN_MS)
+  }
+
+  deliver(to: SimulatedMember, input: Input, atMs: number): void {
+    this.#add({ to, input, sizeBytes: 0 }, atMs)
+  }
+
+  /** When the answer of the kernel at `to` to one packet is back; undefined if either packet is lost. */
+  kernelAnswerMs(
+    from: SimulatedMember,
+    to: SimulatedMember,
+    protocol: Protocol,
+    nowMs: number,
+  ): number | undefined {
+    const there = this.#fate(from, to, 0, nowMs, protocol)
+    if (!there.arrives || this.#stalls(from, to, protocol)) return undefined
+    const back = this.#fate(to, from, 0, there.atMs + this.#inbox(to).starvedMs, protocol)
+    return back.arrives && !this.#stalls(to, from, protocol) ? back.atMs : undefined
+  }
+
+  /**
+   * When the last of a series of TCP segments arrives, each sent by the receiver of the one before, with
+   * retransmissions; undefined if the stream times out first.
+   */
+  segmentsMs(path: readonly SimulatedMember[], nowMs: number): number | undefined {
+    let atMs = nowMs
+    for (const [index, to] of path.slice(1).entries()) {
+      const from = path[index] as SimulatedMember
+      if (this.#stalls(from, to)) return undefined
+      atMs += this.#inbox(from).starvedMs
+      let fate = this.#fate(from, to, 0, atMs, 'tcp')
+      for (let waitMs = SENT_AGAIN_MS; !fate.arrives; waitMs *= 2) {
+        atMs += waitMs
+        if (nowMs + STREAM_DEADLINE_MS < atMs) return undefined
+        fate = this.#fate(from, to, 0, atMs, 'tcp')
+      }
+      atMs = fate.atMs
+    }
+    return atMs
+  }
+
+  /**
+   * How many times something that is sent now arrives, all within so long; undefined where it takes longer, or has to
+   * wait somewhere.
+   */
+  arrivals(
+    from: SimulatedMember,
+    to: SimulatedMember,
+    nowMs: number,
+    withinMs: number,
+  ): number | undefined {
+    if (this.#conditions.longestMs < withinMs && this.#isOpen(to)) {
+      this.#count(from, to, nowMs)
+      return 1
+    }
+    const fate = this.#fateAtOnce(from, to, nowMs)
+    if (fate === undefined || (fate.arrives && nowMs + withinMs <= fate.atMs)) return undefined
+    this.#count(from, to, nowMs)
+    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, 'udp'), fate)
+    return fate.arrives ? fate.copies : 0
+  }
+
+  /** When something that is sent now, and answered at once, is answered; undefined where it is not as simple. */
+  answerMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
+    const thereMs = this.#plainArrivalMs(from, to, nowMs)
+    return thereMs && this.#plainArrivalMs(to, from, thereMs)
+  }
+
+  /** Returns whether the datagram is held. */
+  #keep(from: SimulatedMember, packet: Packet): boolean {
+    const release = (atMs: number) =>
+      this.#add({ ...packet, to: this.#members.get(packet.to.address) ?? packet.to }, atMs)
+    return this.#conditions.keep(headerOf(from, packet.to, 'udp'), () => release)
+  }
+
+  /** A TCP connection whose packets are held times out, and nothing of it is delivered later. */
+  #stalls(from: SimulatedMember, to: SimulatedMember, protocol: Protocol = 'tcp'): boolean {
+    return this.#conditions.keep(headerOf(from, to, protocol), () => () => {})
+  }
+
+  #plainArrivalMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
+    const fate = this.#fateAtOnce(from, to, nowMs)
+    return fate?.arrives && fate.copies === 1 && !fate.isHeldBack ? fate.atMs : undefined
+  }
+
+  /** Undefined where a packet would have to wait, for others or at the door. */
+  #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
+    const conditions = this.#conditions.between(from.address, to.address, 'udp')
+    const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
+    if (isWaiting || this.isKeeping || !this.#isOpen(to)) return undefined
+    return fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
+  }
+
+  /** Whether a packet that arrives there is seen at once. */
+  #isOpen(member: SimulatedMember): boolean {
+    const isOpenToAll = !this.#conditions.isAnybodyStarved && !this.#inFlight.isHeldUp
+    return isOpenToAll || this.#inbox(member).isOpen
+  }
+
+  #add(packet: Packet, atMs: number): void {
+    this.#inFlight.add(packet, this.#inbox(packet.to), atMs)
+  }
+
+  #inbox({ number, address }: SimulatedMember): Inbox<Packet> {
+    const known = this.#inboxes[number]
+    if (known !== undefined) return known
+    const inbox = this.#conditions.inbox(address)
+    this.#inboxes[number] = inbox
+    return inbox
+  }
+
+  #fate(
+    from: SimulatedMember,
+    to: SimulatedMember,
+    sizeBytes: number,
+    nowMs: number,
+    protocol: Protocol,
+  ): Fate {
+    const conditions = this.#conditions.between(from.address, to.address, protocol)
+    // Without a limited rate, packets could only pass each other, and hardly ever are there two between two members.
+    const fate =
+      conditions.bytesPerSecond === Number.POSITIVE_INFINITY
+        ? fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
+        : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
+    this.#count(from, to, nowMs)
+    if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, protocol), fate)
+    return fate
+  }
+
+  /** What is sent there at the same moment after this has another luck. */
+  #count(from: SimulatedMember, to: SimulatedMember, nowMs: number): void {
+    if (this.#sentMs !== nowMs) this.#sent.clear()
+    this.#sentMs = nowMs
+    const pair = pairOf(from, to)
+    this.#sent.set(pair, (this.#sent.get(pair) ?? 0) + 1)
+  }
+
+  #link(from: SimulatedMember, to: SimulatedMember, nowMs: number): Link {
+    const pair = pairOf(from, to)
+    const known = this.#links.get(pair)
+    if (known !== undefined) return known
+    if (this.#links.size >= this.#sweptAt) this.#sweep(nowMs)
+    const link = new Link(
+      (protocol) => this.#conditions.between(from.address, to.address, protocol),
+      (sentMs) => this.#luck(from, to, sentMs),
+    )
+    this.#links.set(pair, link)
+    return link
+  }
+
+  /**
+   * The luck of a packet follows from who sends it to whom, when, and how many it has sent there at that moment, and from
+   * nothing that was before: it is the same in whatever order one asks.
+   */
+  #luck(from: SimulatedMember, to: SimulatedMember, nowMs: number): () => number {
+    const pair = this.#seed + Math.imul(from.number, 0x9e3779b1) + to.number
+    const before = this.#sentMs === nowMs ? (this.#sent.get(pairOf(from, to)) ?? 0) : 0
+    return seededRandom(Math.round(nowMs * 1e6), pair + Math.imul(before, 0x85ebca6b))
+  }
+
+  #sweep(nowMs: number): void {
+    for (const [name, link] of this.#links) if (link.isIdle(nowMs)) this.#links.delete(name)
+    this.#sweptAt = Math.max(SWEPT_MIN, 2 * this.#links.size)
+  }
+}
+
+export function refusePacketSizes(): never {
+  throw new UserError(
+    'the simulator cannot select packets by size: it does not model TCP segments',
+    {
+      suggestion: 'Use swimbench run for this scenario.',
+      exitCode: 2,
+    },
+  )
+}
+
+function headerOf(from: SimulatedMember, to: SimulatedMember, protocol: Protocol): PacketHeader {
+  return { from: from.address, to: to.address, protocol, sizeBytes: 0 }
+}
+
+function pairOf(from: SimulatedMember, to: SimulatedMember): number {
+  return from.number * LIVES_MAX + to.number
+}

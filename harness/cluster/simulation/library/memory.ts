@@ -1,0 +1,60 @@
+/** Refuses a simulated cluster that does not fit in memory, and queues those that do not fit at the same time. */
+import { freemem, totalmem } from 'node:os'
+import { formatBytes, formatCount } from '../../../../analysis/figures/format.ts'
+import { refuse } from '../../../machine/option.ts'
+import type { LibrarySimulator } from '../../../subjects/simulator.ts'
+
+/** For the harness itself. */
+const RESERVED_BYTES = 256 * 2 ** 20
+
+function availableBytes(): number {
+  // Only Linux counts reclaimable caches as free.
+  const free = process.platform === 'linux' ? freemem() : totalmem()
+  return Math.min(free, process.constrainedMemory() || free) - RESERVED_BYTES
+}
+
+export function refuseOversized(
+  { library, memoryBytes }: Pick<LibrarySimulator, 'memoryBytes'> & { library: { name: string } },
+  nodes: number,
+  limitBytes = availableBytes(),
+): void {
+  if (memoryBytes(nodes) <= limitBytes) return
+  let largest = nodes
+  while (largest >= 2 && memoryBytes(largest) > limitBytes) largest--
+  // Free memory varies a little, and the suggestion must still work in a moment.
+  const unit = 10 ** Math.max(0, Math.floor(Math.log10(largest)) - 1)
+  refuse(
+    `${formatCount(nodes)} simulated members of ${library.name} need about ${formatBytes(memoryBytes(nodes))} of memory, and ${formatBytes(Math.max(0, limitBytes))} is available`,
+    largest < 2
+      ? 'Free some memory.'
+      : `The largest cluster that fits is --nodes ${largest - (largest % unit)}.`,
+  )
+}
+
+/** Admits simulators while their estimates fit together. One is always admitted. */
+export class MemoryBudget {
+  readonly #available: () => number
+  #limitBytes = 0
+  #usedBytes = 0
+  #released = Promise.withResolvers<void>()
+
+  constructor(available = availableBytes) {
+    this.#available = available
+  }
+
+  async reserve(bytes: number): Promise<Disposable> {
+    while (this.#usedBytes > 0 && this.#usedBytes + bytes > this.#limitBytes) {
+      await this.#released.promise
+    }
+    // Measured when none runs, because a running simulator has not reached its peak yet.
+    if (this.#usedBytes === 0) this.#limitBytes = this.#available()
+    this.#usedBytes += Math.ceil(bytes)
+    return {
+      [Symbol.dispose]: () => {
+        this.#usedBytes -= Math.ceil(bytes)
+        this.#released.resolve()
+        this.#released = Promise.withResolvers()
+      },
+    }
+  }
+}

@@ -1,0 +1,201 @@
+/** Opens a subject whose own code is to run on virtual time: builds its simulator and has it check the settings. */
+import { z } from 'zod'
+import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
+import { closest } from '../../../machine/closest.ts'
+import { parseDuration, writeDuration } from '../../../machine/duration.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
+import type { Conditions } from '../../../network/conditions/conditions.ts'
+import type { OwnSetting, OwnSettings, Setting } from '../../../subjects/adapter.ts'
+import { findImplementation, KNOWN, type SubjectSpec } from '../../../subjects/registry.ts'
+import { SETTING_FLAGS } from '../../../subjects/settings.ts'
+import type { LibrarySimulator } from '../../../subjects/simulator.ts'
+import { openSubject, type Subject, type SubjectRequest } from '../../../subjects/subject.ts'
+import { refuseOversized } from './memory.ts'
+import { SimulatorProcess } from './simulator-process.ts'
+
+const scalar = z.union([z.number(), z.boolean()])
+const ownSetting = z.object({ kind: z.enum(['duration', 'count', 'switch']), value: scalar })
+const description = z.object({
+  settings: z.record(z.string(), scalar),
+  own: z.record(z.string(), ownSetting),
+})
+
+type Description = z.infer<typeof description>
+
+/** A simulator that is built, with the settings of one run. */
+export type SimulatorLaunch = Omit<LibrarySimulator, 'library' | 'settings' | 'notes'> & {
+  readonly name: string
+  readonly command: readonly string[]
+  /** The `settings` field of its commands. */
+  readonly settings: object
+  /** The library's own settings that were given. */
+  readonly own: OwnSettings
+  /** All settings in force that have a name in swimbench. */
+  readonly inForce: Description['settings']
+}
+
+export type SimulatedRequest = Omit<SubjectRequest, 'folder' | 'own'> & {
+  readonly nodes: number
+  /** By the library's names: text as it is typed, or values with durations in milliseconds. */
+  readonly own?: Readonly<Record<string, string | number | boolean>> | undefined
+}
+
+export type SimulatedSubject = Subject & {
+  /** All of the library's own settings, as they are in force. */
+  readonly own: Description['own']
+  /** Its part of a run's options. */
+  readonly run: Pick<Subject, 'preset' | 'protocol' | 'program'> & {
+    readonly isSimulated: true
+    readonly simulator: SimulatorLaunch
+  }
+}
+
+class NotSimulatedError extends UserError {
+  override readonly name: string = 'NotSimulatedError'
+}
+
+/** A simulator's command line is the same for all members. */
+const NO_MEMBER = {
+  addresses: ['10.77.0.1:9000'],
+  join: [],
+  clusterName: '',
+  seed: 0,
+  spans: false,
+  transport: 'auto',
+} as const
+const COUNT_MAX = 1_000_000
+const SWITCH_WORDS: Readonly<Record<string, boolean>> = {
+  true: true,
+  yes: true,
+  false: false,
+  no: false,
+}
+
+export async function openSimulated(
+  spec: SubjectSpec,
+  { nodes, own: asked = {}, ...request }: SimulatedRequest,
+): Promise<SimulatedSubject> {
+  const { name, simulated } = findImplementation(spec)
+  if (simulated === undefined) {
+    const names = KNOWN.filter((one) => one.simulated).map((one) => one.name)
+    throw new NotSimulatedError(`${name} has no simulator`, {
+      suggestion: `Simulate ${names.join(' or ')}, or measure real processes with swimbench run.`,
+      exitCode: 2,
+    })
+  }
+  const { library, settings: settingsOf, notes, ...traits } = simulated.simulator
+  refuseOversized(simulated.simulator, nodes)
+  const subject = await openSubject(simulated.implementation, request)
+  const { preset, program } = subject
+  const { file, args } = program.start({ ...NO_MEMBER, protocol: subject.protocol })
+  const command = [file, ...args]
+  const settings = settingsOf({ ...subject, preset: preset ?? 'lan' })
+  await using process = await SimulatorProcess.start(name, command)
+  const describe = (own: Description['own']): Promise<Description> =>
+    process.ask({ command: 'describe', nodes, settings, own: valuesOf(own) }, description)
+  const usual = await describe({})
+  const label = `${name} ${program.version ?? ''}`.trim()
+  const own = Object.fromEntries(
+    Object.entries(asked).map(([key, value]) => [key, readOwn(label, usual.own, key, value)]),
+  )
+  const described = await describe(own)
+  const protocol = protocolOf(subject, usual, described)
+  const simulator = { ...traits, name, command, settings, own, inForce: described.settings }
+  const run = { preset, protocol, program, simulator, isSimulated: true } as const
+  return {
+    ...subject,
+    protocol,
+    guarantees: program.guarantees?.(protocol),
+    own: described.own,
+    run,
+  }
+}
+
+export function valuesOf(own: OwnSettings): Record<string, number | boolean> {
+  return Object.fromEntries(Object.entries(own).map(([name, { value }]) => [name, value]))
+}
+
+/** As `--set` takes it. */
+export function ownText({ kind, value }: OwnSetting): string {
+  return kind === 'duration' ? writeDuration(Number(value)) : String(value)
+}
+
+export function refuseUnmodelled(
+  { name, unsupported = [] }: SimulatorLaunch,
+  conditions: Conditions,
+): void {
+  const missing = unsupported.find(
+    (key) => conditions[key] !== undefined && conditions[key] !== false,
+  )
+  if (missing === undefined) return
+  throw new NotSimulatedError(`the ${name} simulator cannot model the condition ${missing}`, {
+    suggestion: 'Use swimbench run for this fault.',
+    exitCode: 2,
+  })
+}
+
+function readOwn(
+  library: string,
+  known: Description['own'],
+  name: string,
+  given: string | number | boolean,
+): OwnSetting {
+  const { kind } =
+    (Object.hasOwn(known, name) && known[name]) || refuseUnknown(library, known, name)
+  const text =
+    typeof given === 'number' && kind === 'duration' ? `${given}ms` : String(given).trim()
+  const invalid = (expected: string): never =>
+    refuse(
+      `${name} must be ${expected}, not ${JSON.stringify(text)}`,
+      `Example: ${name}=${ownText(known[name] as OwnSetting)}`,
+    )
+  if (kind === 'switch') {
+    return {
+      kind,
+      value: Object.hasOwn(SWITCH_WORDS, text)
+        ? SWITCH_WORDS[text] === true
+        : invalid('true or false'),
+    }
+  }
+  if (kind === 'count') {
+    const isValid = /^\d+$/.test(text) && Number(text) <= COUNT_MAX
+    return { kind, value: isValid ? Number(text) : invalid('an integer from 0 to 1,000,000') }
+  }
+  const parsed = parseDuration(text)
+  // A shorter period would keep virtual time from advancing.
+  const isValid = parsed.ok && (parsed.ms === 0 || parsed.ms >= 1)
+  return { kind, value: isValid ? parsed.ms : invalid('0 or a duration of at least 1ms') }
+}
+
+function refuseUnknown(library: string, known: Description['own'], name: string): never {
+  const names = Object.keys(known).sort()
+  const plain = (text: string): string => text.toLowerCase().replaceAll(/[^a-z\d]/g, '')
+  const near = names.find((one) => plain(one) === plain(name)) ?? closest(name, names)
+  return refuse(
+    `${library} has no setting ${name}`,
+    near === undefined ? `Its settings: ${names.join(', ')}.` : `Did you mean ${near}?`,
+  )
+}
+
+/** The harness derives its deadlines from these, so they must be the library's actual values. */
+function protocolOf(
+  { protocol, changed }: Subject,
+  usual: Description,
+  { settings }: Description,
+): ProtocolConfig {
+  const conflict = changed.find((key) => usual.settings[key] !== settings[key])
+  if (conflict !== undefined) {
+    refuse(
+      `--${SETTING_FLAGS[conflict]} conflicts with a setting that is given by the library's name`,
+      'Use either flags or the names of the library for these settings.',
+    )
+  }
+  const told = (Object.keys(protocol) as Setting[]).filter(
+    (key) => typeof settings[key] === typeof protocol[key],
+  )
+  const actual = { ...protocol, ...Object.fromEntries(told.map((key) => [key, settings[key]])) }
+  if (actual.probeIntervalMs <= 0)
+    refuse('a probe interval of 0 turns failure detection off', 'Use at least 1ms.')
+  return actual
+}

@@ -1,0 +1,353 @@
+/** A cluster whose members are a library's own code in a simulator process. They know each other from the start. */
+import { z } from 'zod'
+import type { AgentEvent, MemberLine } from '../../../../agent/contract.ts'
+import { type MemberTraffic, memberTraffic } from '../../../../analysis/records/traffic.ts'
+import type { Exit } from '../../../machine/command.ts'
+import { interrupted } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
+import type { Conditions, Members } from '../../../network/conditions/conditions.ts'
+import type { Disturbance } from '../../../network/virtual-network.ts'
+import type { MemberOverrides, MemberProgram } from '../../../subjects/implementation.ts'
+import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
+import { Incarnations } from '../../members/incarnations.ts'
+import { MemberNames } from '../../members/member-names.ts'
+import type { HeardEvent } from '../../members/member-rows.ts'
+import type { PeerView } from '../../members/reported-views.ts'
+import { MemberViews } from '../../members/views.ts'
+import type { LaunchedProcess } from '../../processes/launched-process.ts'
+import { IdentityViews } from './identity-views.ts'
+import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
+import { SimulatorClock } from './simulator-clock.ts'
+import { SimulatorProcess } from './simulator-process.ts'
+
+export type SimulatorOptions = {
+  readonly simulator: SimulatorLaunch
+  readonly program?: Pick<MemberProgram, 'overridable'> | undefined
+  readonly nodes: number
+  readonly seed: number
+  /** No faster than real time. */
+  readonly isPaced?: boolean
+  readonly signal: AbortSignal
+}
+
+type Process = Pick<
+  LaunchedProcess,
+  'name' | 'addresses' | 'pid' | 'problemCount' | 'problems' | 'describeEnd'
+> & {
+  condition: 'running' | 'paused' | 'stopped' | 'killed'
+  exit: Exit | undefined
+}
+
+type Observer = {
+  event(process: Process, event: HeardEvent): void
+  report?(process: Process, line: MemberLine): void
+}
+
+const count = z.number().int().nonnegative()
+const faultCounts = z.object({ cut: count, lost: count, held: count })
+const trafficTotals = z.object({ members: z.array(memberTraffic) })
+const SEEDS_MAX = 3
+/** The start-up time of a compiled program. It also gives each process at an address its own start time. */
+const START_MS = 10
+/** A member that has not left by then is killed. */
+const LEAVE_MS_MAX = 600_000
+
+export class SimulatorCluster implements Cluster {
+  readonly views = new MemberViews()
+  readonly lives: MemberLife[] = []
+  readonly pids: readonly number[] = []
+  readonly startedAtNs = 0
+  readonly brokenBy = undefined
+  readonly #options: SimulatorOptions
+  readonly #observer: Observer
+  readonly #simulator: SimulatorProcess
+  readonly #clock: SimulatorClock
+  /** The latest process at each address, in the order of the first start. */
+  readonly #processes = new Map<string, Process>()
+  readonly #hasLeft = new Set<string>()
+  readonly #names = new MemberNames()
+  readonly #identities = new IdentityViews()
+  readonly #incarnations = new Incarnations()
+  #isFormed = false
+  #faults = 0
+
+  private constructor(options: SimulatorOptions, observer: Observer, simulator: SimulatorProcess) {
+    this.#options = options
+    this.#observer = observer
+    this.#simulator = simulator
+    this.#clock = new SimulatorClock(simulator, options.nodes, options.isPaced === true)
+  }
+
+  static async start(options: SimulatorOptions, observer: Observer): Promise<SimulatorCluster> {
+    const { simulator, nodes, seed, signal } = options
+    const { name, command, settings, own } = simulator
+    const process = await SimulatorProcess.start(name, command, (event) => cluster.#take(event))
+    const cluster: SimulatorCluster = new SimulatorCluster(options, observer, process)
+    const members = Array.from({ length: nodes }, (_, index) => addressOf(index + 1))
+    for (const member of members) cluster.#addProcess(member)
+    cluster.views.begin(members, 0)
+    const abandon = (): void =>
+      process.fail(interrupted('interrupted before anything was measured'))
+    signal.addEventListener('abort', abandon)
+    if (signal.aborted) abandon()
+    try {
+      await process.send({ command: 'begin', seed, members, settings, own: valuesOf(own) })
+    } catch (error) {
+      await cluster.stop()
+      throw error
+    } finally {
+      signal.removeEventListener('abort', abandon)
+    }
+    cluster.#isFormed = true
+    return cluster
+  }
+
+  get addresses(): readonly string[] {
+    return [...this.#processes.keys()]
+  }
+
+  get running(): readonly string[] {
+    return this.addresses.filter((member) => this.#process(member).exit === undefined)
+  }
+
+  get convergedAtNs(): number | undefined {
+    return this.views.agreedSinceNs
+  }
+
+  get overridable(): Cluster['overridable'] {
+    return this.#options.program?.overridable
+  }
+
+  viewOf(member: string): readonly PeerView[] {
+    return this.#process(member).exit === undefined ? this.#identities.of(member) : []
+  }
+
+  async traffic(): Promise<readonly MemberTraffic[]> {
+    const { members } = await this.#simulator.ask({ command: 'traffic' }, trafficTotals)
+    const sent = new Map(members.map((one) => [one.member, one]))
+    const none = { packets: 0, bytes: 0 }
+    return this.addresses.map((member) => sent.get(member) ?? { member, udp: none, tcp: none })
+  }
+
+  nowNs(): number {
+    return this.#clock.nowNs
+  }
+
+  async wait(durationMs: number, signal: AbortSignal): Promise<void> {
+    await this.#clock.until(undefined, durationMs, signal)
+  }
+
+  until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    return this.#clock.until(condition, timeoutMs, signal)
+  }
+
+  every(periodMs: number, tick: () => void): () => void {
+    return this.#clock.every(periodMs, tick)
+  }
+
+  /** Members of a library have no counters. */
+  async report(): Promise<readonly string[]> {
+    return []
+  }
+
+  async kill(member: string): Promise<number> {
+    if (this.#process(member).exit === undefined) {
+      await this.#simulator.send({ command: 'kill', member })
+      this.#end(member, 'killed', this.nowNs())
+    }
+    return this.nowNs()
+  }
+
+  async leave(member: string): Promise<number> {
+    const process = this.#process(member)
+    const toldAtNs = this.nowNs()
+    if (process.exit !== undefined) return toldAtNs
+    this.resume(member)
+    this.#hasLeft.add(member)
+    this.views.forget(member, toldAtNs)
+    await this.#simulator.send({ command: 'leave', member })
+    await this.#clock.until(() => process.exit !== undefined, LEAVE_MS_MAX)
+    await this.kill(member)
+    return toldAtNs
+  }
+
+  async restart(
+    member: string,
+    overrides?: MemberOverrides,
+    seeds?: readonly string[],
+  ): Promise<void> {
+    await this.#clock.until(undefined, START_MS)
+    if (this.#process(member).exit === undefined) refuse(`${member} is already running`)
+    await this.#start(member, seeds, overrides)
+  }
+
+  async replace(member: string, seeds?: readonly string[]): Promise<void> {
+    this.#names.renew(member)
+    this.#incarnations.forget(member)
+    await this.restart(member, undefined, seeds)
+  }
+
+  async join({ seeds, movedFrom, onStart }: JoinOptions = {}): Promise<string> {
+    const member = addressOf(this.#processes.size + 1)
+    if (movedFrom !== undefined) this.#names.move(movedFrom, member)
+    onStart?.(member)
+    await this.#start(member, seeds)
+    return member
+  }
+
+  pause(member: string): void {
+    this.#switch(member, 'running', 'paused', 'pause')
+  }
+
+  resume(member: string): void {
+    this.#switch(member, 'paused', 'running', 'resume')
+  }
+
+  async disturb(asked: Conditions): Promise<Disturbance> {
+    refuseUnmodelled(this.#options.simulator, asked)
+    const conditions = { ...asked, from: this.#listOf(asked.from), to: this.#listOf(asked.to) }
+    const id = ++this.#faults
+    await this.#simulator.send({ command: 'disturb', id, conditions })
+    return {
+      atNs: this.nowNs(),
+      counts: () => this.#simulator.ask({ command: 'counts', id }, faultCounts),
+      end: async () => {
+        await this.#simulator.send({ command: 'restore', id })
+        return this.nowNs()
+      },
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#simulator[Symbol.asyncDispose]()
+    for (const member of this.running) this.#end(member, 'stopped', this.nowNs())
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop()
+  }
+
+  /** By default it joins as a real member does: through the last running members or, if none runs, any others. */
+  async #start(
+    member: string,
+    given?: readonly string[],
+    overrides: MemberOverrides = {},
+  ): Promise<void> {
+    const others = this.addresses.filter((other) => other !== member && !this.#hasLeft.has(other))
+    const running = others.filter((other) => this.#process(other).exit === undefined)
+    const seeds =
+      given?.filter((seed) => seed !== member) ??
+      (running.length > 0 ? running : others).slice(-SEEDS_MAX)
+    const { name = this.#names.at(member), key, advertise } = overrides
+    this.#addProcess(member)
+    this.#hasLeft.delete(member)
+    this.views.add(member, this.nowNs())
+    await this.#simulator.send({
+      command: 'start',
+      member,
+      name,
+      seeds,
+      key: key?.base64,
+      advertise,
+    })
+  }
+
+  #addProcess(member: string): void {
+    const process: Process = {
+      name: member,
+      addresses: [member],
+      pid: 0,
+      problemCount: 0,
+      problems: [],
+      condition: 'running',
+      exit: undefined,
+      describeEnd: () => 'simulated',
+    }
+    this.#processes.set(member, process)
+    this.lives.push({ member, name: this.#names.at(member), startedAtNs: this.nowNs(), process })
+  }
+
+  #end(member: string, condition: 'killed' | 'stopped', atNs: number): void {
+    const process = this.#process(member)
+    const isKilled = condition === 'killed'
+    process.condition = condition
+    process.exit = {
+      code: isKilled ? undefined : 0,
+      signal: isKilled ? 'SIGKILL' : undefined,
+      atNs,
+    }
+    this.views.forget(member, atNs)
+    this.#identities.forget(member)
+  }
+
+  #switch(
+    member: string,
+    from: Process['condition'],
+    to: Process['condition'],
+    command: string,
+  ): void {
+    const process = this.#process(member)
+    if (process.condition !== from) return
+    process.condition = to
+    // The next command fails with the same error.
+    this.#simulator.send({ command, member }).catch(() => {})
+  }
+
+  #take(event: AgentEvent): void {
+    const process = this.#processes.get(event.agent)
+    if (process === undefined || process.exit !== undefined) return
+    switch (event.event) {
+      case 'member': {
+        const change = this.#changeOf(process, event)
+        if (change === undefined) return
+        this.views.take(change)
+        this.#observer.event(process, change)
+        return
+      }
+      case 'ready':
+        this.#identities.started(event.agent, event.id ?? event.agent, !this.#isFormed)
+        this.#observer.event(process, {
+          transport: 'simulated',
+          settings: this.#options.simulator.inForce,
+          ...event,
+        })
+        return
+      case 'identity':
+        this.#identities.renewed(event.agent, event.id)
+        this.#observer.event(process, event)
+        return
+      case 'left':
+        this.#end(event.agent, 'stopped', event.timeNs)
+    }
+  }
+
+  /** The change in the state of the peer's address, if any. */
+  #changeOf(process: Process, line: MemberLine): MemberLine | undefined {
+    if (line.id !== undefined) {
+      this.#observer.report?.(process, line)
+      const change = this.#identities.take(line)
+      return change && (this.#incarnations.complete(change) as MemberLine)
+    }
+    // Packets add suspicions and refutations. Joins and deaths come from the member's own reports.
+    this.#incarnations.complete(line)
+    // Old news is recognized by its incarnation, so the first ones must be recorded.
+    if (!this.#isFormed) return line
+    const before = this.views.of(line.agent, line.peer)?.state
+    return before === (line.state === 'suspect' ? 'alive' : 'suspect') ? line : undefined
+  }
+
+  #listOf(members: Members): string[] | undefined {
+    const list = members === undefined ? undefined : [members].flat()
+    for (const member of list ?? []) this.#process(member)
+    return list
+  }
+
+  #process(member: string): Process {
+    return this.#processes.get(member) ?? refuse(`there is no member ${member}`)
+  }
+}
+
+/** As on the virtual network, so that messages have the same size. */
+function addressOf(number: number): string {
+  return `10.${77 + (number >> 16)}.${(number >> 8) & 255}.${number & 255}:9000`
+}

@@ -1,0 +1,107 @@
+/** A running simulator: sends commands, matches replies to them in order, and passes events on. */
+import { z } from 'zod'
+import type { AgentEvent } from '../../../../agent/contract.ts'
+import { type RunningCommand, startCommand } from '../../../machine/command.ts'
+import { UserError } from '../../../machine/errors.ts'
+import { parseAgentLine } from '../../members/parse-agent-line.ts'
+
+export type Command = { readonly command: string } & Readonly<Record<string, unknown>>
+
+const failed = z.object({ error: z.string() })
+const EMPTY = z.object({})
+/** A panic's cause comes before its stack. */
+const CAUSE = /^(?:panic: |fatal error: |thread '.*' .*panicked).*(?:\n.*){0,5}/m
+const LAST_LINES = 5
+
+export class SimulatorProcess implements AsyncDisposable {
+  readonly #name: string
+  readonly #running: RunningCommand
+  readonly #pending: PromiseWithResolvers<unknown>[] = []
+  #failure: unknown
+
+  private constructor(name: string, running: RunningCommand, onEvent: (event: AgentEvent) => void) {
+    this.#name = name
+    this.#running = running
+    this.#read(onEvent).catch((error: unknown) => this.fail(error))
+  }
+
+  /** `name` is the library's, for errors. */
+  static async start(
+    name: string,
+    [file = '', ...args]: readonly string[],
+    onEvent: (event: AgentEvent) => void = () => {},
+  ): Promise<SimulatorProcess> {
+    const running = await startCommand(file, args, { stdin: 'pipe', bound: true })
+    return new SimulatorProcess(name, running, onEvent)
+  }
+
+  /** Settles with the last reply that is outstanding; undefined if there is none. */
+  get lastReply(): Promise<unknown> | undefined {
+    return this.#pending.at(-1)?.promise
+  }
+
+  /** After one failure, every command is rejected with it. */
+  async ask<Reply>(command: Command, shape: z.ZodType<Reply>): Promise<Reply> {
+    if (this.#failure !== undefined) throw this.#failure
+    const reply = Promise.withResolvers<unknown>()
+    this.#pending.push(reply)
+    this.#running.stdin?.write(`${JSON.stringify(command)}\n`)
+    const { data, error } = shape.safeParse(await reply.promise)
+    if (error === undefined) return data
+    throw this.#error(`gave an invalid reply to ${command.command}: ${z.prettifyError(error)}`)
+  }
+
+  async send(command: Command): Promise<void> {
+    await this.ask(command, EMPTY)
+  }
+
+  fail(error: unknown): void {
+    this.#failure ??= error
+    this.#running.signal('SIGKILL')
+    for (const reply of this.#pending.splice(0)) reply.reject(this.#failure)
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.fail(this.#error('was stopped'))
+    await this.#running.exited
+  }
+
+  async #read(onEvent: (event: AgentEvent) => void): Promise<void> {
+    // A user's checkout may print lines of its own.
+    for await (const line of this.#running.lines()) {
+      if (!line.startsWith('{')) continue
+      if (line.includes('"event":')) {
+        const parsed = parseAgentLine(line)
+        if (!parsed.ok) throw this.#error(`printed an invalid event: ${parsed.problem}`)
+        onEvent(parsed.event)
+        continue
+      }
+      const reply = jsonOf(line)
+      const problem = failed.safeParse(reply).data?.error.trim()
+      if (problem !== undefined) throw this.#error(`failed: ${problem}`)
+      if (reply !== undefined) this.#pending.shift()?.resolve(reply)
+    }
+    const { code, signal } = await this.#running.exited
+    const stderr = (await this.#running.lastWords()).trim()
+    const cause = CAUSE.exec(stderr)?.[0] ?? stderr.split('\n').slice(-LAST_LINES).join('\n')
+    const how = signal === undefined ? `exited with code ${code}` : `was killed by ${signal}`
+    const advice =
+      signal === 'SIGKILL' ? 'It may have run out of memory: use fewer --nodes.' : undefined
+    throw this.#error(cause === '' ? how : `${how}: ${cause}`, advice)
+  }
+
+  #error(
+    what: string,
+    suggestion = 'Check the settings, and whether the same fails with swimbench run.',
+  ): UserError {
+    return new UserError(`the ${this.#name} simulator ${what}`, { suggestion })
+  }
+}
+
+function jsonOf(line: string): unknown {
+  try {
+    return JSON.parse(line)
+  } catch {
+    return undefined
+  }
+}

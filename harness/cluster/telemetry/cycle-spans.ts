@@ -1,0 +1,166 @@
+/**
+ * Builds a trace for a probe cycle of a member that exports none, with the span names of the built-in agent. A cycle
+ * from packets also has the target's and the relays' spans.
+ */
+import { randomBytes } from 'node:crypto'
+import type { ProbeOutcome } from '../../../agent/protocol/event.ts'
+import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
+import type { Ping, RelayAttempt } from '../../../analysis/diagnosis/packets/ping.ts'
+import type { Transit } from '../../../analysis/readers/packets/packet.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
+import type { OtlpAttribute, OtlpSpan } from './otlp.ts'
+
+/** A span and whose it is. */
+export type MemberSpan = { readonly member: string; readonly span: OtlpSpan }
+
+type Exchange = Pick<Ping, 'target' | 'ack'> & { readonly transit: Transit }
+type Relayed = Omit<RelayAttempt, 'ping'> & { readonly ping: Exchange | undefined }
+
+/** A probe cycle from any source. */
+export type ObservedCycle = Exchange &
+  Pick<Ping, 'prober' | 'cycle' | 'answer'> & {
+    readonly relays: readonly Relayed[]
+    readonly sequence?: number
+    /** When the ping was due, if the member reports that. */
+    readonly intendedNs?: number
+  }
+
+type Shape = {
+  readonly name: string
+  readonly kind: 'internal' | 'server' | 'client'
+  readonly parent: OtlpSpan | undefined
+  readonly startNs: number
+  readonly endNs: number
+  readonly hasFailed?: boolean
+  readonly attributes?: Readonly<Record<string, string | number>>
+}
+
+/** As OTLP numbers them. */
+const KINDS = { internal: 1, server: 2, client: 3 } as const
+const FAILED = { code: 2 } as const
+
+/** `epochNs`: when CLOCK_MONOTONIC was 0, since 1970. */
+export function cycleSpans(
+  source: RttSource,
+  ping: ObservedCycle,
+  endedNs: number,
+  epochNs: bigint,
+): MemberSpan[] {
+  const { prober } = ping
+  const spans: MemberSpan[] = []
+  const traceId = randomBytes(16).toString('hex')
+  const add = (member: string, shape: Shape): OtlpSpan => {
+    const { name, kind, parent, startNs, endNs, hasFailed, attributes } = shape
+    const span = {
+      traceId,
+      spanId: randomBytes(8).toString('hex'),
+      ...(parent && { parentSpanId: parent.spanId }),
+      name,
+      kind: KINDS[kind],
+      startTimeUnixNano: String(epochNs + BigInt(startNs)),
+      endTimeUnixNano: String(epochNs + BigInt(Math.max(startNs, endNs))),
+      attributes: attributesOf({
+        [ATTRIBUTES.agent]: member,
+        [ATTRIBUTES.monotonicNs]: startNs,
+        ...attributes,
+      }),
+      ...(hasFailed === true && { status: FAILED }),
+    }
+    spans.push({ member, span })
+    return span
+  }
+  /** The target's part of a ping; nothing where the ping never arrived or was never answered. */
+  const addAnswer = ({ target, transit, ack }: Exchange, parent: OtlpSpan) => {
+    if (transit.arrivesNs === null || ack === undefined) return
+    const times = { startNs: transit.arrivesNs, endNs: ack.sentNs }
+    add(target, { name: SPAN_NAMES.ack, kind: 'server', parent, ...times })
+  }
+  const addRelay = (attempt: Relayed, parent: OtlpSpan) => {
+    const { relay, transit, answer } = attempt
+    const attributes = {
+      ...peerOf(relay),
+      [ATTRIBUTES.relayAnswer]: answer?.kind ?? 'none',
+    }
+    const asked = { startNs: transit.sentNs, endNs: endOf(answer?.transit) ?? endedNs }
+    const request = add(prober, {
+      name: SPAN_NAMES.pingReq,
+      kind: 'client',
+      parent,
+      attributes,
+      ...asked,
+      hasFailed: answer?.kind !== 'ack',
+    })
+    if (transit.arrivesNs === null) return
+    const own = { startNs: transit.arrivesNs, endNs: answer?.transit.sentNs ?? endedNs }
+    const relayed = add(relay, {
+      name: SPAN_NAMES.relay,
+      kind: 'server',
+      parent: request,
+      ...own,
+      attributes: { ...peerOf(attempt.target), [ATTRIBUTES.relayRequester]: prober },
+      hasFailed: answer?.kind !== 'ack',
+    })
+    if (attempt.ping !== undefined) addAnswer(attempt.ping, relayed)
+  }
+
+  const { target, sequence, cycle, transit, ack, answer } = ping
+  const cycleAttributes = {
+    ...peerOf(target),
+    [ATTRIBUTES.cycle]: cycle ?? 0,
+    [ATTRIBUTES.source]: source,
+    ...(sequence !== undefined && { [ATTRIBUTES.sequence]: sequence }),
+    ...(answer?.by === 'target' && { [ATTRIBUTES.rtt]: (answer.atNs - transit.sentNs) / 1e9 }),
+    [ATTRIBUTES.outcome]: outcomeOf(ping),
+  }
+  const whole = { startNs: ping.intendedNs ?? transit.sentNs, endNs: endedNs }
+  const root = add(prober, {
+    name: SPAN_NAMES.probe,
+    kind: 'internal',
+    parent: undefined,
+    ...whole,
+    attributes: cycleAttributes,
+    hasFailed: answer === undefined,
+  })
+  const direct = add(prober, {
+    name: SPAN_NAMES.ping,
+    kind: 'client',
+    parent: root,
+    attributes: peerOf(target),
+    startNs: transit.sentNs,
+    endNs: endOf(ack) ?? endedNs,
+    hasFailed: ack === undefined,
+  })
+  addAnswer(ping, direct)
+  for (const attempt of ping.relays) addRelay(attempt, root)
+  return spans
+}
+
+export function outcomeOf({ answer }: ObservedCycle): ProbeOutcome {
+  if (answer === undefined) return 'timed-out'
+  return answer.by === 'target' ? 'acked' : 'acked-indirect'
+}
+
+function endOf(transit: Transit | undefined): number | undefined {
+  return transit?.arrivesNs ?? undefined
+}
+
+function peerOf(address: string): Readonly<Record<string, string | number>> {
+  const colon = address.lastIndexOf(':')
+  if (colon === -1) return {}
+  return {
+    [ATTRIBUTES.peerAddress]: address.slice(0, colon),
+    [ATTRIBUTES.peerPort]: Number(address.slice(colon + 1)),
+  }
+}
+
+function attributesOf(plain: Readonly<Record<string, string | number>>): OtlpAttribute[] {
+  return Object.entries(plain).map(([key, value]) => ({
+    key,
+    value:
+      typeof value === 'string'
+        ? { stringValue: value }
+        : Number.isInteger(value)
+          ? { intValue: String(value) }
+          : { doubleValue: value },
+  }))
+}

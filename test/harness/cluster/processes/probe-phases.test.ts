@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { configFrom } from '../../../../agent/protocol/presets.ts'
+import { configProblems } from '../../../../agent/protocol/validate-config.ts'
+import { StartSlots, withOwnInterval } from '../../../../harness/cluster/processes/probe-phases.ts'
+
+const protocols = (probeIntervalMs: number, nodes: number, position: 0 | 1, more = {}) =>
+  Array.from({ length: nodes }, (_, index) =>
+    withOwnInterval(configFrom('default', { probeIntervalMs, ...more }), index, nodes, position),
+  )
+const intervals = (...args: Parameters<typeof protocols>) =>
+  protocols(...args).map(({ probeIntervalMs }) => probeIntervalMs)
+
+test('members of two clusters get intervals of their own, around the one that was asked for', () => {
+  assert.deepEqual(intervals(50, 4, 0), [50, 52, 55, 43])
+  assert.deepEqual(intervals(50, 4, 1), [50, 48, 45, 57])
+  for (let nodes = 2; nodes <= 20; nodes += 1) {
+    const all = intervals(200, nodes, 0)
+    assert.ok(Math.abs(all.reduce((sum, one) => sum + one) / nodes - 200) < 0.5, `${all}`)
+    assert.ok(new Set(all).size >= nodes - 1, `${all}`)
+  }
+})
+
+test('the settings stay valid, and intervals of a few milliseconds stay as they are', () => {
+  assert.deepEqual(protocols(10, 4, 0, { probeTimeoutMs: 9 }).flatMap(configProblems), [])
+  assert.deepEqual(intervals(2, 4, 0), [2, 2, 2, 2])
+})
+
+test('members that cannot be given an interval start in evenly spaced slots', () => {
+  const starts = ([0, 1] as const).flatMap((position) => {
+    const slots = new StartSlots(4, position)
+    return [5300, 5300, 5900, 6100].map((nowMs) => (nowMs + slots.take(nowMs)) % 1000)
+  })
+  assert.deepEqual(starts, [500, 750, 0, 250, 375, 625, 125, 875])
+})

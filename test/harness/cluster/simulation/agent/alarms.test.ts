@@ -1,0 +1,32 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import fc from 'fast-check'
+import { Alarms } from '../../../../../harness/cluster/simulation/agent/alarms.ts'
+
+const anyTime = fc.oneof(fc.nat(20), fc.constant(Number.POSITIVE_INFINITY))
+const anyStep = fc.oneof(fc.tuple(fc.nat(150), anyTime), fc.constant('take' as const))
+
+test('whoever is due first is woken first, and each member has the time that was set last', () => {
+  fc.assert(
+    fc.property(fc.array(anyStep, { maxLength: 300 }), (steps) => {
+      const alarms = new Alarms()
+      const times = new Map<number, number>()
+      const nextMs = () => Math.min(Number.POSITIVE_INFINITY, ...times.values())
+      for (const step of steps) {
+        assert.equal(alarms.nextMs(), nextMs())
+        if (step !== 'take') {
+          const [member, atMs] = step
+          alarms.set(member, atMs)
+          if (atMs === Number.POSITIVE_INFINITY) times.delete(member)
+          else times.set(member, atMs)
+          continue
+        }
+        const member = alarms.take()
+        assert.equal(member === undefined, times.size === 0)
+        if (member === undefined) continue
+        assert.equal(times.get(member), nextMs())
+        times.delete(member)
+      }
+    }),
+  )
+})
