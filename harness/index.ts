@@ -4,7 +4,6 @@ export type { CheckResult } from '../analysis/conformance/result.ts'
 export type { Comparison } from '../analysis/records/comparison.ts'
 export type { RunRecord } from '../analysis/records/run-record.ts'
 export type { ExplainResult } from '../analysis/reports/diagnosis/explain-result.ts'
-export type { SurveySummary as SweepSummary } from './compare/sweep/sweep.ts'
 export type {
   CheckOptions,
   CompareOptions,
@@ -15,5 +14,6 @@ export type {
 export { check, compare, run, simulate } from './library/api.ts'
 export { type ExplainOptions, explain } from './library/explain.ts'
 export { UserError } from './machine/errors.ts'
+export type { SurveySummary as SweepSummary } from './measurements/sweep/sweep.ts'
 export type { Scenario } from './run/scenarios/scenario.ts'
 export type { Adapter } from './subjects/adapter.ts'

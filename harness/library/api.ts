@@ -6,7 +6,6 @@ import type { CheckResult } from '../../analysis/conformance/result.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { plainText, type Text } from '../../analysis/reports/document.ts'
-import type { SurveySummary } from '../compare/sweep/sweep.ts'
 import type { ExperimentObserver } from '../experiment/progress.ts'
 import {
   findOption,
@@ -18,6 +17,7 @@ import {
   requireObject,
   textOf,
 } from '../machine/option.ts'
+import type { SurveySummary } from '../measurements/sweep/sweep.ts'
 import type { RunProgress } from '../run/run-options.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'

@@ -1,8 +1,5 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 import { currentName } from '../../analysis/records/former-names.ts'
-import { isParallel, refuseParallel } from '../compare/blocks/block-run-options.ts'
-import type { CompareRequest } from '../compare/comparison/compare.ts'
-import type { SweepPoint } from '../compare/sweep/sweep.ts'
 import { storedRequest } from '../experiment/storage.ts'
 import { UserError } from '../machine/errors.ts'
 import {
@@ -18,6 +15,9 @@ import {
   type Values,
   withDefaults,
 } from '../machine/option.ts'
+import { isParallel, refuseParallel } from '../measurements/blocks/block-run-options.ts'
+import type { CompareRequest } from '../measurements/comparison/compare.ts'
+import type { SweepPoint } from '../measurements/sweep/sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { BLOCKS_FILE } from '../records/store/recorded-folders.ts'
 import type { StoredSurvey } from '../records/store/survey-store.ts'
@@ -134,7 +134,7 @@ export async function performCompare(
     method: Object.fromEntries(method),
     ...(await session.experimentContext()),
   }
-  const { compare } = await import('../compare/comparison/compare.ts')
+  const { compare } = await import('../measurements/comparison/compare.ts')
   const report = await compare(request, { margin, primary, normalizeBy }, { html, markdown, csv })
   return { ...report, result: report.findings.comparison }
 }
@@ -157,7 +157,7 @@ async function methodToResume(name: string, resultsDir: string): Promise<Input> 
   const stored = await storedRequest(name, resultsDir, BLOCKS_FILE).catch(() => undefined)
   if (stored?.request['blocks'] === undefined) return stored?.request ?? {}
   // The plan says how many blocks there are to be.
-  const { storedPlan } = await import('../compare/blocks/block-set.ts')
+  const { storedPlan } = await import('../measurements/blocks/block-set.ts')
   return { ...stored.request, blocks: (await storedPlan(name, resultsDir)).set.planned }
 }
 
@@ -213,7 +213,7 @@ async function performSweep(
   }
   for (const { runOptions } of points)
     await refuseParallel(runOptions, { metrics: [], hasLivePage: session.isLive })
-  const { finishSweep, measureSweep } = await import('../compare/sweep/sweep.ts')
+  const { finishSweep, measureSweep } = await import('../measurements/sweep/sweep.ts')
   const plan = { ...recorded, seed: given.seed, rounds: blocks, resumed: stored, ...foldersOf(out) }
   const measured = await measureSweep(points, { ...plan, ...(await session.experimentContext()) })
   return await finishSweep(measured, { ...asked, isInterrupted: session.signal.aborted })

@@ -1,9 +1,9 @@
 /** What a library function needs from its caller, which is the terminal or a program, and what it returns. */
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import type { ComparisonResult } from '../compare/comparison/compare.ts'
-import type { SurveySummary, WrittenSurvey } from '../compare/sweep/sweep.ts'
 import type { Context } from '../experiment/engine.ts'
+import type { ComparisonResult } from '../measurements/comparison/compare.ts'
+import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/sweep.ts'
 import type { OutFolders } from '../records/store/out-folders.ts'
 import type { RunObserver } from '../run/run-options.ts'
 

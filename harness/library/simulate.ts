@@ -131,8 +131,8 @@ export async function performSimulate(
     const { simulateOne } = await import('../run/simulation/simulator.ts')
     return { result: await simulateOne(first, await session.runObserver()), folders: first }
   }
-  const { advise, simulateSweep } = await import('../compare/sweep/simulate-sweep.ts')
-  const { finishSweep } = await import('../compare/sweep/sweep.ts')
+  const { advise, simulateSweep } = await import('../measurements/sweep/simulate-sweep.ts')
+  const { finishSweep } = await import('../measurements/sweep/sweep.ts')
   const request = {
     args: [...sides, ...flagWords(table, input)],
     request: { sides: [...sides], input },
@@ -143,7 +143,7 @@ export async function performSimulate(
     ...(await session.experimentContext()),
   }
   if (wish && subject !== undefined) {
-    const { adviseSubject } = await import('../compare/sweep/advise.ts')
+    const { adviseSubject } = await import('../measurements/sweep/advise.ts')
     const optionsFor = (own: Readonly<Record<string, string>>): Promise<RunOptions> => {
       const set = Object.entries(own).map((pair) => pair.join('='))
       return planSimulation(subject, valuesOf({ ...given, set }), session)

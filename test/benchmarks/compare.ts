@@ -14,7 +14,7 @@ import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
 import type { Comparison, MetricComparison } from '../../analysis/records/comparison.ts'
-import { buildSide, resolveSide } from '../../harness/compare/building/side.ts'
+import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
 import { type Plant, plant, SUBJECTS } from './compare/planted.ts'
 import { resample } from './compare/resample.ts'
 

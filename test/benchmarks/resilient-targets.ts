@@ -17,8 +17,12 @@ import {
 } from '../../analysis/figures/field/standings.ts'
 import type { Entry, Field } from '../../analysis/records/field.ts'
 import { plainText } from '../../analysis/reports/document.ts'
-import { measureField, readField, writeField } from '../../harness/compare/field/measure-field.ts'
-import { DESIGN } from '../../harness/compare/field/scenarios.ts'
+import {
+  measureField,
+  readField,
+  writeField,
+} from '../../harness/measurements/field/measure-field.ts'
+import { DESIGN } from '../../harness/measurements/field/scenarios.ts'
 
 const { values: flags } = parseArgs({
   options: {

@@ -4,11 +4,14 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { trialChanges } from '../../analysis/figures/changes/trial-changes.ts'
-import { explainSides, storedExplanation } from '../../harness/compare/explanation/explain-sides.ts'
-import { instructionsIn } from '../../harness/compare/explanation/instruments.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { strace } from '../../harness/machine/tools/strace.ts'
+import {
+  explainSides,
+  storedExplanation,
+} from '../../harness/measurements/explanation/explain-sides.ts'
+import { instructionsIn } from '../../harness/measurements/explanation/instruments.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { mockContext } from '../support/mock-executor.ts'
 import { networkMissing } from '../support/network-missing.ts'

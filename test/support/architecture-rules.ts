@@ -40,7 +40,7 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
     'cli',
     'library',
     'check',
-    'compare',
+    'measurements',
     'experiment',
     'inspect',
     'run',

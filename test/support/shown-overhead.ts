@@ -1,6 +1,6 @@
 /** What instruments cost somewhere, for tests of how it is shown. */
 import { type ArmRun, armCosts, type Overhead, overheadWarnings } from '../../analysis/index.ts'
-import { ARMS } from '../../harness/compare/overhead-arms.ts'
+import { ARMS } from '../../harness/measurements/overhead-arms.ts'
 import { sampleRun } from './sample-run.ts'
 
 const SLOWDOWN: Readonly<Record<string, number>> = {

@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { configFrom } from '../../agent/index.ts'
-import type { BlockRunOptions } from '../../harness/compare/blocks/block-run-options.ts'
+import type { BlockRunOptions } from '../../harness/measurements/blocks/block-run-options.ts'
 
 const PROJECT = fileURLToPath(new URL('../fixtures/tiny-project', import.meta.url))
 

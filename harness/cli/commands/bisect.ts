@@ -6,8 +6,6 @@ import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
 import { METRICS, type Metric, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
-import type { BisectRequest } from '../../compare/bisect/bisect.ts'
-import { ableToMeasure, refuseParallel } from '../../compare/blocks/block-run-options.ts'
 import { explainOption } from '../../library/compare.ts'
 import {
   interleavedOptions,
@@ -15,6 +13,8 @@ import {
   sizingFrom,
 } from '../../library/options/interleaved.ts'
 import { choice, type Input, integer, readOptions } from '../../machine/option.ts'
+import type { BisectRequest } from '../../measurements/bisect/bisect.ts'
+import { ableToMeasure, refuseParallel } from '../../measurements/blocks/block-run-options.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { bisectionExitCode } from '../command-line/exit-codes.ts'
@@ -105,7 +105,7 @@ export default class Bisect extends ReportCommand {
     const { args, flags } = await this.parse(Bisect)
     const request = { ...args, ...(await bisectRequestFrom(flags)) }
     const { TerminalSession } = await import('../command-line/terminal-session.ts')
-    const { bisect } = await import('../../compare/bisect/bisect.ts')
+    const { bisect } = await import('../../measurements/bisect/bisect.ts')
     await using session = new TerminalSession('bisect', { quiet: flags['quiet'] === true })
     const bisection = await session.experiment((context) => bisect({ ...request, ...context }))
     const { bisectionDocument } = await import('../../../analysis/reports/bisection-document.ts')

@@ -4,8 +4,6 @@ import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
-import type { FieldOptions } from '../../compare/field/measure-field.ts'
-import { DESIGN, SIZES, USUAL_KINDS } from '../../compare/field/scenarios.ts'
 import { jobs, out } from '../../library/options/common.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import {
@@ -18,6 +16,8 @@ import {
   toggle,
   type Values,
 } from '../../machine/option.ts'
+import type { FieldOptions } from '../../measurements/field/measure-field.ts'
+import { DESIGN, SIZES, USUAL_KINDS } from '../../measurements/field/scenarios.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -135,7 +135,7 @@ export default class Field extends ReportCommand {
     const options = fieldOptionsFrom(args.implementations ?? [], values)
     const { TerminalSession } = await import('../command-line/terminal-session.ts')
     const { measureField, readField, writeField } = await import(
-      '../../compare/field/measure-field.ts'
+      '../../measurements/field/measure-field.ts'
     )
     const { hasValues } = await import('../../../analysis/figures/field/standings.ts')
     await using session = new TerminalSession('field', values)

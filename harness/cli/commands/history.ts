@@ -3,8 +3,8 @@
 import { Args, Flags, type Interfaces } from '@oclif/core'
 import { withFormerHistory } from '../../../analysis/figures/history/former-history.ts'
 import type { History as Shown } from '../../../analysis/figures/history/history.ts'
-import type { HistoryOptions, SinceRequest } from '../../compare/history/read-history.ts'
 import { refuse } from '../../machine/option.ts'
+import type { HistoryOptions, SinceRequest } from '../../measurements/history/read-history.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
@@ -93,7 +93,9 @@ export default class History extends ReportCommand {
   override async run(): Promise<Shown> {
     const { args, flags } = await this.parse(History)
     const options = historyOptionsFrom(flags)
-    const { readHistory, readSampleHistory } = await import('../../compare/history/read-history.ts')
+    const { readHistory, readSampleHistory } = await import(
+      '../../measurements/history/read-history.ts'
+    )
     const { historyDocument } = await import(
       '../../../analysis/reports/history/history-document.ts'
     )

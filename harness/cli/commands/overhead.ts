@@ -1,13 +1,13 @@
 /** `swimbench overhead`: what measuring costs what it measures. */
 import { resolve } from 'node:path'
 import type { Overhead as Measured } from '../../../analysis/reports/overhead-document.ts'
-import type { OverheadOptions } from '../../compare/overhead.ts'
-import { ARMS } from '../../compare/overhead-arms.ts'
 import { interleavedOptions } from '../../library/options/interleaved.ts'
 import { protocolOptions, settingsRequest } from '../../library/options/protocol.ts'
 import { setIn } from '../../library/options/recorded-command.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { choice, type Input, integer, refuse, repeatable, text } from '../../machine/option.ts'
+import type { OverheadOptions } from '../../measurements/overhead.ts'
+import { ARMS } from '../../measurements/overhead-arms.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings } from '../../subjects/settings.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
@@ -87,7 +87,7 @@ export default class Overhead extends ReportCommand {
   override async run(): Promise<Measured> {
     const { flags } = await this.parse(Overhead)
     const { TerminalSession } = await import('../command-line/terminal-session.ts')
-    const { measureOverhead, storedOverhead } = await import('../../compare/overhead.ts')
+    const { measureOverhead, storedOverhead } = await import('../../measurements/overhead.ts')
     const { resume, quiet } = valuesOf(options, flags)
     const stored = resume === undefined ? undefined : await storedOverhead(resume)
     const merged = { ...stored?.request, ...setIn(flags) }

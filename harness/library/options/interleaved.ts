@@ -1,7 +1,5 @@
 /** The options of interleaved measurements, which `compare` and `bisect` share. */
 
-import type { BlockRunOptions } from '../../compare/blocks/block-run-options.ts'
-import type { Sizing } from '../../compare/blocks/sizing.ts'
 import {
   duration,
   type Given,
@@ -11,6 +9,8 @@ import {
   toggle,
   type Values,
 } from '../../machine/option.ts'
+import type { BlockRunOptions } from '../../measurements/blocks/block-run-options.ts'
+import type { Sizing } from '../../measurements/blocks/sizing.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'

@@ -12,9 +12,9 @@ import {
   type MeasuredBlock,
   readBlocks,
   storedPlan,
-} from '../../../harness/compare/blocks/block-set.ts'
-import { designOptions, reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
-import { measuredSides } from '../../../harness/compare/comparison/sides.ts'
+} from '../../../harness/measurements/blocks/block-set.ts'
+import { designOptions, reasonToStop } from '../../../harness/measurements/blocks/stopping.ts'
+import { measuredSides } from '../../../harness/measurements/comparison/sides.ts'
 
 const RESAMPLES = 1000
 

@@ -7,11 +7,11 @@ import { after, describe, test } from 'node:test'
 import { parseCheck } from '../../../analysis/conformance/result.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import { bisectRequestFrom } from '../../../harness/cli/commands/bisect.ts'
-import { bisect } from '../../../harness/compare/bisect/bisect.ts'
 import { performCheck } from '../../../harness/library/check.ts'
 import { performCompare } from '../../../harness/library/compare.ts'
 import { performSimulate } from '../../../harness/library/simulate.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
+import { bisect } from '../../../harness/measurements/bisect/bisect.ts'
 import {
   adapter,
   type Call,

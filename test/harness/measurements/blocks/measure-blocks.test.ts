@@ -1,0 +1,142 @@
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { after, before, describe, test } from 'node:test'
+import { balancedPairs } from '../../../../harness/experiment/trial.ts'
+import { readBlocks, storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
+import {
+  type MeasureRequest,
+  measureBlocks,
+} from '../../../../harness/measurements/blocks/measure-blocks.ts'
+import { UnmeasurableError } from '../../../../harness/measurements/building/build-checkout.ts'
+import { listRuns } from '../../../../harness/records/store/store.ts'
+import { mockContext } from '../../../support/mock-executor.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { TinyRepository, tinyRuns } from '../../../support/tiny-repository.ts'
+
+function watch() {
+  const { observer, notes, steps } = mockContext()
+  return { ...observer, notes, steps }
+}
+
+const readMeasuredBlocks = async (folder: string) => readBlocks(await storedPlan(folder, folder))
+
+describe('a measurement in blocks', () => {
+  let base: Awaited<ReturnType<typeof temporaryFolder>>
+  let repository: TinyRepository
+  const cacheBefore = process.env['XDG_CACHE_HOME']
+  const quick = { delayUs: 0 }
+  const slow = { delayUs: 3000 }
+  const measure = (some: Partial<MeasureRequest>, observer = watch()) =>
+    measureBlocks({
+      base: repository.shas[0],
+      candidate: repository.shas[1],
+      repositoryFolder: repository.path,
+      blocks: 2,
+      seed: 5,
+      runOptions: tinyRuns(base.path),
+      signal: new AbortController().signal,
+      observer,
+      ...some,
+    })
+
+  before(async () => {
+    base = await temporaryFolder()
+    process.env['XDG_CACHE_HOME'] = join(base.path, 'cache')
+    repository = await TinyRepository.create(base.path)
+    // The contract is checked by one start, warming up takes two: the fourth is the first that counts.
+    repository.commit(quick, slow, { contract: 7 }, { failsAt: 3 }, { failsFrom: 3 })
+  })
+  after(async () => {
+    if (cacheBefore === undefined) delete process.env['XDG_CACHE_HOME']
+    else process.env['XDG_CACHE_HOME'] = cacheBefore
+    await base[Symbol.asyncDispose]()
+  })
+
+  test('runs both builds in the planned order, keeps every run with its commit, and sees what differs', async () => {
+    const observer = watch()
+    const { pairing: _, ...measured } = await measure({}, observer)
+    assert.equal(measured.outcome, 'complete')
+    assert.deepEqual(
+      measured.blocks.map(({ block, first }) => [block, first]),
+      balancedPairs('base', 'candidate', 2, 5).map(([first], index) => [index + 1, first]),
+    )
+    for (const block of measured.blocks) {
+      assert.ok(block.base !== undefined && block.candidate !== undefined)
+      assert.equal(block.base.commit?.sha, repository.shas[0])
+      assert.equal(block.candidate.commit?.sha, repository.shas[1])
+      assert.equal(block.base.seed, block.candidate.seed)
+      assert.equal(block.base.implementation.name, 'tiny')
+      const [before, now] = [block.base.rtt?.p50, block.candidate.rtt?.p50]
+      assert.ok((now ?? 0) > 0.003, 'the delay is there')
+      assert.ok((before ?? 1) < (now ?? 0))
+      const [one, other] = [block.base.startedAt, block.candidate.startedAt]
+      assert.equal(one < other, block.first === 'base')
+    }
+    assert.equal(observer.steps.length, 2)
+    assert.match(
+      observer.notes.join('\n'),
+      /against .*: 2 blocks of two runs of 300 ms, about .*seed 5/,
+    )
+    assert.match(observer.notes.join('\n'), /Warming up/)
+    assert.deepEqual(await readMeasuredBlocks(measured.folder), measured)
+    assert.ok(existsSync(join(base.path, 'traces', measured.id, 'block-01-base', 'events.jsonl')))
+    const { runs, broken } = await listRuns(join(base.path, 'results'))
+    assert.deepEqual([runs, broken], [[], []], 'its folder is not taken for a run')
+  })
+
+  test('tries a failed run once more, and says so', async () => {
+    const observer = watch()
+    const { blocks, folder } = await measure({ blocks: 1, candidate: repository.shas[3] }, observer)
+    const [block] = blocks
+    assert.ok(block?.base !== undefined && block.candidate !== undefined)
+    assert.equal(block.problems.length, 1)
+    assert.match(block.problems[0] ?? '', /^block 1, candidate: .*failed in turn/)
+    assert.match(observer.notes.join('\n'), /Repeating block 1, candidate: /)
+    assert.deepEqual((await readMeasuredBlocks(folder))?.blocks, blocks)
+  })
+
+  test('of a build that stops working gives up after two blocks, which are incomplete and not forgotten', async () => {
+    const observer = watch()
+    await assert.rejects(
+      measure({ blocks: 6, candidate: repository.shas[4] }, observer),
+      (error) => {
+        assert.ok(error instanceof UnmeasurableError)
+        assert.match(error.message, /2 blocks in a row failed: block 2, candidate: .*failed/)
+        const [id = ''] = /--resume \S+/.exec(error.suggestion ?? '') ?? []
+        assert.notEqual(id, '')
+        return true
+      },
+    )
+    const names = await readdir(join(base.path, 'results'))
+    const { blocks } = await readMeasuredBlocks(
+      join(base.path, 'results', names.sort().at(-1) ?? ''),
+    )
+    assert.deepEqual(
+      blocks.map(({ base, candidate, problems }) => [
+        base !== undefined,
+        candidate,
+        problems.length,
+      ]),
+      [
+        [true, undefined, 2],
+        [true, undefined, 2],
+      ],
+    )
+  })
+
+  test('against itself builds once and measures the same twice', async () => {
+    const { blocks } = await measure({ blocks: 1, candidate: repository.shas[0] })
+    assert.equal(blocks[0]?.base?.commit?.sha, blocks[0]?.candidate?.commit?.sha)
+  })
+
+  test('is refused for an agent of another contract, before anything is measured', async () => {
+    const observer = watch()
+    await assert.rejects(
+      measure({ candidate: repository.shas[2] }, observer),
+      /uses version 7 of the agent contract, but this swimbench uses version 1/,
+    )
+    assert.doesNotMatch(observer.notes.join('\n'), /Warming up/)
+  })
+})
