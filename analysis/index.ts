@@ -14,45 +14,7 @@ export * from './compat/d7fabc1/statistics.ts'
 export * from './compat/explanation.ts'
 export * from './compat/logs.ts'
 export * from './compat/packets.ts'
-export {
-  advised,
-  type Candidate,
-  nextTrial,
-  type Standing,
-  triedOf,
-} from './figures/advising/search.ts'
-export { runsToTell, type Wish } from './figures/advising/wish.ts'
-export { conclude, standingOf } from './figures/bisection/conclude.ts'
-export {
-  type Decision,
-  decideCommit,
-  decideEnds,
-  type Look,
-  lookSchedule,
-  planLooks,
-} from './figures/bisection/decide.ts'
-export {
-  circumstanceName,
-  circumstanceText,
-  contradictions,
-  type Difference,
-} from './figures/comparison/circumstances.ts'
-export { BLOCKS_MIN, noiseFloors } from './figures/comparison/judge.ts'
-export { bareRttP50S, type Metric, usualMetrics } from './figures/comparison/metrics.ts'
-export type { Place } from './figures/comparison/run-values.ts'
-export {
-  type RunHistogram,
-  type ShiftFunction,
-  type ShiftOptions,
-  type ShiftPoint,
-  shiftFunction,
-} from './figures/comparison/shift-function.ts'
-export { Accusations } from './figures/detection/accusations.ts'
-export { Detections } from './figures/detection/detections.ts'
-export { healthyDeaths } from './figures/detection/healthy-members.ts'
-export { isolationsOf } from './figures/detection/isolations.ts'
-export { isUp, type Outage } from './figures/detection/outages.ts'
-export { faultText } from './figures/fault-text.ts'
+export { faultText } from './formatting/fault-text.ts'
 export {
   ABSENT,
   formatBytes,
@@ -63,22 +25,46 @@ export {
   formatNumber,
   formatPercent,
   plural,
-} from './figures/format.ts'
+} from './formatting/format.ts'
+export { extentText, rangeText } from './formatting/metric-text.ts'
+export { printable, printableLines, printableStrings } from './formatting/printable.ts'
+export { shellWord } from './formatting/shell-word.ts'
+export {
+  circumstanceName,
+  circumstanceText,
+  contradictions,
+  type Difference,
+} from './metrics/comparison/circumstances.ts'
+export { BLOCKS_MIN, noiseFloors } from './metrics/comparison/judge.ts'
+export { bareRttP50S, type Metric, usualMetrics } from './metrics/comparison/metrics.ts'
+export type { Place } from './metrics/comparison/run-values.ts'
+export {
+  type RunHistogram,
+  type ShiftFunction,
+  type ShiftOptions,
+  type ShiftPoint,
+  shiftFunction,
+} from './metrics/comparison/shift-function.ts'
+export { Accusations } from './metrics/detection/accusations.ts'
+export { Detections } from './metrics/detection/detections.ts'
+export { healthyDeaths } from './metrics/detection/healthy-members.ts'
+export { isolationsOf } from './metrics/detection/isolations.ts'
+export { isUp, type Outage } from './metrics/detection/outages.ts'
 export type {
   History,
   HistorySeries,
   HistoryStep,
   LineCommit,
-} from './figures/history/history.ts'
-export type { Since } from './figures/history/points.ts'
-export { SAMPLE_UNITS } from './figures/history/sample-runs.ts'
-export { POINTS_MIN as HISTORY_POINTS_MIN } from './figures/history/steps.ts'
-export { AGENTS_MAX, CycleFigures, figuresOf } from './figures/latency/cycle-figures.ts'
-export { ProbeSample } from './figures/latency/probe-sample.ts'
-export { quantileInterval, samplesNeeded } from './figures/latency/quantile-interval.ts'
-export { encodeHistogram, histogramOf, mergeHistograms } from './figures/latency/rtt-histogram.ts'
-export { Samples } from './figures/latency/samples.ts'
-export { SEGMENT_LABELS, SEGMENT_NAMES, splitRoundTrip } from './figures/latency/segments.ts'
+} from './metrics/history/history.ts'
+export type { Since } from './metrics/history/points.ts'
+export { SAMPLE_UNITS } from './metrics/history/sample-runs.ts'
+export { POINTS_MIN as HISTORY_POINTS_MIN } from './metrics/history/steps.ts'
+export { AGENTS_MAX, CycleFigures, figuresOf } from './metrics/latency/cycle-figures.ts'
+export { ProbeSample } from './metrics/latency/probe-sample.ts'
+export { quantileInterval, samplesNeeded } from './metrics/latency/quantile-interval.ts'
+export { encodeHistogram, histogramOf, mergeHistograms } from './metrics/latency/rtt-histogram.ts'
+export { Samples } from './metrics/latency/samples.ts'
+export { SEGMENT_LABELS, SEGMENT_NAMES, splitRoundTrip } from './metrics/latency/segments.ts'
 export {
   PERCENTILE_LABELS,
   PERCENTILE_NAMES,
@@ -86,8 +72,7 @@ export {
   type PercentileName,
   summarizeLatency,
   summarizeSamples,
-} from './figures/latency/summarize-latency.ts'
-export { extentText, rangeText } from './figures/metric-text.ts'
+} from './metrics/latency/summarize-latency.ts'
 export {
   type ArmComparison,
   type ArmCost,
@@ -96,39 +81,26 @@ export {
   OVERHEAD_METRICS,
   type OverheadMetric,
   type Ratio,
-} from './figures/overhead/arms.ts'
-export { overheadWarnings } from './figures/overhead/overhead-warnings.ts'
-export { printable, printableLines, printableStrings } from './figures/printable.ts'
+} from './metrics/overhead/arms.ts'
+export { overheadWarnings } from './metrics/overhead/overhead-warnings.ts'
 export {
   type DiffResult,
   diffProfiles,
   type ProfileDiff,
-} from './figures/profiles/diff-profiles.ts'
-export { mainThread, type ProfileSummary, summarizeProfile } from './figures/profiles/hottest.ts'
-export { mergeProfiles } from './figures/profiles/merge-profiles.ts'
-export { reportProfiles } from './figures/profiles/report-profiles.ts'
-export { shellWord } from './figures/shell-word.ts'
-export {
-  type ChangePoint,
-  type ChangePointOptions,
-  changePoints,
-} from './figures/statistics/change-points.ts'
-export {
-  DEFAULT_SETTING,
-  type MeasuredPoint,
-  measuredPoints,
-  type SurveyPoint,
-} from './figures/survey.ts'
-export { diffSummaries, type SyscallDiff } from './figures/syscalls/diff.ts'
+} from './metrics/profiles/diff-profiles.ts'
+export { mainThread, type ProfileSummary, summarizeProfile } from './metrics/profiles/hottest.ts'
+export { mergeProfiles } from './metrics/profiles/merge-profiles.ts'
+export { reportProfiles } from './metrics/profiles/report-profiles.ts'
+export { diffSummaries, type SyscallDiff } from './metrics/syscalls/diff.ts'
 export {
   type SummaryContext,
   type SummaryOptions,
   SyscallSummary,
-} from './figures/syscalls/summarize.ts'
-export { syscallWarnings } from './figures/syscalls/syscall-warnings.ts'
-export { type ParsedThreshold, parseThreshold, type Threshold } from './figures/thresholds.ts'
-export { findUndecidable } from './figures/undecidable.ts'
-export { type ClusterSizes, clusterSizesOf } from './figures/views/cluster-sizes.ts'
+} from './metrics/syscalls/summarize.ts'
+export { syscallWarnings } from './metrics/syscalls/syscall-warnings.ts'
+export { type ParsedThreshold, parseThreshold, type Threshold } from './metrics/thresholds.ts'
+export { findUndecidable } from './metrics/undecidable.ts'
+export { type ClusterSizes, clusterSizesOf } from './metrics/views/cluster-sizes.ts'
 export { BpftraceParser } from './readers/bpftrace/bpftrace-parser.ts'
 export { errnoName } from './readers/errno-names.ts'
 export { parsePerfStat } from './readers/perf-stat/parse-perf-stat.ts'
@@ -272,3 +244,31 @@ export {
   type Visualization,
   visualizationDocument,
 } from './reports/visualization.ts'
+export {
+  advised,
+  type Candidate,
+  nextTrial,
+  type Standing,
+  triedOf,
+} from './searches/advising/search.ts'
+export { runsToTell, type Wish } from './searches/advising/wish.ts'
+export { conclude, standingOf } from './searches/bisection/conclude.ts'
+export {
+  type Decision,
+  decideCommit,
+  decideEnds,
+  type Look,
+  lookSchedule,
+  planLooks,
+} from './searches/bisection/decide.ts'
+export {
+  DEFAULT_SETTING,
+  type MeasuredPoint,
+  measuredPoints,
+  type SurveyPoint,
+} from './searches/survey.ts'
+export {
+  type ChangePoint,
+  type ChangePointOptions,
+  changePoints,
+} from './statistics/change-points.ts'

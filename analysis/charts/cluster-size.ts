@@ -1,7 +1,7 @@
 /** The cluster's size as its members see it: where the lines part, they disagree. */
 
-import { plural } from '../figures/format.ts'
-import type { ClusterSizes } from '../figures/views/cluster-sizes.ts'
+import { plural } from '../formatting/format.ts'
+import type { ClusterSizes } from '../metrics/views/cluster-sizes.ts'
 import type { Fault } from '../records/fault.ts'
 import { axisEnd, linearAxis, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

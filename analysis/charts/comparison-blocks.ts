@@ -1,7 +1,7 @@
 /** The change of each block: whether blocks agree, and whether the change itself drifts. */
 
-import { plural } from '../figures/format.ts'
-import { changeIntervalText, changeText, isTooWide } from '../figures/metric-text.ts'
+import { plural } from '../formatting/format.ts'
+import { changeIntervalText, changeText, isTooWide } from '../formatting/metric-text.ts'
 import type { MetricComparison } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -1,6 +1,6 @@
 /** How much each metric changed: its interval as a bar, its estimate as a dot, the margin as a band. */
 
-import { changeIntervalText, changeText } from '../figures/metric-text.ts'
+import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -1,9 +1,9 @@
 /** How the round trips of both sides are distributed: cumulated, and the tail by nines. All runs of a side together. */
 
 import type { Histogram } from 'hdr-histogram-js'
-import type { RunHistogram } from '../figures/comparison/shift-function.ts'
-import { formatDuration, plural } from '../figures/format.ts'
-import { mergeHistograms } from '../figures/latency/rtt-histogram.ts'
+import { formatDuration, plural } from '../formatting/format.ts'
+import type { RunHistogram } from '../metrics/comparison/shift-function.ts'
+import { mergeHistograms } from '../metrics/latency/rtt-histogram.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'

@@ -1,8 +1,8 @@
 /** One metric run by run in the order in which they were measured, so that drift shows, and so do outliers. */
 
-import { valueReader } from '../figures/comparison/compare-metric.ts'
-import { plural } from '../figures/format.ts'
-import { metricText } from '../figures/metric-text.ts'
+import { plural } from '../formatting/format.ts'
+import { metricText } from '../formatting/metric-text.ts'
+import { valueReader } from '../metrics/comparison/compare-metric.ts'
 import type { CompareOptions, MetricComparison, RunValues, Side } from '../records/comparison.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -1,8 +1,8 @@
 /** The quantile-difference plot: how much slower or faster each quantile is, with its band over runs. */
 
-import type { ShiftFunction, ShiftPoint } from '../figures/comparison/shift-function.ts'
-import { formatDuration } from '../figures/format.ts'
-import { changeIntervalText, changeText } from '../figures/metric-text.ts'
+import { formatDuration } from '../formatting/format.ts'
+import { changeIntervalText, changeText } from '../formatting/metric-text.ts'
+import type { ShiftFunction, ShiftPoint } from '../metrics/comparison/shift-function.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'

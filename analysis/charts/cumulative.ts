@@ -8,9 +8,9 @@ import {
   formatDurationShort,
   formatInterval,
   formatPercent,
-} from '../figures/format.ts'
-import { quantileInterval } from '../figures/latency/quantile-interval.ts'
-import type { Ranked } from '../figures/latency/ranked.ts'
+} from '../formatting/format.ts'
+import { quantileInterval } from '../metrics/latency/quantile-interval.ts'
+import type { Ranked } from '../metrics/latency/ranked.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, tailAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'

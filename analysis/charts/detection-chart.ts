@@ -1,7 +1,7 @@
 /** How soon crashes were noticed: the measured times as steps, over what the protocol promises. */
 
-import { checkDetection } from '../figures/detection/agreement.ts'
-import { formatDuration, formatPercent, plural } from '../figures/format.ts'
+import { formatDuration, formatPercent, plural } from '../formatting/format.ts'
+import { checkDetection } from '../metrics/detection/agreement.ts'
 import type { Detection, RunRecord } from '../records/run-record.ts'
 import { axisEnd, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -6,9 +6,9 @@ import {
   formatDurationShort,
   formatPercent,
   plural,
-} from '../figures/format.ts'
-import { logBins } from '../figures/latency/log-bins.ts'
-import type { Ranked } from '../figures/latency/ranked.ts'
+} from '../formatting/format.ts'
+import { logBins } from '../metrics/latency/log-bins.ts'
+import type { Ranked } from '../metrics/latency/ranked.ts'
 import { linearAxis, log, logDurationAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn, type Json } from './chart.ts'

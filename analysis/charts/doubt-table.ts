@@ -1,6 +1,6 @@
 /** Periods in which somebody doubted a member, in order of time; all the rest is everybody thinking it alive. */
-import { formatDuration, formatDurationShort } from '../figures/format.ts'
-import type { ViewCounts } from '../figures/views/view-counts.ts'
+import { formatDuration, formatDurationShort } from '../formatting/format.ts'
+import type { ViewCounts } from '../metrics/views/view-counts.ts'
 import type { DataTable } from './chart.ts'
 
 const ROWS_MAX = 200

@@ -1,6 +1,6 @@
 /** What was done to the cluster, as spans of time behind a chart: a line where each begins, shaded for as long as it lasts. */
-import { filterText, whomText } from '../figures/fault-text.ts'
-import type { TimeRange } from '../figures/latency/time-buckets.ts'
+import { filterText, whomText } from '../formatting/fault-text.ts'
+import type { TimeRange } from '../metrics/latency/time-buckets.ts'
 import type { Fault } from '../records/fault.ts'
 import { round } from './axes.ts'
 import { type ChartOption, color, type Json } from './chart.ts'

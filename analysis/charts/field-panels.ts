@@ -1,12 +1,14 @@
 /** The charts of a field comparison: a panel of sorted bars per metric, and a picture that combines several. */
+
+import { plural } from '../formatting/format.ts'
 import {
   causesOf,
   conditionsOf,
   INTERVALS,
   variantTitle,
   versionOf,
-} from '../figures/field/conditions.ts'
-import { ascending, type Estimate } from '../figures/field/estimate.ts'
+} from '../metrics/field/conditions.ts'
+import { ascending, type Estimate } from '../metrics/field/estimate.ts'
 import {
   estimateOf,
   estimateText,
@@ -17,8 +19,7 @@ import {
   metricsOf,
   standings,
   valueText,
-} from '../figures/field/standings.ts'
-import { plural } from '../figures/format.ts'
+} from '../metrics/field/standings.ts'
 import type { Field, Variant } from '../records/field.ts'
 import { axisEnd, axisLook, round } from './axes.ts'
 import { baseOption, type Chart, color, fn, type Json } from './chart.ts'

@@ -1,9 +1,9 @@
 /** A metric over commits: every run a dot, the median of a commit's runs a line, steps marked. */
 
-import { plural } from '../figures/format.ts'
-import type { History, HistoryPoint, HistorySeries } from '../figures/history/history.ts'
-import { withinOthers } from '../figures/history/strays.ts'
-import { changeText, extentText, metricText, rangeText } from '../figures/metric-text.ts'
+import { plural } from '../formatting/format.ts'
+import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
+import type { History, HistoryPoint, HistorySeries } from '../metrics/history/history.ts'
+import { withinOthers } from '../metrics/history/strays.ts'
 import type { Quantity } from '../records/quantity.ts'
 import { axisLook, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

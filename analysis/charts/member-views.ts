@@ -4,10 +4,10 @@
  * chart reads the same at four agents and at two hundred.
  */
 
-import { type Outage, outagesOf } from '../figures/detection/outages.ts'
-import { plural } from '../figures/format.ts'
-import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../figures/views/view-counts.ts'
-import { viewIntervals } from '../figures/views/view-intervals.ts'
+import { plural } from '../formatting/format.ts'
+import { type Outage, outagesOf } from '../metrics/detection/outages.ts'
+import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/view-counts.ts'
+import { viewIntervals } from '../metrics/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
 import { axisLook, round, timeAxis } from './axes.ts'

@@ -1,6 +1,6 @@
 /** What a member sends, by kind of message: how many and how many bytes per second. */
 
-import { formatBytes, formatCount, formatNumber } from '../figures/format.ts'
+import { formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

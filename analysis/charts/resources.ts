@@ -1,7 +1,7 @@
 /** What the agents' processes cost: CPU and memory, a bar per process. */
 
-import { formatBytes, formatPercent, plural } from '../figures/format.ts'
-import { processOf } from '../figures/process-of.ts'
+import { formatBytes, formatPercent, plural } from '../formatting/format.ts'
+import { processOf } from '../metrics/process-of.ts'
 import type { AgentRecord } from '../records/run-record.ts'
 import { axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -10,7 +10,7 @@ import {
   formatDurationShort,
   formatNumber,
   formatPercent,
-} from '../figures/format.ts'
+} from '../formatting/format.ts'
 
 /** A copy of `node` in which `{$color}` and `{$fn}` have been replaced. */
 export function reviveOption(node: unknown, palette: Readonly<Record<string, string>>): unknown {

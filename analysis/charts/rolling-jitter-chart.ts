@@ -1,8 +1,8 @@
 /** How steady the RTT was: its standard deviation in a sliding window. */
 
-import { formatCount, formatDuration, formatDurationShort } from '../figures/format.ts'
-import { rollingJitter } from '../figures/latency/rolling-jitter.ts'
-import { rangeOf } from '../figures/latency/time-buckets.ts'
+import { formatCount, formatDuration, formatDurationShort } from '../formatting/format.ts'
+import { rollingJitter } from '../metrics/latency/rolling-jitter.ts'
+import { rangeOf } from '../metrics/latency/time-buckets.ts'
 import { log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, color, fn } from './chart.ts'

@@ -1,6 +1,6 @@
 /** RTT over time: every sample when there are few; else median, p99 and maximum per slice of time, and the highest samples singly. */
 
-import { formatCount, formatDuration, formatDurationShort, plural } from '../figures/format.ts'
+import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import {
   highestRtts,
   type Points,
@@ -8,7 +8,7 @@ import {
   rangeOf,
   rttBuckets,
   someWith,
-} from '../figures/latency/time-buckets.ts'
+} from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord, SlowCycle } from '../records/run-record.ts'
 import { log, logDurationAxis, round, timeAxis } from './axes.ts'

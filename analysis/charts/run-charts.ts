@@ -1,7 +1,7 @@
 /** Which charts there are, in the order of the report. */
-import { rank } from '../figures/latency/ranked.ts'
-import { rttsOf } from '../figures/latency/time-buckets.ts'
-import { clusterSizesOf } from '../figures/views/cluster-sizes.ts'
+import { rank } from '../metrics/latency/ranked.ts'
+import { rttsOf } from '../metrics/latency/time-buckets.ts'
+import { clusterSizesOf } from '../metrics/views/cluster-sizes.ts'
 import { cyclesWith, type ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'

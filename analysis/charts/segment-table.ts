@@ -1,6 +1,6 @@
 /** The segments of a round trip in figures. */
-import { formatDuration } from '../figures/format.ts'
-import { SEGMENT_LABELS, SEGMENT_NAMES } from '../figures/latency/segments.ts'
+import { formatDuration } from '../formatting/format.ts'
+import { SEGMENT_LABELS, SEGMENT_NAMES } from '../metrics/latency/segments.ts'
 import type { Segments } from '../records/run-record.ts'
 import type { DataTable } from './chart.ts'
 

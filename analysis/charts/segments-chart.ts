@@ -3,14 +3,14 @@
  * itself with its p50, p90 and p99. Blue is our thread, amber the peer's; numbers tell the segments apart.
  */
 
-import { formatDuration, formatPercent, plural } from '../figures/format.ts'
+import { formatDuration, formatPercent, plural } from '../formatting/format.ts'
 import {
   SEGMENT_LABELS,
   SEGMENT_NAMES,
   SEGMENT_SIDES,
   type SegmentName,
   sumOfMedians,
-} from '../figures/latency/segments.ts'
+} from '../metrics/latency/segments.ts'
 import type { Distribution, RunRecord, Segments } from '../records/run-record.ts'
 import { axisLook, linearAxis, log, logDurationAxis, logRange, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -1,5 +1,5 @@
 /** The bytes that a whole cluster sent over time, by transport protocol. */
-import { formatBytes } from '../figures/format.ts'
+import { formatBytes } from '../formatting/format.ts'
 import type { TrafficSample } from '../records/timeline.ts'
 import { linearAxis, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

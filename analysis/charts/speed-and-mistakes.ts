@@ -2,9 +2,10 @@
  * How fast, and how often wrong: the two things that a failure detector trades for each other, one point for each
  * implementation and setting. Up is logarithmic, because mistakes are from rare to constant.
  */
-import { labelOf } from '../figures/comparison/metrics.ts'
-import { formatDuration, formatNumber, plural } from '../figures/format.ts'
-import type { MeasuredPoint } from '../figures/survey.ts'
+
+import { formatDuration, formatNumber, plural } from '../formatting/format.ts'
+import { labelOf } from '../metrics/comparison/metrics.ts'
+import type { MeasuredPoint } from '../searches/survey.ts'
 import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'

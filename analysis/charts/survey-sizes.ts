@@ -1,9 +1,9 @@
 /** The cluster's size as its members see it, over all runs of a survey. */
 
-import { formatNumber, formatPercent, plural } from '../figures/format.ts'
-import type { MeasuredPoint } from '../figures/survey.ts'
-import { changesOf } from '../figures/views/cluster-sizes.ts'
-import { type SizesOverRuns, sizesOverRuns } from '../figures/views/sizes-over-runs.ts'
+import { formatNumber, formatPercent, plural } from '../formatting/format.ts'
+import { changesOf } from '../metrics/views/cluster-sizes.ts'
+import { type SizesOverRuns, sizesOverRuns } from '../metrics/views/sizes-over-runs.ts'
+import type { MeasuredPoint } from '../searches/survey.ts'
 import { linearAxis, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, fn, legend } from './chart.ts'

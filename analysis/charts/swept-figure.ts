@@ -1,8 +1,8 @@
 /** One figure over the values of a flag that were tried: a line for each implementation and each other setting. */
 
-import type { RunsFigure, RunsFigureName } from '../figures/repeated-runs.ts'
-import { figureText } from '../figures/runs-figure-text.ts'
-import type { MeasuredPoint } from '../figures/survey.ts'
+import type { RunsFigure, RunsFigureName } from '../metrics/repeated-runs.ts'
+import { figureText } from '../metrics/runs-figure-text.ts'
+import type { MeasuredPoint } from '../searches/survey.ts'
 import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'

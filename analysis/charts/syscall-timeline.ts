@@ -1,6 +1,6 @@
 /** The busiest moment of a capture: the calls of each thread as bars over time, waits as thin ones. */
-import { formatDuration, plural } from '../figures/format.ts'
-import { printableStrings } from '../figures/printable.ts'
+import { formatDuration, plural } from '../formatting/format.ts'
+import { printableStrings } from '../formatting/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
 import type { BusiestMoment } from '../records/syscall-report.ts'
 import { axisLook, round, timeAxis } from './axes.ts'

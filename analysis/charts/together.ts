@@ -1,10 +1,10 @@
 /** Several measurements in one chart and on one scale: how their round trips are distributed, and their medians over time. */
 
-import { formatCount, formatDuration, plural } from '../figures/format.ts'
-import { type Ranked, rank } from '../figures/latency/ranked.ts'
-import type { Samples } from '../figures/latency/samples.ts'
-import { summarizeSamples } from '../figures/latency/summarize-latency.ts'
-import { rangeOf, rttBuckets, rttsOf } from '../figures/latency/time-buckets.ts'
+import { formatCount, formatDuration, plural } from '../formatting/format.ts'
+import { type Ranked, rank } from '../metrics/latency/ranked.ts'
+import type { Samples } from '../metrics/latency/samples.ts'
+import { summarizeSamples } from '../metrics/latency/summarize-latency.ts'
+import { rangeOf, rttBuckets, rttsOf } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import { linearAxis, log, logDurationAxis, logRange, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'

@@ -1,12 +1,13 @@
 /** What faster detection costs: false deaths and traffic of the settings that `--advise` tried, against the goal. */
-import type { LibraryAdvice, TriedSettings } from '../figures/advising/library-advice.ts'
-import type { Wish } from '../figures/advising/wish.ts'
+
 import {
   formatBytes,
   formatDuration,
   formatDurationShort,
   formatNumber,
-} from '../figures/format.ts'
+} from '../formatting/format.ts'
+import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
+import type { Wish } from '../searches/advising/wish.ts'
 import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 

@@ -6,8 +6,8 @@ import {
   runningAt,
   type Status,
   transitionsOf,
-} from '../figures/detection/member-lists.ts'
-import { VIEW_STATUSES } from '../figures/views/view-counts.ts'
+} from '../metrics/detection/member-lists.ts'
+import { VIEW_STATUSES } from '../metrics/views/view-counts.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { Timeline } from '../records/timeline.ts'
 import { axisLook, round, timeAxis } from './axes.ts'

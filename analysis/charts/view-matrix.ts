@@ -1,6 +1,6 @@
 /** Who thinks what of whom at a moment: a row for who thinks, a column for of whom. Only doubts are drawn; where nothing is, it is alive. */
 
-import { formatCount } from '../figures/format.ts'
+import { formatCount } from '../formatting/format.ts'
 import type { MemberStatus } from '../records/run-record.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'

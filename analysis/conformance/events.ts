@@ -1,5 +1,5 @@
 /** The faults and reports of a case as one list. */
-import { faultText } from '../figures/fault-text.ts'
+import { faultText } from '../formatting/fault-text.ts'
 import type { Fault, FaultKind } from '../records/fault.ts'
 import type { StateReport } from '../records/timeline.ts'
 import type { CaseEvent } from './result.ts'

@@ -1,7 +1,7 @@
 /** What must hold throughout every case. */
 
-import { isListed, runningAt, transitionsOf } from '../figures/detection/member-lists.ts'
-import { formatCount } from '../figures/format.ts'
+import { formatCount } from '../formatting/format.ts'
+import { isListed, runningAt, transitionsOf } from '../metrics/detection/member-lists.ts'
 import type { Life } from '../records/timeline.ts'
 import type { Finding } from './expectations.ts'
 import type { Limits } from './limits.ts'

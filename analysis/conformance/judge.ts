@@ -1,8 +1,9 @@
 /** Judges one run of a case from its record. */
-import { cpuShortage } from '../figures/cpu-shortage.ts'
-import { faultText } from '../figures/fault-text.ts'
-import { formatDurationShort } from '../figures/format.ts'
-import { NOT_FORMED } from '../figures/record-warnings.ts'
+
+import { faultText } from '../formatting/fault-text.ts'
+import { formatDurationShort } from '../formatting/format.ts'
+import { cpuShortage } from '../metrics/cpu-shortage.ts'
+import { NOT_FORMED } from '../metrics/record-warnings.ts'
 import type { Fault } from '../records/fault.ts'
 import type { AgentRecord, RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'

@@ -1,5 +1,6 @@
 /** Expectations that views reach a state by a deadline. */
 
+import { formatDurationShort, plural } from '../formatting/format.ts'
 import {
   isListed,
   lifeAt,
@@ -7,8 +8,7 @@ import {
   pairsOf,
   runningAt,
   Views,
-} from '../figures/detection/member-lists.ts'
-import { formatDurationShort, plural } from '../figures/format.ts'
+} from '../metrics/detection/member-lists.ts'
 import type { Expectation, History, Period, Verdict } from './verdict.ts'
 
 type Goal = {

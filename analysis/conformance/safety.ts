@@ -1,13 +1,13 @@
 /** Expectations that something is never reported. */
 
+import { formatDurationShort } from '../formatting/format.ts'
 import {
   isListed,
   runningAt,
   type Transition,
   transitionsOf,
   Views,
-} from '../figures/detection/member-lists.ts'
-import { formatDurationShort } from '../figures/format.ts'
+} from '../metrics/detection/member-lists.ts'
 import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
 
 type Rule = {

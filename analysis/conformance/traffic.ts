@@ -1,7 +1,7 @@
 /** Expectations that traffic returns to its level from before the first fault. */
 
-import { runningAt } from '../figures/detection/member-lists.ts'
-import { formatBytes, formatDurationShort, formatNumber } from '../figures/format.ts'
+import { formatBytes, formatDurationShort, formatNumber } from '../formatting/format.ts'
+import { runningAt } from '../metrics/detection/member-lists.ts'
 import { type Expectation, type History, MARKS, type Period, type Verdict } from './verdict.ts'
 
 /** Per member and second. */

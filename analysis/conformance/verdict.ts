@@ -1,5 +1,5 @@
 /** What is judged, and the result of judging one expectation. */
-import type { Pair } from '../figures/detection/member-lists.ts'
+import type { Pair } from '../metrics/detection/member-lists.ts'
 import type { Mark, Timeline } from '../records/timeline.ts'
 import type { Limits } from './limits.ts'
 

@@ -1,8 +1,5 @@
 /** The report of `simulate SUBJECT --advise`: the confirmed settings beside the defaults, and how to apply them. */
 import { tradeOffCharts } from '../charts/trade-off.ts'
-import type { LibraryAdvice, TriedSettings } from '../figures/advising/library-advice.ts'
-import { faultOf } from '../figures/advising/library-search.ts'
-import { isLikely, LATE_MAX, runsToTell, type Wish } from '../figures/advising/wish.ts'
 import {
   ABSENT,
   formatBytes,
@@ -12,7 +9,10 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../figures/format.ts'
+} from '../formatting/format.ts'
+import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
+import { faultOf } from '../searches/advising/library-search.ts'
+import { isLikely, LATE_MAX, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import {
   asideOf,
   type Block,

@@ -1,6 +1,5 @@
 /** The report of `simulate --advise` without a subject: settings for our own agent, and what each choice costs. */
-import { advised, hoursOf, type Standing, type Tried, triedOf } from '../figures/advising/search.ts'
-import { isLikely, LATE_MAX, runsToTell, type Wish } from '../figures/advising/wish.ts'
+
 import {
   ABSENT,
   formatCount,
@@ -8,10 +7,18 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../figures/format.ts'
-import { figureText } from '../figures/runs-figure-text.ts'
-import { shellWord } from '../figures/shell-word.ts'
-import type { MeasuredPoint } from '../figures/survey.ts'
+} from '../formatting/format.ts'
+import { shellWord } from '../formatting/shell-word.ts'
+import { figureText } from '../metrics/runs-figure-text.ts'
+import {
+  advised,
+  hoursOf,
+  type Standing,
+  type Tried,
+  triedOf,
+} from '../searches/advising/search.ts'
+import { isLikely, LATE_MAX, runsToTell, type Wish } from '../searches/advising/wish.ts'
+import type { MeasuredPoint } from '../searches/survey.ts'
 import { caveatsPart, rangeText } from './advice-library.ts'
 import {
   type Block,

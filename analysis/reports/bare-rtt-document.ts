@@ -1,5 +1,5 @@
 /** The bare round trip: what this machine takes for a round trip without any protocol. */
-import { formatDurationShort, plural } from '../figures/format.ts'
+import { formatDurationShort, plural } from '../formatting/format.ts'
 import type { Distribution } from '../records/run-record.ts'
 import { type Document, presentOf, textOf } from './document.ts'
 import { latencyTable } from './latency-table.ts'

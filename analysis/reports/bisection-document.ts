@@ -1,9 +1,9 @@
 /** What a bisection found: the culprit in words, and every commit with its verdict. */
 
-import { plural } from '../figures/format.ts'
-import { invalidRunWarnings } from '../figures/invalid-runs.ts'
-import { isTooWide, TOO_FEW_RUNS } from '../figures/metric-text.ts'
-import type { ProfileDiff } from '../figures/profiles/diff-profiles.ts'
+import { plural } from '../formatting/format.ts'
+import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
+import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
+import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
 import {

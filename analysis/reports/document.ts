@@ -4,7 +4,7 @@
  * in as it is: each renderer escapes whatever it writes.
  */
 import type { Chart, DataTable } from '../charts/chart.ts'
-import { ABSENT } from '../figures/format.ts'
+import { ABSENT } from '../formatting/format.ts'
 import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 

@@ -4,7 +4,7 @@
  * cannot be forgotten.
  */
 
-import { printable } from '../figures/printable.ts'
+import { printable } from '../formatting/printable.ts'
 
 /** HTML that was made by `html`, and nothing else. */
 export class Html {

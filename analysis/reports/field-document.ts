@@ -1,13 +1,14 @@
 /** The report of a field comparison. */
 
 import { captionOf, fieldPanel, panelMetrics } from '../charts/field-panels.ts'
+import { ABSENT, formatNumber, plural } from '../formatting/format.ts'
 import {
   conditionsOf,
   INTERVALS,
   limitsOf,
   variantTitle,
   versionOf,
-} from '../figures/field/conditions.ts'
+} from '../metrics/field/conditions.ts'
 import {
   countedRuns,
   DETECTION,
@@ -25,9 +26,8 @@ import {
   targetRange,
   valueText,
   variantsOf,
-} from '../figures/field/standings.ts'
-import { ABSENT, formatNumber, plural } from '../figures/format.ts'
-import { invalidRunWarnings } from '../figures/invalid-runs.ts'
+} from '../metrics/field/standings.ts'
+import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { Entry, Field, Variant } from '../records/field.ts'
 import {
   type Block,

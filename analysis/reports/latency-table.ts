@@ -1,11 +1,11 @@
 /** RTT and lag in figures, beside the bare round trip: percentiles with their intervals, or how many samples they lack. */
-import { formatCount, formatDuration, formatInterval } from '../figures/format.ts'
-import { missingPercentile, roughPercentile } from '../figures/latency/missing-percentile.ts'
+import { formatCount, formatDuration, formatInterval } from '../formatting/format.ts'
+import { missingPercentile, roughPercentile } from '../metrics/latency/missing-percentile.ts'
 import {
   PERCENTILE_LABELS,
   PERCENTILE_NAMES,
   type PercentileName,
-} from '../figures/latency/summarize-latency.ts'
+} from '../metrics/latency/summarize-latency.ts'
 import type { BareRtt, Distribution, RunRecord } from '../records/run-record.ts'
 import type { Cell, Table } from './document.ts'
 

@@ -1,14 +1,14 @@
 /** What instruments cost: a table for each figure, every arm beside its baselines. */
 
-import { formatDuration, formatDurationShort, formatPercent, plural } from '../figures/format.ts'
-import { isTooWide, TOO_FEW_RUNS } from '../figures/metric-text.ts'
+import { formatDuration, formatDurationShort, formatPercent, plural } from '../formatting/format.ts'
+import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import {
   type ArmComparison,
   type ArmCost,
   OVERHEAD_METRICS,
   type OverheadMetric,
   type Ratio,
-} from '../figures/overhead/arms.ts'
+} from '../metrics/overhead/arms.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { Environment } from '../records/environment.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'

@@ -1,6 +1,6 @@
 /** The list of stored results, newest first: the main finding of each, and a link to its report. */
 import { type CheckResult, countsText } from '../conformance/result.ts'
-import { formatDuration, formatDurationShort, plural } from '../figures/format.ts'
+import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import type { Bisection } from '../records/bisection.ts'
 import type { CaptureRecord } from '../records/capture-record.ts'
 import type { Comparison } from '../records/comparison.ts'

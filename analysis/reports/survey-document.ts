@@ -4,16 +4,21 @@ import { detectionOverRuns } from '../charts/detection-chart.ts'
 import { speedAndMistakesChart } from '../charts/speed-and-mistakes.ts'
 import { surveySizesChart } from '../charts/survey-sizes.ts'
 import { sweptFigureChart } from '../charts/swept-figure.ts'
-import { libraryAdvice, type SearchState } from '../figures/advising/library-advice.ts'
-import type { Wish } from '../figures/advising/wish.ts'
-import { faultText } from '../figures/fault-text.ts'
-import { ABSENT, formatDurationShort, plural } from '../figures/format.ts'
-import { invalidRunWarnings } from '../figures/invalid-runs.ts'
-import { RUNS_FIGURES, type RunsFigureName } from '../figures/repeated-runs.ts'
-import { figureText } from '../figures/runs-figure-text.ts'
-import { type MeasuredPoint, measuredPoints, type SurveyPoint, soonest } from '../figures/survey.ts'
+import { faultText } from '../formatting/fault-text.ts'
+import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
+import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
+import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
+import { figureText } from '../metrics/runs-figure-text.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
+import { libraryAdvice, type SearchState } from '../searches/advising/library-advice.ts'
+import type { Wish } from '../searches/advising/wish.ts'
+import {
+  type MeasuredPoint,
+  measuredPoints,
+  type SurveyPoint,
+  soonest,
+} from '../searches/survey.ts'
 import { adviceOf } from './advice.ts'
 import { libraryAdviceReport } from './advice-library.ts'
 import {

@@ -9,7 +9,7 @@ import {
   type Judgement,
   parseCheck,
 } from '../../analysis/conformance/result.ts'
-import { formatDurationShort, plural } from '../../analysis/figures/format.ts'
+import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
 import { LOOKS, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'

@@ -1,6 +1,6 @@
 /** Performs a plan of trials: in order, as many at once as the executor allows, repeating those that are unusable. */
-import { plural } from '../../analysis/figures/format.ts'
-import { type RunProblem, runProblem } from '../../analysis/figures/invalid-runs.ts'
+import { plural } from '../../analysis/formatting/format.ts'
+import { type RunProblem, runProblem } from '../../analysis/metrics/invalid-runs.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { inParallel } from '../cluster/processes/in-parallel.ts'
 import { UserError } from '../machine/errors.ts'

@@ -1,6 +1,6 @@
 /** The backends that perform one attempt at a trial: clusters of processes, or simulations in worker threads. */
 import { availableParallelism } from 'node:os'
-import { judgeCpuDelay } from '../../analysis/figures/cpu-shortage.ts'
+import { judgeCpuDelay } from '../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { raisePriority } from '../run/pool/pool-priority.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'

@@ -1,5 +1,5 @@
 /** The one progress stream of all experiments. The terminal and the library's `onProgress` both consume it. */
-import { formatDurationShort } from '../../analysis/figures/format.ts'
+import { formatDurationShort } from '../../analysis/formatting/format.ts'
 import type { Block, Text } from '../../analysis/reports/document.ts'
 import type { RunObserver } from '../run/run-options.ts'
 

@@ -1,6 +1,6 @@
 /** Reads a text file that a profiling tool wrote: plain or gzipped, in any encoding, or `-` for standard input. */
 import { basename } from 'node:path'
-import { formatBytes } from '../../analysis/figures/format.ts'
+import { formatBytes } from '../../analysis/formatting/format.ts'
 import { decodeChunks } from '../../analysis/records/text-decoding.ts'
 import { UserError } from '../machine/errors.ts'
 import { captureBytes, DamagedArchive } from '../records/syscalls/capture-bytes.ts'

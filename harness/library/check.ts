@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path'
 import { CASE_MEMBERS, CASE_NAMES, type CaseName } from '../../analysis/conformance/guarantees.ts'
 import { limitsOf, type StatedGuarantees } from '../../analysis/conformance/limits.ts'
-import { shellWord } from '../../analysis/figures/shell-word.ts'
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
 import type { CheckPlan } from '../check/plan.ts'

@@ -1,5 +1,5 @@
 /** `simulate`: its options, and the function that makes a single run, a sweep or advice on settings. */
-import { runsToTell } from '../../analysis/figures/advising/wish.ts'
+import { runsToTell } from '../../analysis/searches/advising/wish.ts'
 import { parseDuration } from '../machine/duration.ts'
 import {
   duration,

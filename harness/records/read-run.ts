@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { plural } from '../../analysis/figures/format.ts'
+import { plural } from '../../analysis/formatting/format.ts'
 import { parseAccuserStates } from '../../analysis/records/accuser-state.ts'
 import type { ParsedRows } from '../../analysis/records/json-lines.ts'
 import { parsePacketEvidence } from '../../analysis/records/packet-evidence.ts'

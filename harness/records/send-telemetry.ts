@@ -9,7 +9,7 @@ import {
 } from '../../agent/telemetry/environment.ts'
 import { type Destination, destinationOf } from '../../agent/telemetry/otlp/destination.ts'
 import { requestSender } from '../../agent/telemetry/otlp/request-sender.ts'
-import { plural } from '../../analysis/figures/format.ts'
+import { plural } from '../../analysis/formatting/format.ts'
 import { systemCode, UserError } from '../machine/errors.ts'
 import { linesIn } from '../machine/files/read.ts'
 

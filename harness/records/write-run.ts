@@ -1,6 +1,6 @@
 /** A run's data files: written in the order that makes `record.json` the sign that all are there. */
 
-import { encodeHistogram, type histogramOf } from '../../analysis/figures/latency/rtt-histogram.ts'
+import { encodeHistogram, type histogramOf } from '../../analysis/metrics/latency/rtt-histogram.ts'
 import type { AccuserState } from '../../analysis/records/accuser-state.ts'
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { formatJsonLines } from '../../analysis/records/json-lines.ts'

@@ -1,7 +1,7 @@
 /** Starts a cluster, waits until all members see each other, and explains why if they do not. */
 import { availableParallelism } from 'node:os'
-import { formatNumber, plural } from '../../analysis/figures/format.ts'
-import { NOT_FORMED } from '../../analysis/figures/record-warnings.ts'
+import { formatNumber, plural } from '../../analysis/formatting/format.ts'
+import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import { describeViews } from '../cluster/members/describe-views.ts'

@@ -5,8 +5,8 @@
 
 import { join } from 'node:path'
 import { seededRandom } from '../../agent/runtime/random.ts'
-import { isolationsOf } from '../../analysis/figures/detection/isolations.ts'
-import { outagesOf } from '../../analysis/figures/detection/outages.ts'
+import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
+import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'

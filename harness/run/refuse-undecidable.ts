@@ -1,7 +1,7 @@
 /** Makes sure, before anything is started, that a run can evaluate its thresholds. */
-import { plural } from '../../analysis/figures/format.ts'
-import { secondsFor } from '../../analysis/figures/latency/missing-percentile.ts'
-import { findUndecidable, mostDemanding } from '../../analysis/figures/undecidable.ts'
+import { plural } from '../../analysis/formatting/format.ts'
+import { secondsFor } from '../../analysis/metrics/latency/missing-percentile.ts'
+import { findUndecidable, mostDemanding } from '../../analysis/metrics/undecidable.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { UserError } from '../machine/errors.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'

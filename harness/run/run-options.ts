@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
-import type { Threshold } from '../../analysis/figures/thresholds.ts'
+import type { Threshold } from '../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { PhasePosition } from '../cluster/processes/probe-phases.ts'

@@ -1,7 +1,7 @@
 /** One run from start to record: everything is checked and opened, measured, and written down. */
 
 import { join } from 'node:path'
-import { NOT_FORMED } from '../../analysis/figures/record-warnings.ts'
+import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'

@@ -1,6 +1,6 @@
 /** Detects members that gossip from a process outside the tree that swimbench signals and samples. */
-import { plural } from '../../analysis/figures/format.ts'
-import { MEMBERS_UNREACHED } from '../../analysis/figures/record-warnings.ts'
+import { plural } from '../../analysis/formatting/format.ts'
+import { MEMBERS_UNREACHED } from '../../analysis/metrics/record-warnings.ts'
 import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import { boundSockets, heldBy } from '../machine/port-owner.ts'

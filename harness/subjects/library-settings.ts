@@ -1,7 +1,7 @@
 /** Maps our protocol settings to those of libraries whose suspicion timeout is a multiple of the probe interval. */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom, type PresetName } from '../../agent/protocol/presets.ts'
-import { formatNumber } from '../../analysis/figures/format.ts'
+import { formatNumber } from '../../analysis/formatting/format.ts'
 import { UserError } from '../machine/errors.ts'
 import type { Setting } from './adapter.ts'
 

@@ -7,9 +7,9 @@
  * The libraries' clusters run side by side, after both searches.
  */
 import { parseArgs } from 'node:util'
-import { detectionQuantile, judge } from '../../analysis/figures/advising/wish.ts'
-import { formatDuration } from '../../analysis/figures/format.ts'
-import { runProblem } from '../../analysis/figures/invalid-runs.ts'
+import { formatDuration } from '../../analysis/formatting/format.ts'
+import { runProblem } from '../../analysis/metrics/invalid-runs.ts'
+import { detectionQuantile, judge } from '../../analysis/searches/advising/wish.ts'
 import { run, simulate } from '../../harness/library/api.ts'
 import { parseDuration } from '../../harness/machine/duration.ts'
 

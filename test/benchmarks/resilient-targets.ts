@@ -14,7 +14,7 @@ import {
   type Metric,
   runsOf,
   valueText,
-} from '../../analysis/figures/field/standings.ts'
+} from '../../analysis/metrics/field/standings.ts'
 import type { Entry, Field } from '../../analysis/records/field.ts'
 import { plainText } from '../../analysis/reports/document.ts'
 import {

@@ -1,7 +1,7 @@
 /** Speed and memory of the memberlist and foca simulators, beside their targets: `simulation.ts --libraries`. */
 import { readFileSync } from 'node:fs'
 import { median } from 'simple-statistics'
-import { formatBytes, formatDuration, formatNumber } from '../../analysis/figures/format.ts'
+import { formatBytes, formatDuration, formatNumber } from '../../analysis/formatting/format.ts'
 import { simulate } from '../../harness/library/api.ts'
 import { TICKS_PER_SECOND_USUALLY } from '../../harness/machine/process-sampler.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'

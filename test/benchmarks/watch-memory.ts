@@ -1,6 +1,6 @@
 /** The memory of `watch` while members are replaced at new addresses: `node test/benchmarks/watch-memory.ts`. */
 import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
-import { formatBytes } from '../../analysis/figures/format.ts'
+import { formatBytes } from '../../analysis/formatting/format.ts'
 import { OBSERVATIONS_MAX, openCapture } from '../../harness/inspect/watch/watch-packets.ts'
 import { WatchedSource } from '../../harness/inspect/watch/watched-source.ts'
 import type { Watcher } from '../../harness/inspect/watch/watcher.ts'

@@ -4,7 +4,7 @@ import { type CaseRecord, judgeCase } from '../../analysis/conformance/judge.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { Judgement } from '../../analysis/conformance/result.ts'
 import { MARKS } from '../../analysis/conformance/verdict.ts'
-import { pairsOf } from '../../analysis/figures/detection/member-lists.ts'
+import { pairsOf } from '../../analysis/metrics/detection/member-lists.ts'
 import type { MemberStatus } from '../../analysis/records/run-record.ts'
 import type { Life, Mark, StateReport, TrafficSample } from '../../analysis/records/timeline.ts'
 

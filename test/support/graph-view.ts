@@ -1,5 +1,5 @@
 /** What the script of a flame graph's page is given, made from folded stacks. */
-import { diffProfiles } from '../../analysis/figures/profiles/diff-profiles.ts'
+import { diffProfiles } from '../../analysis/metrics/profiles/diff-profiles.ts'
 import type { GraphSheet } from '../../analysis/reports/flamegraph/graph-sheet.ts'
 import { profileFrom } from './arbitrary-profile.ts'
 

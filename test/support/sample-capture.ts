@@ -1,7 +1,7 @@
 /** A capture of system calls as reports get it, made from a prober's calls. */
 
-import { SyscallSummary } from '../../analysis/figures/syscalls/summarize.ts'
-import { syscallWarnings } from '../../analysis/figures/syscalls/syscall-warnings.ts'
+import { SyscallSummary } from '../../analysis/metrics/syscalls/summarize.ts'
+import { syscallWarnings } from '../../analysis/metrics/syscalls/syscall-warnings.ts'
 import type { SyscallFindings } from '../../analysis/reports/syscalls/syscall-findings.ts'
 import { decodeWords, feed, probing, probingAndAnswering } from './fake-syscall.ts'
 

@@ -1,7 +1,8 @@
 /** Runs as a history sees them, and the commits that they are of, without a repository. */
-import { buildHistory, type HistoryRequest } from '../../analysis/figures/history/build-history.ts'
-import type { History, HistoryRun, LineCommit } from '../../analysis/figures/history/history.ts'
+
 import { METRICS, type Quantity } from '../../analysis/index.ts'
+import { buildHistory, type HistoryRequest } from '../../analysis/metrics/history/build-history.ts'
+import type { History, HistoryRun, LineCommit } from '../../analysis/metrics/history/history.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
 import { randomFrom } from './sample-run.ts'
 

@@ -1,6 +1,6 @@
 /** Seeded traffic of made-up membership protocols, with the true probe cycles. Times are given in milliseconds. */
-import type { Transfer } from '../../analysis/figures/latency/infer-cycles.ts'
-import { seededRandom } from '../../analysis/figures/statistics/seeded-random.ts'
+import type { Transfer } from '../../analysis/metrics/latency/infer-cycles.ts'
+import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 
 const DEFAULTS = {
   members: 4,

@@ -2,7 +2,7 @@
  * What the graph shows of a view: one thread or all of them together, with or without waiting, and
  * what each node weighs then. All that the page draws and tells follows from it.
  */
-import type { DiffTree } from '../../figures/profiles/diff-profiles.ts'
+import type { DiffTree } from '../../metrics/profiles/diff-profiles.ts'
 import {
   type Frame,
   type StackTree,

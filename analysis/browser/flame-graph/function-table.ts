@@ -1,6 +1,6 @@
 /** The hottest functions of what is shown. A difference has none: its tables stand in the page. */
-import { formatCount } from '../../figures/format.ts'
-import { summarizeProfile } from '../../figures/profiles/hottest.ts'
+import { formatCount } from '../../formatting/format.ts'
+import { summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { amount, functionsOf, placeOf } from '../../reports/flamegraph/wording.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'

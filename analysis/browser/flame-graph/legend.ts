@@ -1,5 +1,5 @@
 /** The layers with their share of time; each can be picked out. */
-import { formatPercent } from '../../figures/format.ts'
+import { formatPercent } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
 import { layerShares } from './node-layers.ts'

@@ -1,5 +1,5 @@
 /** Which nodes somebody looks for, by name, file or layer. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { Layer } from '../../records/layer-names.ts'
 import { placeOf } from '../../reports/flamegraph/wording.ts'
 import type { Arrangement } from './arrangement.ts'

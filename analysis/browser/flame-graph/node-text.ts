@@ -1,5 +1,5 @@
 /** What the page says of a node: its name, where it is, and how much of the time it has. */
-import { formatPercent, plural } from '../../figures/format.ts'
+import { formatPercent, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Frame } from '../../readers/profiles/profile.ts'
 import {

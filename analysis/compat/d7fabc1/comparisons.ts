@@ -1,18 +1,19 @@
 /** Exports on comparisons and histories whose signatures changed. They serve callers of both releases. */
-import * as circumstances from '../../figures/comparison/circumstances.ts'
-import * as comparable from '../../figures/comparison/circumstances.ts'
-import * as sides from '../../figures/comparison/compare-sides.ts'
-import * as noise from '../../figures/comparison/judge.ts'
-import * as metrics from '../../figures/comparison/metrics.ts'
-import * as values from '../../figures/comparison/run-values.ts'
-import * as histories from '../../figures/history/build-history.ts'
+
+import * as texts from '../../formatting/metric-text.ts'
+import * as circumstances from '../../metrics/comparison/circumstances.ts'
+import * as comparable from '../../metrics/comparison/circumstances.ts'
+import * as sides from '../../metrics/comparison/compare-sides.ts'
+import * as noise from '../../metrics/comparison/judge.ts'
+import * as metrics from '../../metrics/comparison/metrics.ts'
+import * as values from '../../metrics/comparison/run-values.ts'
+import * as histories from '../../metrics/history/build-history.ts'
 import {
   formerCircumstanceName,
   formerCircumstances,
   withFormerHistory,
-} from '../../figures/history/former-history.ts'
-import * as samples from '../../figures/history/sample-runs.ts'
-import * as texts from '../../figures/metric-text.ts'
+} from '../../metrics/history/former-history.ts'
+import * as samples from '../../metrics/history/sample-runs.ts'
 import type {
   Circumstances,
   CompareOptions,

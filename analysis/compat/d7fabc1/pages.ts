@@ -1,8 +1,8 @@
 /** The HTML and Markdown functions of d7fabc1. Each builds the current document and renders it. */
 import type { Chart } from '../../charts/chart.ts'
-import type { History } from '../../figures/history/history.ts'
-import type { ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
-import { reportProfiles } from '../../figures/profiles/report-profiles.ts'
+import type { History } from '../../metrics/history/history.ts'
+import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
+import { reportProfiles } from '../../metrics/profiles/report-profiles.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { RunRecord } from '../../records/run-record.ts'

@@ -1,8 +1,8 @@
 /** The single tables and sentences that d7fabc1 exported. They are now parts of documents. */
 import type { DataTable } from '../../charts/chart.ts'
-import { extentText, rangeText } from '../../figures/metric-text.ts'
-import * as perf from '../../figures/perf-stat.ts'
-import type { SyscallDiff } from '../../figures/syscalls/diff.ts'
+import { extentText, rangeText } from '../../formatting/metric-text.ts'
+import * as perf from '../../metrics/perf-stat.ts'
+import type { SyscallDiff } from '../../metrics/syscalls/diff.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'

@@ -1,17 +1,17 @@
 /** Batch statistics of d7fabc1, as adapters over the streaming classes that replaced them. */
-import { bareRttP50S } from '../../figures/comparison/metrics.ts'
-import { Accusations } from '../../figures/detection/accusations.ts'
-import { detectionOf } from '../../figures/detection/detections.ts'
-import type { Outage } from '../../figures/detection/outages.ts'
-import { figuresOf } from '../../figures/latency/cycle-figures.ts'
-import { durationFor } from '../../figures/latency/missing-percentile.ts'
-import { samplesNeeded } from '../../figures/latency/quantile-interval.ts'
+import { bareRttP50S } from '../../metrics/comparison/metrics.ts'
+import { Accusations } from '../../metrics/detection/accusations.ts'
+import { detectionOf } from '../../metrics/detection/detections.ts'
+import type { Outage } from '../../metrics/detection/outages.ts'
+import { figuresOf } from '../../metrics/latency/cycle-figures.ts'
+import { durationFor } from '../../metrics/latency/missing-percentile.ts'
+import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
 import {
   PERCENTILE_LABELS,
   PERCENTILE_NAMES,
   PERCENTILES,
-} from '../../figures/latency/summarize-latency.ts'
-import { blameOf, type Usual } from '../../figures/latency/why-slow.ts'
+} from '../../metrics/latency/summarize-latency.ts'
+import { blameOf, type Usual } from '../../metrics/latency/why-slow.ts'
 import type { BisectionCommit } from '../../records/bisection.ts'
 import { formatProbeTable, PROBE_CSV_HEADER } from '../../records/probe-csv.ts'
 import { cycleAt, type ProbeCycle } from '../../records/probe-table.ts'

@@ -1,5 +1,5 @@
 /** Estimates how far the clocks of logs differ, from the events that several of them report. */
-import { firstWhere } from '../../figures/statistics/first-where.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { append, compareText } from './events.ts'

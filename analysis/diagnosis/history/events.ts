@@ -1,5 +1,5 @@
 /** Queries on lists of events in time order. */
-import { firstWhere } from '../../figures/statistics/first-where.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 
 /** The direct ping got no ack in time. */

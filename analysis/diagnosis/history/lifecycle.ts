@@ -1,5 +1,5 @@
 /** Tells planned starts, leaves and restarts from failures. */
-import { firstWhere } from '../../figures/statistics/first-where.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import { isRestart } from './episodes.ts'
 import { append, burstsOf, only, overlaps, spanOf, widened } from './events.ts'

@@ -2,7 +2,7 @@
  * Turns pasted lists into observations. They wait for the end of the input: a list without a time describes the
  * present, and a pod or ring entry is a member only under the name that the logs use for it.
  */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { MemberRow, PodRow, Row } from '../../readers/logs/listings/row.ts'
 
 import { append } from '../history/events.ts'

@@ -1,5 +1,5 @@
 /** Accounts for every entry of a log file, and notes what the file cannot show. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { Row } from '../../readers/logs/listings/row.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { quotable } from '../../readers/logs/redact.ts'

@@ -1,5 +1,5 @@
 /** Says what captures could not show, and how to capture it. */
-import { formatDuration, plural } from '../../figures/format.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
 import type { CaptureSummary } from '../../readers/packets/capture-reader.ts'
 import type { CoverageWarning } from '../model/coverage.ts'
 

@@ -1,5 +1,5 @@
 /** Captured frames in, observations out: removes copies, runs the packet observer, and accounts for every frame. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { Decoder } from '../../readers/decoders/decoder.ts'
 import type { Frame } from '../../readers/packets/capture-reader.ts'
 import { Deduplicator } from '../../readers/packets/deduplicator.ts'

@@ -1,5 +1,5 @@
 /** Attributes the authentication failures that swimbench agents count. The counters have neither sender nor time. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { Span } from '../model/event.ts'

@@ -1,5 +1,5 @@
 /** What there is to say of a capture, whichever tool made it. */
-import { formatDuration, formatDurationShort, formatPercent } from '../../figures/format.ts'
+import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import { type Document, type Part, part, presentOf, tableOf, warningsOf } from '../document.ts'

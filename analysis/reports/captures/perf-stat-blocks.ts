@@ -1,6 +1,6 @@
 /** What perf counted: totals, rates, and who did it. */
-import { formatCount, formatDuration, plural } from '../../figures/format.ts'
-import { cyclesText, missingText, perfRatios, perfRows } from '../../figures/perf-stat.ts'
+import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
 import type { Warning } from '../../records/run-record.ts'
 import {

@@ -1,5 +1,5 @@
 /** Where a profile saw the time go: who was busy, in which layers, and in which functions. */
-import { formatCount, formatPercent, plural } from '../../figures/format.ts'
+import { formatCount, formatPercent, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'

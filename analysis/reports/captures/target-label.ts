@@ -1,5 +1,5 @@
 /** Names the inspected process in titles, with the load that it was under if swimbench generated it. */
-import { formatDurationShort } from '../../figures/format.ts'
+import { formatDurationShort } from '../../formatting/format.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 
 export function targetLabel({ address, pid, cluster }: CaptureRecord['target']): string {

@@ -1,7 +1,7 @@
 /** The wording of a case's result, shared by progress lines, reports and JUnit. */
 import type { CaseName } from '../../conformance/guarantees.ts'
 import type { CaseEvent, CaseResult, Reason, Result } from '../../conformance/result.ts'
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
 
 export const LOOKS: Readonly<Record<Result, { readonly mark: string; readonly tone?: Tone }>> = {

@@ -6,8 +6,8 @@ import {
   countsText,
   overallResult,
 } from '../../conformance/result.ts'
-import { formatDurationShort } from '../../figures/format.ts'
-import { invalidRunWarnings } from '../../figures/invalid-runs.ts'
+import { formatDurationShort } from '../../formatting/format.ts'
+import { invalidRunWarnings } from '../../metrics/invalid-runs.ts'
 import {
   asideOf,
   type Block,

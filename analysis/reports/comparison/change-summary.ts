@@ -1,8 +1,9 @@
 /** The established changes of a comparison or bisection, one line each, and their flame graph. */
-import { INSTRUCTIONS, MEMORY_GROWTH } from '../../figures/changes/trial-changes.ts'
-import { formatBytes, formatDuration, formatNumber } from '../../figures/format.ts'
-import { changeIntervalText, changeText, metricText } from '../../figures/metric-text.ts'
-import type { ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
+
+import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
+import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
+import { INSTRUCTIONS, MEMORY_GROWTH } from '../../metrics/changes/trial-changes.ts'
+import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Change, MetricComparison } from '../../records/comparison.ts'
 import { type Block, type Fact, type Part, part } from '../document.ts'
 import { diffSheetOf } from '../flamegraph/graph-sheet.ts'

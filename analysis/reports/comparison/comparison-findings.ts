@@ -2,9 +2,9 @@
 
 import type { RttHistograms } from '../../charts/comparison-distribution.ts'
 import type { Sides } from '../../charts/comparison-runs.ts'
-import type { ShiftFunction } from '../../figures/comparison/shift-function.ts'
-import type { ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
-import type { SyscallDiff } from '../../figures/syscalls/diff.ts'
+import type { ShiftFunction } from '../../metrics/comparison/shift-function.ts'
+import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
+import type { SyscallDiff } from '../../metrics/syscalls/diff.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Link } from '../document.ts'
 import type { DiffTools } from '../syscalls/syscall-diff.ts'

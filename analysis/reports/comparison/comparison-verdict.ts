@@ -1,8 +1,13 @@
 /** A comparison in words: the verdict first, then what each primary metric says. */
 
-import { countsForVerdict } from '../../figures/comparison/compare-sides.ts'
-import { plural } from '../../figures/format.ts'
-import { changeIntervalText, changeText, isTooWide, sizeText } from '../../figures/metric-text.ts'
+import { plural } from '../../formatting/format.ts'
+import {
+  changeIntervalText,
+  changeText,
+  isTooWide,
+  sizeText,
+} from '../../formatting/metric-text.ts'
+import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
 import { asSentence, type Tone } from '../document.ts'
 

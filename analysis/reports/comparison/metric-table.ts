@@ -1,6 +1,6 @@
 /** Every metric of a comparison in a row. */
-import { ABSENT } from '../../figures/format.ts'
-import { changeIntervalText, changeText, metricText } from '../../figures/metric-text.ts'
+import { ABSENT } from '../../formatting/format.ts'
+import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { type Cell, type Table, tableOf } from '../document.ts'
 import { VERDICT_TONES } from './comparison-verdict.ts'

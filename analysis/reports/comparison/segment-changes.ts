@@ -1,7 +1,8 @@
 /** Where the round trip goes on both sides: which of its segments the change sits in. */
-import { levelOf, rulerOf } from '../../figures/comparison/scale.ts'
-import { ABSENT, formatDuration } from '../../figures/format.ts'
-import { SEGMENT_LABELS, SEGMENT_NAMES } from '../../figures/latency/segments.ts'
+
+import { ABSENT, formatDuration } from '../../formatting/format.ts'
+import { levelOf, rulerOf } from '../../metrics/comparison/scale.ts'
+import { SEGMENT_LABELS, SEGMENT_NAMES } from '../../metrics/latency/segments.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
 import type { SegmentChanges } from './comparison-findings.ts'

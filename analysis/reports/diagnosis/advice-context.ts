@@ -7,7 +7,7 @@ import { kubernetesOf } from '../../diagnosis/logs/kubernetes-origin.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
 import type { Finding } from '../../diagnosis/model/finding.ts'
 import type { Profile, Settings } from '../../diagnosis/products/profile.ts'
-import { shellWord } from '../../figures/shell-word.ts'
+import { shellWord } from '../../formatting/shell-word.ts'
 import { namesText } from './evidence-text.ts'
 
 export type AdviceContext = Settings &

@@ -2,7 +2,7 @@
 import type { Diagnosis, Gap } from '../../diagnosis/diagnose.ts'
 import type { Harmless } from '../../diagnosis/harmless.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
-import { formatDuration, plural } from '../../figures/format.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
 import { type Doubt, presentOf } from '../document.ts'
 import { countsText, locationText, namesText, referencesTo } from './evidence-text.ts'
 

@@ -1,8 +1,8 @@
 /** The report of `explain` and `watch`: incidents first, then suspicions and what the input covered. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Incident } from '../../diagnosis/model/incident.ts'
-import { formatCount, plural } from '../../figures/format.ts'
-import { shellWord } from '../../figures/shell-word.ts'
+import { formatCount, plural } from '../../formatting/format.ts'
+import { shellWord } from '../../formatting/shell-word.ts'
 import type { Fault } from '../../records/fault.ts'
 import {
   asideOf,

@@ -3,7 +3,7 @@ import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { hasPurpose, peersIn } from '../../diagnosis/history/events.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
 import type { Finding } from '../../diagnosis/model/finding.ts'
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import { countsText, namesText } from './evidence-text.ts'
 
 /** What an observer experienced with `whom`. */

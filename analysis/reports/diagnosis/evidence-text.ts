@@ -2,7 +2,7 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
 import type { Reference } from '../../diagnosis/model/observation-base.ts'
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import { isoTime } from './time-text.ts'
 
 export type EvidenceReference = Reference & {

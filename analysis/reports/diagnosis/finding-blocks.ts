@@ -1,8 +1,8 @@
 /** Incidents and injected faults as blocks of a document. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Incident } from '../../diagnosis/model/incident.ts'
-import { faultText } from '../../figures/fault-text.ts'
-import { ABSENT, plural } from '../../figures/format.ts'
+import { faultText } from '../../formatting/fault-text.ts'
+import { ABSENT, plural } from '../../formatting/format.ts'
 import type { Fault } from '../../records/fault.ts'
 import { type Block, type Fact, part, presentOf, tableOf } from '../document.ts'
 import { describeIncident, evidenceOf, statusText, whoText } from './describe-incident.ts'

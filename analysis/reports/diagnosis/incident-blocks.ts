@@ -6,7 +6,7 @@ import { hasPurpose, MISSED_PINGS } from '../../diagnosis/history/events.ts'
 import { withoutRandomSuffix } from '../../diagnosis/history/labels.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
 import { usesUdp } from '../../diagnosis/products/profile.ts'
-import { formatCount, plural } from '../../figures/format.ts'
+import { formatCount, plural } from '../../formatting/format.ts'
 import { asideOf, type Block, type Cell, chartsOf, part, presentOf, tableOf } from '../document.ts'
 import { timeText } from './time-text.ts'
 

@@ -2,7 +2,7 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { only } from '../../diagnosis/history/events.ts'
 import { type Answers, answersAround, type Suspicion } from '../../diagnosis/suspicions.ts'
-import { ABSENT, formatCount, formatDuration, formatPercent } from '../../figures/format.ts'
+import { ABSENT, formatCount, formatDuration, formatPercent } from '../../formatting/format.ts'
 import { type Cell, type Table, tableOf } from '../document.ts'
 import { outcomeText } from './suspicion-steps.ts'
 import { timeText } from './time-text.ts'

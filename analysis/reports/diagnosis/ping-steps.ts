@@ -1,6 +1,6 @@
 /** Where the packets of an unanswered ping were lost, in words: the ping itself, its answer, or a relay's. */
 
-import { formatDuration } from '../../figures/format.ts'
+import { formatDuration } from '../../formatting/format.ts'
 import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
 
 /** An ack sent this soon after the ping arrived was not delayed by the target. */

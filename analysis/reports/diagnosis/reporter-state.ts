@@ -1,7 +1,7 @@
 /** The reporter's own CPU and health state, if it could have caused the suspicion. */
 
 import type { Suspicion } from '../../diagnosis/suspicions.ts'
-import { formatDuration } from '../../figures/format.ts'
+import { formatDuration } from '../../formatting/format.ts'
 import type { AccuserState } from '../../records/accuser-state.ts'
 
 /** One sample covers all of a member's suspicions in the same second. */

@@ -1,6 +1,6 @@
 /** Times as reports print them and as `--at` reads them. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
-import { ABSENT } from '../../figures/format.ts'
+import { ABSENT } from '../../formatting/format.ts'
 
 type Clock = Pick<Diagnosis, 'clock'>
 

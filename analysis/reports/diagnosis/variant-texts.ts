@@ -1,6 +1,6 @@
 /** What each variant says differently from its cause. */
 import type { Variant } from '../../diagnosis/model/finding.ts'
-import { shellWord } from '../../figures/shell-word.ts'
+import { shellWord } from '../../formatting/shell-word.ts'
 import {
   type Amendment,
   CAUSE_TEXTS,

@@ -1,7 +1,7 @@
 /** What a flame graph draws: the stacks of one kind of time, or of the difference between two captures. */
-import type { DiffTree, ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
-import { mainThread, showsAllThreads, summarizeProfile } from '../../figures/profiles/hottest.ts'
-import { mergeThreads } from '../../figures/profiles/merge-profiles.ts'
+import type { DiffTree, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
+import { mainThread, showsAllThreads, summarizeProfile } from '../../metrics/profiles/hottest.ts'
+import { mergeThreads } from '../../metrics/profiles/merge-profiles.ts'
 import {
   type Frame,
   type Profile,

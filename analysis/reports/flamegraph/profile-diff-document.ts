@@ -1,6 +1,6 @@
 /** What grew and what shrank between two profiles, and how sure that is. */
-import { formatDuration, plural } from '../../figures/format.ts'
-import type { DiffSide, FunctionChange, ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
+import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { ProfileKind } from '../../readers/profiles/profile.ts'
 import {
   asideOf,

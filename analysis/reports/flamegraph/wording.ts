@@ -5,8 +5,8 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../../figures/format.ts'
-import type { Change, DiffSide, ProfileDiff } from '../../figures/profiles/diff-profiles.ts'
+} from '../../formatting/format.ts'
+import type { Change, DiffSide, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Frame, Profile, ProfileKind } from '../../readers/profiles/profile.ts'
 
 type Words = {

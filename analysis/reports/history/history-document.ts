@@ -1,13 +1,13 @@
 /** What there is to say of a history: its change points, a chart for each metric, the commits last. */
 
 import { historyChart } from '../../charts/history-chart.ts'
-import { circumstanceName, circumstanceText } from '../../figures/comparison/circumstances.ts'
-import { plural } from '../../figures/format.ts'
-import type { History, HistorySeries, HistoryStep } from '../../figures/history/history.ts'
-import { POINTS_MIN } from '../../figures/history/steps.ts'
-import { withinOthers } from '../../figures/history/strays.ts'
-import { changeText, extentText, metricText, rangeText } from '../../figures/metric-text.ts'
-import { printableStrings } from '../../figures/printable.ts'
+import { plural } from '../../formatting/format.ts'
+import { changeText, extentText, metricText, rangeText } from '../../formatting/metric-text.ts'
+import { printableStrings } from '../../formatting/printable.ts'
+import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
+import type { History, HistorySeries, HistoryStep } from '../../metrics/history/history.ts'
+import { POINTS_MIN } from '../../metrics/history/steps.ts'
+import { withinOthers } from '../../metrics/history/strays.ts'
 import {
   asideOf,
   asSentence,

@@ -1,13 +1,14 @@
 /** What a history says, in words: the same in terminal and HTML. */
-import { circumstanceName, circumstanceText } from '../../figures/comparison/circumstances.ts'
-import { plural } from '../../figures/format.ts'
+
+import { plural } from '../../formatting/format.ts'
+import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
+import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type {
   History,
   HistorySeries,
   HistoryStep,
   OtherGroup,
-} from '../../figures/history/history.ts'
-import { changeIntervalText, changeText, metricText } from '../../figures/metric-text.ts'
+} from '../../metrics/history/history.ts'
 
 const DIFFERENCES_NAMED = 4
 

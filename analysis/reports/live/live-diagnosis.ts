@@ -1,7 +1,7 @@
 /** The diagnosis of a running cluster, beside the faults that were injected into it. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { diagnoseStory } from '../../diagnosis/recorded/diagnose-story.ts'
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import { describeIncident } from '../diagnosis/describe-incident.ts'
 import { injectedFaultsPart } from '../diagnosis/finding-blocks.ts'
 import { timeText } from '../diagnosis/time-text.ts'

@@ -3,10 +3,10 @@ import { clusterSizeChart } from '../../charts/cluster-size.ts'
 import { rttOverTime } from '../../charts/rtt-over-time.ts'
 import { shortNames } from '../../charts/short-names.ts'
 import { viewMatrix } from '../../charts/view-matrix.ts'
-import { isolationsOf } from '../../figures/detection/isolations.ts'
-import { outagesOf } from '../../figures/detection/outages.ts'
-import { ABSENT, formatCount, formatDuration, plural } from '../../figures/format.ts'
-import { changesOf } from '../../figures/views/cluster-sizes.ts'
+import { ABSENT, formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { isolationsOf } from '../../metrics/detection/isolations.ts'
+import { outagesOf } from '../../metrics/detection/outages.ts'
+import { changesOf } from '../../metrics/views/cluster-sizes.ts'
 import {
   type Block,
   type Cell,

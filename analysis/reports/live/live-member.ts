@@ -5,7 +5,7 @@ import {
   formatCount,
   formatDuration,
   formatPercent,
-} from '../../figures/format.ts'
+} from '../../formatting/format.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 import { diagnosisDocument } from '../diagnosis/diagnosis-document.ts'
 import { stepsPart } from '../diagnosis/suspicion-steps.ts'

@@ -1,6 +1,6 @@
 /** What members came to think of each other, as news: once for each that somebody is first to say. */
 import { shortNames } from '../../charts/short-names.ts'
-import { ToldLives } from '../../figures/detection/told-lives.ts'
+import { ToldLives } from '../../metrics/detection/told-lives.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { LiveNote, LiveState } from './live-state.ts'
 

@@ -2,7 +2,7 @@
 import type { Standing } from '../../charts/view-matrix.ts'
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Story } from '../../diagnosis/recorded/story.ts'
-import type { ClusterSizes } from '../../figures/views/cluster-sizes.ts'
+import type { ClusterSizes } from '../../metrics/views/cluster-sizes.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
 export type LiveState = Standing & {

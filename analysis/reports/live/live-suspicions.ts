@@ -1,6 +1,6 @@
 /** Suspicions that are not over: whom they are about, who raised them, and how long that can last. */
 import { shortNames } from '../../charts/short-names.ts'
-import { ABSENT, formatDuration } from '../../figures/format.ts'
+import { ABSENT, formatDuration } from '../../formatting/format.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { Cell } from '../document.ts'
 import { evidencePath, type LiveState, runningOf } from './live-state.ts'

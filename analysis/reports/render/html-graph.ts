@@ -1,8 +1,8 @@
 /** A flame graph in HTML: controls, canvas, and the hottest functions. The page's script draws and updates them. */
 
-import { formatCount, formatPercent } from '../../figures/format.ts'
-import { printableStrings } from '../../figures/printable.ts'
-import { summarizeProfile } from '../../figures/profiles/hottest.ts'
+import { formatCount, formatPercent } from '../../formatting/format.ts'
+import { printableStrings } from '../../formatting/printable.ts'
+import { summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Graph } from '../document.ts'
 import { type Html, html, scriptJson } from '../escape.ts'

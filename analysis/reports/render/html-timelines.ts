@@ -1,5 +1,5 @@
 /** Timelines in HTML: bars over a common time, the first that has any unfolded. */
-import { formatDuration } from '../../figures/format.ts'
+import { formatDuration } from '../../formatting/format.ts'
 import type { Bar, Timeline, Timelines } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 import { textHtml } from './html-text.ts'

@@ -1,5 +1,5 @@
 /** Reasons to doubt what is shown, each with what to do about it. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import { asSentence, type Doubt } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 

@@ -1,5 +1,5 @@
 /** A document for a pull request: GitHub's Markdown, short, with everything foreign escaped. */
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import {
   asSentence,
   type Block,

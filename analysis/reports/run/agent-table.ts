@@ -8,8 +8,8 @@ import {
   formatDuration,
   formatDurationShort,
   formatPercent,
-} from '../../figures/format.ts'
-import { processOf } from '../../figures/process-of.ts'
+} from '../../formatting/format.ts'
+import { processOf } from '../../metrics/process-of.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
 

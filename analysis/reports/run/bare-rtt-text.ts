@@ -1,5 +1,5 @@
 /** Describes the baseline RTT of a run. */
-import { formatDuration, formatDurationShort } from '../../figures/format.ts'
+import { formatDuration, formatDurationShort } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
 /** Undefined if the run has no baseline or no RTT. */

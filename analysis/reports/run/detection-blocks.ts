@@ -1,8 +1,13 @@
 /** The tables of detected crashes and of false positives. */
 import { agreementText } from '../../charts/detection-chart.ts'
-import { checkDetection } from '../../figures/detection/agreement.ts'
-import { reportedStates } from '../../figures/detection/reported-states.ts'
-import { formatCount, formatDuration, formatDurationShort, plural } from '../../figures/format.ts'
+import {
+  formatCount,
+  formatDuration,
+  formatDurationShort,
+  plural,
+} from '../../formatting/format.ts'
+import { checkDetection } from '../../metrics/detection/agreement.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
 

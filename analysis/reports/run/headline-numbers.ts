@@ -1,11 +1,11 @@
 /** The headline metrics of a run. The scenario decides which: detection times, recovery or RTT. */
 
-import { labelOf } from '../../figures/comparison/metrics.ts'
-import { type DetectionStage, detectionStages } from '../../figures/detection/detection-stages.ts'
-import { healingsOf } from '../../figures/detection/healings.ts'
-import { interruptionsOf } from '../../figures/detection/interruptions.ts'
-import { reportedStates } from '../../figures/detection/reported-states.ts'
-import { formatCount, formatDuration, plural } from '../../figures/format.ts'
+import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { labelOf } from '../../metrics/comparison/metrics.ts'
+import { type DetectionStage, detectionStages } from '../../metrics/detection/detection-stages.ts'
+import { healingsOf } from '../../metrics/detection/healings.ts'
+import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { healingNumber, interruptionNumbers } from './interruption-words.ts'

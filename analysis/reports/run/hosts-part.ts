@@ -1,6 +1,6 @@
 /** What a run on many hosts has to say of each of them, and of what lies between them. */
-import { formatBytes, formatCount, formatDuration, formatPercent } from '../../figures/format.ts'
-import { rttBetweenHosts } from '../../figures/latency/rtt-between-hosts.ts'
+import { formatBytes, formatCount, formatDuration, formatPercent } from '../../formatting/format.ts'
+import { rttBetweenHosts } from '../../metrics/latency/rtt-between-hosts.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 import { type Block, type Cell, part, type Table, textOf } from '../document.ts'

@@ -1,7 +1,8 @@
 /** What a run says of members that were paused or cut off. */
-import type { Healings } from '../../figures/detection/healings.ts'
-import type { InterruptionSummary } from '../../figures/detection/interruptions.ts'
-import { formatCount, formatDuration, plural } from '../../figures/format.ts'
+
+import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import type { Healings } from '../../metrics/detection/healings.ts'
+import type { InterruptionSummary } from '../../metrics/detection/interruptions.ts'
 import type { HeadlineNumber } from '../document.ts'
 
 const DONE = { pause: 'paused', cut: 'cut off' } as const

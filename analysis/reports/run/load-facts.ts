@@ -6,7 +6,7 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../../figures/format.ts'
+} from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Fact } from '../document.ts'
 import { pausesText } from './run-facts.ts'

@@ -1,5 +1,5 @@
 /** What became of the probe cycles of a run, in figures that add up. */
-import { formatCount, formatDuration, plural } from '../../figures/format.ts'
+import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, textOf } from '../document.ts'
 

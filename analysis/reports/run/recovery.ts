@@ -1,7 +1,8 @@
 /** The reasons, for a run's headline, why its cluster was not whole again after a fault or at the end. */
-import { outagesOf } from '../../figures/detection/outages.ts'
-import { plural } from '../../figures/format.ts'
-import { hasNotConverged } from '../../figures/record-warnings.ts'
+
+import { plural } from '../../formatting/format.ts'
+import { outagesOf } from '../../metrics/detection/outages.ts'
+import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
 /** `bad`: the scenario waited in vain. `care`: the run may only have ended too soon. */

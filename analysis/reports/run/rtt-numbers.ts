@@ -1,12 +1,13 @@
 /** The RTT summary of a run. A percentile has its confidence interval, or is marked as rough. */
-import { rttSourceOf } from '../../figures/comparison/measurement-methods.ts'
-import { ABSENT, formatCount, formatDuration, formatInterval } from '../../figures/format.ts'
+
+import { ABSENT, formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
+import { rttSourceOf } from '../../metrics/comparison/measurement-methods.ts'
 import {
   missingPercentile,
   probeIntervalFor,
   roughPercentile,
-} from '../../figures/latency/missing-percentile.ts'
-import { PERCENTILE_LABELS, type PercentileName } from '../../figures/latency/summarize-latency.ts'
+} from '../../metrics/latency/missing-percentile.ts'
+import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'

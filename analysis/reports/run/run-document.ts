@@ -2,8 +2,8 @@
 
 import { runCharts } from '../../charts/run-charts.ts'
 import type { RunTables } from '../../diagnosis/recorded/story.ts'
-import { reportedStates } from '../../figures/detection/reported-states.ts'
-import { formatDuration } from '../../figures/format.ts'
+import { formatDuration } from '../../formatting/format.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import {
   type Block,

@@ -1,10 +1,11 @@
 /** What a run was measured on, with and under. */
+
+import { formatBytes, formatDuration, formatNumber, plural } from '../../formatting/format.ts'
 import {
   circumstanceName,
   circumstanceText,
   settingsOf,
-} from '../../figures/comparison/circumstances.ts'
-import { formatBytes, formatDuration, formatNumber, plural } from '../../figures/format.ts'
+} from '../../metrics/comparison/circumstances.ts'
 import type { RunRecord, RuntimeUse } from '../../records/run-record.ts'
 import type { Fact } from '../document.ts'
 

@@ -1,9 +1,5 @@
 /** The numbers a reader looks for first, each with what is needed to judge it.  */
 
-import { labelOf } from '../../figures/comparison/metrics.ts'
-import { healthyDeaths, healthySuspicions } from '../../figures/detection/healthy-members.ts'
-import { lossTheory } from '../../figures/detection/loss-theory.ts'
-import { reportedStates } from '../../figures/detection/reported-states.ts'
 import {
   ABSENT,
   formatBytes,
@@ -12,7 +8,11 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../../figures/format.ts'
+} from '../../formatting/format.ts'
+import { labelOf } from '../../metrics/comparison/metrics.ts'
+import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
+import { lossTheory } from '../../metrics/detection/loss-theory.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'

@@ -1,15 +1,16 @@
 /** A run in one sentence: whether it can be used, and the first thing a reader should know of it. */
-import { healingsOf } from '../../figures/detection/healings.ts'
+
+import { formatDurationShort, plural } from '../../formatting/format.ts'
+import { healingsOf } from '../../metrics/detection/healings.ts'
 import {
   disturbedSuspicions,
   healthyDeaths,
   healthySuspicions,
-} from '../../figures/detection/healthy-members.ts'
-import { interruptionsOf } from '../../figures/detection/interruptions.ts'
-import { hasMisconfiguration } from '../../figures/detection/misconfigurations.ts'
-import { reportedStates } from '../../figures/detection/reported-states.ts'
-import { formatDurationShort, plural } from '../../figures/format.ts'
-import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../figures/record-warnings.ts'
+} from '../../metrics/detection/healthy-members.ts'
+import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
+import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
+import { reportedStates } from '../../metrics/detection/reported-states.ts'
+import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
 import { healingSentence, interruptionSentences } from './interruption-words.ts'

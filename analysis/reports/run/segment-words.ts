@@ -1,6 +1,6 @@
 /** Where the round trip goes, for those who see no chart. */
 import { segmentTable } from '../../charts/segment-table.ts'
-import { plural } from '../../figures/format.ts'
+import { plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
 import { slowestText } from './why-slow-text.ts'

@@ -4,8 +4,8 @@
  */
 import { cycleId } from '../../charts/probe-dots.ts'
 import { shortNames } from '../../charts/short-names.ts'
-import { formatDuration, plural } from '../../figures/format.ts'
-import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../figures/latency/segments.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
+import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import { type Bar, type Part, part, presentOf, type Timeline } from '../document.ts'
 import { blameText } from './why-slow-text.ts'

@@ -1,7 +1,8 @@
 /** What a run was to reach, and whether it did. */
-import { METRICS } from '../../figures/comparison/metrics.ts'
-import { ABSENT } from '../../figures/format.ts'
-import { metricText } from '../../figures/metric-text.ts'
+
+import { ABSENT } from '../../formatting/format.ts'
+import { metricText } from '../../formatting/metric-text.ts'
+import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
 

@@ -1,5 +1,5 @@
 /** The traffic that the virtual switch counted, as a headline number and by member. */
-import { formatBytes, formatCount, formatNumber } from '../../figures/format.ts'
+import { formatBytes, formatCount, formatNumber } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber, Table } from '../document.ts'
 

@@ -1,7 +1,7 @@
 /** What made a slow cycle slow, in one sentence. */
-import { formatDuration } from '../../figures/format.ts'
-import type { SegmentName } from '../../figures/latency/segments.ts'
-import { BLAME_GROUPS, type BlameGroup } from '../../figures/latency/why-slow.ts'
+import { formatDuration } from '../../formatting/format.ts'
+import type { SegmentName } from '../../metrics/latency/segments.ts'
+import { BLAME_GROUPS, type BlameGroup } from '../../metrics/latency/why-slow.ts'
 import type { Blame, SlowCycle } from '../../records/run-record.ts'
 
 /** Who holds less than this share of the excess is not named. */

@@ -1,5 +1,5 @@
 /** What packets told: how long members themselves took to answer, and how old news was when it arrived. */
-import { formatCount, formatDuration, formatInterval } from '../../figures/format.ts'
+import { formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Part, part, type Table } from '../document.ts'
 

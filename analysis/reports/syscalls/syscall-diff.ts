@@ -1,12 +1,18 @@
 /** Two captures of system calls side by side, as a table and in words. */
-import { ABSENT, formatCount, formatDuration, formatNumber, plural } from '../../figures/format.ts'
+import {
+  ABSENT,
+  formatCount,
+  formatDuration,
+  formatNumber,
+  plural,
+} from '../../formatting/format.ts'
 import type {
   CallDiff,
   DiffVerdict,
   Sides,
   SyscallDiff,
   TimeVerdict,
-} from '../../figures/syscalls/diff.ts'
+} from '../../metrics/syscalls/diff.ts'
 
 import {
   type Block,

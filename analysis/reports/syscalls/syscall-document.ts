@@ -1,8 +1,8 @@
 /** What there is to say of captured system calls: as a document, and as a part of a run's. */
 import { syscallTimeline } from '../../charts/syscall-timeline.ts'
-import { formatDuration, plural } from '../../figures/format.ts'
-import { cyclesOf } from '../../figures/syscalls/per-cycle.ts'
-import { hasDurations } from '../../figures/syscalls/syscall-warnings.ts'
+import { formatDuration, plural } from '../../formatting/format.ts'
+import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
+import { hasDurations } from '../../metrics/syscalls/syscall-warnings.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import {
   asideOf,

@@ -1,6 +1,6 @@
 /** What a report of a capture of system calls is made from, whichever form it takes. */
 
-import { formatDurationShort } from '../../figures/format.ts'
+import { formatDurationShort } from '../../formatting/format.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import type { Warning } from '../../records/run-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'

@@ -6,9 +6,9 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../../figures/format.ts'
-import { samplesNeeded } from '../../figures/latency/quantile-interval.ts'
-import { cyclesOf } from '../../figures/syscalls/per-cycle.ts'
+} from '../../formatting/format.ts'
+import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
+import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { HeadlineNumber } from '../document.ts'

@@ -8,9 +8,9 @@ import {
   formatDurationShort,
   formatNumber,
   formatPercent,
-} from '../../figures/format.ts'
-import { cyclesOf } from '../../figures/syscalls/per-cycle.ts'
-import { hasDurations } from '../../figures/syscalls/syscall-warnings.ts'
+} from '../../formatting/format.ts'
+import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
+import { hasDurations } from '../../metrics/syscalls/syscall-warnings.ts'
 import type {
   ProtocolReport,
   SyscallReport,

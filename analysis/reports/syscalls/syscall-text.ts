@@ -7,8 +7,8 @@ import {
   formatNumber,
   formatPercent,
   plural,
-} from '../../figures/format.ts'
-import { samplesNeeded } from '../../figures/latency/quantile-interval.ts'
+} from '../../formatting/format.ts'
+import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
 import type { CaptureCost } from '../../records/capture-record.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { SyscallFindings } from './syscall-findings.ts'

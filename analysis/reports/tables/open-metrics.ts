@@ -1,5 +1,5 @@
 /** The figures of a run in OpenMetrics' text format, which Prometheus and others import. */
-import { METRICS, type Metric } from '../../figures/comparison/metrics.ts'
+import { METRICS, type Metric } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
 const SUFFIXES: Partial<Record<Metric['unit'], string>> = {

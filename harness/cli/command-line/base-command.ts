@@ -15,7 +15,7 @@ export abstract class BaseCommand extends Command {
   protected override async init(): Promise<void> {
     await super.init()
     // Only a command that runs loads this; help must not wait for it.
-    this.#harmless = (await import('../../../analysis/figures/printable.ts')).printableLines
+    this.#harmless = (await import('../../../analysis/formatting/printable.ts')).printableLines
   }
 
   protected override async catch(error: Error): Promise<void> {

@@ -79,7 +79,7 @@ export default class BareRtt extends ReportCommand {
     using interruption = listenForInterruption(() => {})
     const { bareRttDocument } = await import('../../../analysis/reports/bare-rtt-document.ts')
     const { summarizeLatency } = await import(
-      '../../../analysis/figures/latency/summarize-latency.ts'
+      '../../../analysis/metrics/latency/summarize-latency.ts'
     )
     const { measureBareRtt } = await import('../../run/bare-rtt/measure-bare-rtt.ts')
     this.logToStderr(`Measuring for ${writeDuration(flags.duration)}. Press Ctrl-C to stop.`)

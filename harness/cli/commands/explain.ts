@@ -1,7 +1,7 @@
 /** `swimbench explain`: why were members suspected or declared dead? */
 import { basename, join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
-import { shellWord } from '../../../analysis/figures/shell-word.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
 import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
 import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-inputs.ts'

@@ -137,7 +137,7 @@ export default class Field extends ReportCommand {
     const { measureField, readField, writeField } = await import(
       '../../measurements/field/measure-field.ts'
     )
-    const { hasValues } = await import('../../../analysis/figures/field/standings.ts')
+    const { hasValues } = await import('../../../analysis/metrics/field/standings.ts')
     await using session = new TerminalSession('field', values)
     const field = await session.experiment((context) =>
       values.from === undefined ? measureField({ ...options, ...context }) : readField(values.from),

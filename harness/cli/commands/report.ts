@@ -168,7 +168,7 @@ export default class Report extends ReportCommand {
     const { runsToHandOver } = await import('../../records/runs-to-hand-over.ts')
     const { writeTables } = await import('../../records/write-tables.ts')
     const { sendTelemetry } = await import('../../records/send-telemetry.ts')
-    const { plural } = await import('../../../analysis/figures/format.ts')
+    const { plural } = await import('../../../analysis/formatting/format.ts')
     if (names.length === 0) {
       refuse(
         'no run was specified',

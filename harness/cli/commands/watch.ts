@@ -65,7 +65,7 @@ export default class Watch extends ReportCommand {
       '../../../analysis/reports/diagnosis/diagnosis-document.ts'
     )
     const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
-    const { shellWord } = await import('../../../analysis/figures/shell-word.ts')
+    const { shellWord } = await import('../../../analysis/formatting/shell-word.ts')
     using interruption = listenForInterruption(() => {})
     const time = flags.duration === undefined ? [] : [AbortSignal.timeout(flags.duration)]
     using display = new WatchDisplay(process.stderr, port)

@@ -3,7 +3,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { isTelemetryWanted } from '../../../agent/telemetry/environment.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
-import { printable } from '../../../analysis/figures/printable.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
 import { LaunchedProcess, type ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'

@@ -1,5 +1,5 @@
 /** What one agent does, as lines: changes as they happen, and now and then a line about its members and RTTs. */
-import { formatDuration, plural } from '../../../analysis/figures/format.ts'
+import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { memberChange } from './member-change.ts'

@@ -1,5 +1,5 @@
 /** Shows the progress stream of an experiment on stderr: a line per step, and on a terminal a redrawn status below. */
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
 import type { Block, Text } from '../../../analysis/reports/document.ts'
 import { type ExperimentObserver, type Position, roughly } from '../../experiment/progress.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'

@@ -3,7 +3,7 @@
  * another text, was put there by others and is spelt out. So nobody has to think of who wrote what he quotes.
  */
 
-import { printable, printableLines } from '../../../analysis/figures/printable.ts'
+import { printable, printableLines } from '../../../analysis/formatting/printable.ts'
 import { type Piece, plainText, type Text, type Tone } from '../../../analysis/reports/document.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 

@@ -2,7 +2,7 @@
  * Shows the progress of a run or capture on stderr: one line redrawn in place on a terminal, and elsewhere plain lines
  * at phase changes.
  */
-import { formatDuration, plural } from '../../../analysis/figures/format.ts'
+import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import type { CaptureObserver, CapturePhase } from '../../inspect/capture/let-pass.ts'
 import { writeDuration } from '../../machine/duration.ts'

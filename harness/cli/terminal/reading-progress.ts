@@ -1,5 +1,5 @@
 /** Shows how much of a long input has been read. Short inputs show nothing. */
-import { formatBytes, plural } from '../../../analysis/figures/format.ts'
+import { formatBytes, plural } from '../../../analysis/formatting/format.ts'
 import type { OnCollect } from '../../inspect/explain/kubernetes/collect-pods.ts'
 import type { LiveStream } from './live-line.ts'
 

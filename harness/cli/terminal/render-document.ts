@@ -3,7 +3,7 @@
  * made harmless. Charts are told in words, where there are any for them.
  */
 
-import { printable } from '../../../analysis/figures/printable.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
 import {
   type Block,
   type Cell,

@@ -1,8 +1,8 @@
 /** The terminal output of `watch`: a line for each suspicion, death and recovery, and a status line. */
 import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
 import { MEMBERS_MAX } from '../../../analysis/diagnosis/packets/evidence.ts'
-import { formatCount, plural } from '../../../analysis/figures/format.ts'
-import { printable } from '../../../analysis/figures/printable.ts'
+import { formatCount, plural } from '../../../analysis/formatting/format.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import { timeText } from '../../../analysis/reports/diagnosis/time-text.ts'
 import type { Watcher } from '../../inspect/watch/watcher.ts'

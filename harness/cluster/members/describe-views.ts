@@ -1,5 +1,5 @@
 /** Says who sees whom in a cluster that has not converged, and what to do about the shape that this has. */
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
 import type { MemberViews } from './views.ts'
 
 export type PartialViews = {

@@ -3,7 +3,7 @@ import {
   type InferredCycle,
   inferCycles,
   TOO_FEW_MESSAGES,
-} from '../../../analysis/figures/latency/infer-cycles.ts'
+} from '../../../analysis/metrics/latency/infer-cycles.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'

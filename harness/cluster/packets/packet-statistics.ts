@@ -3,7 +3,7 @@
 import { TrafficCounters } from '../../../agent/runtime/traffic-counters.ts'
 import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observer.ts'
 import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
-import { Samples } from '../../../analysis/figures/latency/samples.ts'
+import { Samples } from '../../../analysis/metrics/latency/samples.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
 import { EvidenceLog } from './evidence-log.ts'
 

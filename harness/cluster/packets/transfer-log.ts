@@ -1,5 +1,5 @@
 /** Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. No payload is kept. */
-import type { Transfer } from '../../../analysis/figures/latency/infer-cycles.ts'
+import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { Packet } from '../../../analysis/readers/packets/packet.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'

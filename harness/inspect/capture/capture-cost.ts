@@ -1,6 +1,6 @@
 /** What a tool cost the process that it watched: how the process did with it and without it. */
 
-import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
 import type { Moment } from './watched-moment.ts'
 

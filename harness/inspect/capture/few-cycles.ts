@@ -1,5 +1,5 @@
 /** Warns when a capture has so few probe cycles that one more or less changes its per-cycle figures. */
-import { formatPercent, plural } from '../../../analysis/figures/format.ts'
+import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import type { ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 

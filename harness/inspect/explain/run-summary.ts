@@ -1,5 +1,5 @@
 /** The terminal summary of a stored run. */
-import { hasMisconfiguration } from '../../../analysis/figures/detection/misconfigurations.ts'
+import { hasMisconfiguration } from '../../../analysis/metrics/detection/misconfigurations.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Document } from '../../../analysis/reports/document.ts'
 import { diagnosisPart } from '../../../analysis/reports/run/run-diagnosis.ts'

@@ -1,5 +1,5 @@
 /** Warnings about `perf stat` output, whether it was captured now or read from a file. */
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
 import type { ParsedPerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 

@@ -4,9 +4,9 @@ import {
   type DiffResult,
   diffProfiles,
   type ProfileDiff,
-} from '../../../analysis/figures/profiles/diff-profiles.ts'
-import { showsAllThreads } from '../../../analysis/figures/profiles/hottest.ts'
-import { mergeThreads } from '../../../analysis/figures/profiles/merge-profiles.ts'
+} from '../../../analysis/metrics/profiles/diff-profiles.ts'
+import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
+import { mergeThreads } from '../../../analysis/metrics/profiles/merge-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { profileDiffDocument } from '../../../analysis/reports/flamegraph/profile-diff-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'

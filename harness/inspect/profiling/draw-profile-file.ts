@@ -1,8 +1,8 @@
 /** `swimbench flamegraph FILE`: draws a saved profile and converts it for other viewers. */
 
 import { join } from 'node:path'
-import { mergeThreadPools } from '../../../analysis/figures/profiles/merge-profiles.ts'
-import { viewOf } from '../../../analysis/figures/profiles/report-profiles.ts'
+import { mergeThreadPools } from '../../../analysis/metrics/profiles/merge-profiles.ts'
+import { viewOf } from '../../../analysis/metrics/profiles/report-profiles.ts'
 import type { ProfileView } from '../../../analysis/records/profile-report.ts'
 import { profileBlocks } from '../../../analysis/reports/captures/profile-blocks.ts'
 import type { Document } from '../../../analysis/reports/document.ts'

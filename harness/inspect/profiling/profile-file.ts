@@ -1,7 +1,7 @@
 /** Reads a profile that any tool saved. The format is detected from the content. */
 import { existsSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import { formatBytes } from '../../../analysis/figures/format.ts'
+import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { isPprof, parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'

@@ -1,9 +1,9 @@
 /** `swimbench flamegraph`: where a process's time goes, function by function, as a profiler sees it. */
 
-import { formatCount, plural } from '../../../analysis/figures/format.ts'
-import { showsAllThreads } from '../../../analysis/figures/profiles/hottest.ts'
-import { mergeThreadPools } from '../../../analysis/figures/profiles/merge-profiles.ts'
-import { reportProfiles } from '../../../analysis/figures/profiles/report-profiles.ts'
+import { formatCount, plural } from '../../../analysis/formatting/format.ts'
+import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
+import { mergeThreadPools } from '../../../analysis/metrics/profiles/merge-profiles.ts'
+import { reportProfiles } from '../../../analysis/metrics/profiles/report-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'

@@ -3,7 +3,7 @@
  * A member that probes once a second runs for well under a millisecond in that second.
  */
 import { freemem } from 'node:os'
-import { formatCount, formatDurationShort, plural } from '../../../analysis/figures/format.ts'
+import { formatCount, formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { namesIn, readText } from '../../machine/process-info.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
-import { formatPercent, plural } from '../../../analysis/figures/format.ts'
+import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { loopback, type Place, virtualHosts } from '../../cluster/members/place.ts'
 import { LiveObserver } from '../../cluster/packets/live-observer.ts'

@@ -2,7 +2,7 @@
 import { resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'

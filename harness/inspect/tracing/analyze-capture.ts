@@ -3,7 +3,7 @@
  * that they show are set beside those that its agents reported.
  */
 import { basename, join } from 'node:path'
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
 import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'

@@ -1,6 +1,6 @@
 /** Compares two captures of system calls. */
 
-import { diffSummaries, type SyscallDiff } from '../../../analysis/figures/syscalls/diff.ts'
+import { diffSummaries, type SyscallDiff } from '../../../analysis/metrics/syscalls/diff.ts'
 import type { DiffTools } from '../../../analysis/reports/syscalls/syscall-diff.ts'
 import { UserError } from '../../machine/errors.ts'
 import { loadTrace } from './load-trace.ts'

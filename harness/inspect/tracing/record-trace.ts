@@ -1,6 +1,6 @@
 /** `swimbench trace-syscalls`: records a member's system calls with bpftrace, perf or strace. */
 import { join } from 'node:path'
-import { cyclesOf, withProbeCycles } from '../../../analysis/figures/syscalls/per-cycle.ts'
+import { cyclesOf, withProbeCycles } from '../../../analysis/metrics/syscalls/per-cycle.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'

@@ -10,7 +10,7 @@ import {
   unansweredPing,
 } from '../../../analysis/diagnosis/packets/ping.ts'
 import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets/view-tracker.ts'
-import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
+import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import type { ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'

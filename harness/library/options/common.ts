@@ -1,5 +1,5 @@
 /** Options that several commands share, and what they mean to a run. */
-import { parseThreshold, type Threshold } from '../../../analysis/figures/thresholds.ts'
+import { parseThreshold, type Threshold } from '../../../analysis/metrics/thresholds.ts'
 import type { HostsChoice } from '../../cluster/hosts/launchers/launcher.ts'
 import type { Jobs } from '../../experiment/executors.ts'
 import { closest } from '../../machine/closest.ts'

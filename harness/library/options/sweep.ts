@@ -1,6 +1,6 @@
 /** `--sweep loss=0,1%,5%`: the same options with each of these values for another one. */
-import { plural } from '../../../analysis/figures/format.ts'
-import { DEFAULT_SETTING } from '../../../analysis/figures/survey.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { DEFAULT_SETTING } from '../../../analysis/searches/survey.ts'
 import { closest } from '../../machine/closest.ts'
 import {
   flagName,

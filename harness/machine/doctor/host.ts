@@ -1,5 +1,5 @@
 /** Checks of the machine and of Node, on which all figures depend. */
-import { formatBytes } from '../../../analysis/figures/format.ts'
+import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { type Check, finding, type Machine } from './finding.ts'
 
 const NODE_MAJOR_MIN = 20

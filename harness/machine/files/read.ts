@@ -6,7 +6,7 @@
 import { constants, createReadStream, statSync } from 'node:fs'
 import { type FileHandle, open } from 'node:fs/promises'
 import { gunzipSync } from 'node:zlib'
-import { formatBytes } from '../../../analysis/figures/format.ts'
+import { formatBytes } from '../../../analysis/formatting/format.ts'
 import {
   type DecodingOptions,
   decodeChunks,

@@ -5,7 +5,7 @@
  * To check: `swimbench trace-syscalls :9000 --tool perf`, while a run goes on, tells what watching costs now.
  */
 import { dirname, join } from 'node:path'
-import { printable } from '../../../analysis/figures/printable.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
 import { Capture } from '../files/capture.ts'
 import { type OpenDescriptor, openDescriptors } from '../open-descriptors.ts'
 import { attachCommand } from './attached-command.ts'

@@ -5,20 +5,12 @@
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
-import { conclude, standingOf } from '../../../analysis/figures/bisection/conclude.ts'
-import {
-  type Decision,
-  decideCommit,
-  decideEnds,
-  lookSchedule,
-  planLooks,
-} from '../../../analysis/figures/bisection/decide.ts'
-import { profileDiffOf } from '../../../analysis/figures/changes/function-changes.ts'
-import { trialChanges } from '../../../analysis/figures/changes/trial-changes.ts'
-import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
-import type { Metric } from '../../../analysis/figures/comparison/metrics.ts'
-import { plural } from '../../../analysis/figures/format.ts'
-import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
+import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
+import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
+import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
+import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import {
   type Bisection,
   type BisectionCommit,
@@ -29,6 +21,14 @@ import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { bisectionDocument, stepText } from '../../../analysis/reports/bisection-document.ts'
 import type { Document, Text } from '../../../analysis/reports/document.ts'
+import { conclude, standingOf } from '../../../analysis/searches/bisection/conclude.ts'
+import {
+  type Decision,
+  decideCommit,
+  decideEnds,
+  lookSchedule,
+  planLooks,
+} from '../../../analysis/searches/bisection/decide.ts'
 import { differences, pinConditions, refuseChanges } from '../../experiment/storage.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { UserError } from '../../machine/errors.ts'

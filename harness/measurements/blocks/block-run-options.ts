@@ -1,6 +1,6 @@
 /** The options that all runs of a comparison, sweep or bisection share. */
-import { usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
-import { needsSerialRuns } from '../../../analysis/figures/parallel-run.ts'
+import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { needsSerialRuns } from '../../../analysis/metrics/parallel-run.ts'
 import type { Jobs } from '../../experiment/executors.ts'
 import { storable, type Values } from '../../experiment/storage.ts'
 import { writeDuration } from '../../machine/duration.ts'

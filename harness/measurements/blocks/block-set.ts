@@ -2,8 +2,8 @@
 
 import { join } from 'node:path'
 import { z } from 'zod'
-import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
-import { countInvalid, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
+import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'

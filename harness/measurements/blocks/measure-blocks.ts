@@ -3,8 +3,8 @@
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
-import { formatDurationShort, plural } from '../../../analysis/figures/format.ts'
+import { formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
+import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { type Context, expectedMs } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
 import {

@@ -1,9 +1,9 @@
 /** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
 
 import { join } from 'node:path'
-import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
-import { ABSENT, formatDuration } from '../../../analysis/figures/format.ts'
-import { failureOf } from '../../../analysis/figures/invalid-runs.ts'
+import { ABSENT, formatDuration } from '../../../analysis/formatting/format.ts'
+import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { failureOf } from '../../../analysis/metrics/invalid-runs.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor } from '../../experiment/executors.ts'

@@ -3,8 +3,8 @@
  * once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
  */
 import { availableParallelism } from 'node:os'
-import { hasNotConverged } from '../../../analysis/figures/record-warnings.ts'
-import { samplesFor } from '../../../analysis/figures/undecidable.ts'
+import { hasNotConverged } from '../../../analysis/metrics/record-warnings.ts'
+import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Context } from '../../experiment/engine.ts'
 import type { Values } from '../../experiment/storage.ts'

@@ -1,8 +1,8 @@
 /** When a comparison without a fixed number of blocks ends: at a verdict, or when its time budget is spent. */
-import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
-import { METRICS, usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
-import { FIRST_LOOK, sequentialDesign } from '../../../analysis/figures/comparison/sequential.ts'
+import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import { type BlockSet, type MeasuredBlock, runsOf, SIDES, type SideName } from './block-set.ts'
 

@@ -1,7 +1,7 @@
 /** Checks a commit out into its own git worktree, builds it there with a recipe, and caches the result. */
 
 import { delimiter, dirname, join } from 'node:path'
-import { formatDurationShort } from '../../../analysis/figures/format.ts'
+import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { ExperimentObserver } from '../../experiment/progress.ts'
 import { startCommand } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'

@@ -1,5 +1,5 @@
 /** Lists commits by first parents, so that a merge is one commit, whatever it merged. */
-import type { LineCommit } from '../../../analysis/figures/history/history.ts'
+import type { LineCommit } from '../../../analysis/metrics/history/history.ts'
 import type { BisectionCommit } from '../../../analysis/records/bisection.ts'
 import { refuse } from '../../machine/option.ts'
 import { askGit, describeRevision, git, type Revision, shaOf } from './revision.ts'

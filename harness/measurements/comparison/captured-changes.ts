@@ -1,7 +1,7 @@
 /** Compares the stored system call captures and profiles of two commits, which may explain a change. */
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { diffSummaries } from '../../../analysis/figures/syscalls/diff.ts'
+import { diffSummaries } from '../../../analysis/metrics/syscalls/diff.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { diffStored } from '../../inspect/profiling/diff-stored.ts'
 import { UserError } from '../../machine/errors.ts'

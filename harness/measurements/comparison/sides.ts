@@ -1,22 +1,22 @@
 /** The two sides that a comparison judges, from interleaved blocks, recorded runs or plain samples. */
 
 import { join } from 'node:path'
+import { plural } from '../../../analysis/formatting/format.ts'
 import {
   circumstanceName,
   circumstancesOf,
   circumstanceText,
   contradictions,
   groupComparable,
-} from '../../../analysis/figures/comparison/circumstances.ts'
-import { BLOCKS_MIN } from '../../../analysis/figures/comparison/judge.ts'
-import { runValues } from '../../../analysis/figures/comparison/run-values.ts'
-import { plural } from '../../../analysis/figures/format.ts'
+} from '../../../analysis/metrics/comparison/circumstances.ts'
+import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
 import {
   countInvalid,
   invalidRunWarnings,
   runProblem,
-} from '../../../analysis/figures/invalid-runs.ts'
-import { when } from '../../../analysis/figures/record-warnings.ts'
+} from '../../../analysis/metrics/invalid-runs.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'

@@ -1,5 +1,5 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
-import { UNTYPED } from '../../../analysis/figures/changes/trial-changes.ts'
+import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import { loopback, virtualHosts } from '../../cluster/members/place.ts'
 import { LiveObserver } from '../../cluster/packets/live-observer.ts'

@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fieldOverview } from '../../../analysis/charts/field-panels.ts'
-import { variantTitle } from '../../../analysis/figures/field/conditions.ts'
-import { RUNS_MIN } from '../../../analysis/figures/field/estimate.ts'
-import { hasValues, VARIANTS, variantsOf } from '../../../analysis/figures/field/standings.ts'
-import { countInvalid } from '../../../analysis/figures/invalid-runs.ts'
+import { variantTitle } from '../../../analysis/metrics/field/conditions.ts'
+import { RUNS_MIN } from '../../../analysis/metrics/field/estimate.ts'
+import { hasValues, VARIANTS, variantsOf } from '../../../analysis/metrics/field/standings.ts'
+import { countInvalid } from '../../../analysis/metrics/invalid-runs.ts'
 import {
   type Entry,
   FIELD_VERSION,

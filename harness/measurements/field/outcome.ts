@@ -1,8 +1,8 @@
 /** What one attempt at a field run yields, and whether it is worth another. */
-import { cpuShortage } from '../../../analysis/figures/cpu-shortage.ts'
-import { costValues, fieldValues } from '../../../analysis/figures/field/run-values.ts'
-import { hasValues } from '../../../analysis/figures/field/standings.ts'
-import { type RunProblem, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
+import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
+import { hasValues } from '../../../analysis/metrics/field/standings.ts'
+import { type RunProblem, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import type { FieldRun, RunKind } from '../../../analysis/records/field.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Attempt } from '../../experiment/trial.ts'

@@ -1,6 +1,6 @@
 /** The kinds of run in a field comparison. docs/comparing-implementations.md gives the reasons for the design. */
-import { isListed, type Pair } from '../../../analysis/figures/detection/member-lists.ts'
-import type { Phase } from '../../../analysis/figures/field/run-values.ts'
+import { isListed, type Pair } from '../../../analysis/metrics/detection/member-lists.ts'
+import type { Phase } from '../../../analysis/metrics/field/run-values.ts'
 import type { Design, RunKind } from '../../../analysis/records/field.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'

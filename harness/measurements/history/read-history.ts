@@ -3,16 +3,16 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { METRICS } from '../../../analysis/figures/comparison/metrics.ts'
-import { plural } from '../../../analysis/figures/format.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import {
   buildHistory,
   historyRun,
   sampleHistory,
-} from '../../../analysis/figures/history/build-history.ts'
-import type { History } from '../../../analysis/figures/history/history.ts'
-import type { Since } from '../../../analysis/figures/history/points.ts'
-import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
+} from '../../../analysis/metrics/history/build-history.ts'
+import type { History } from '../../../analysis/metrics/history/history.ts'
+import type { Since } from '../../../analysis/metrics/history/points.ts'
+import { runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { closest } from '../../machine/closest.ts'

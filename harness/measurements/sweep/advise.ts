@@ -1,18 +1,19 @@
 /** Performs the search of `simulate SUBJECT --advise` as a sweep that grows, so that it is stored and resumed as one. */
-import { DEFAULTS_LABEL } from '../../../analysis/figures/advising/library-advice.ts'
-import { type Batch, searchSettings } from '../../../analysis/figures/advising/library-search.ts'
+
+import { plural } from '../../../analysis/formatting/format.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { SEARCH_METHOD } from '../../../analysis/reports/advice-library.ts'
+import { DEFAULTS_LABEL } from '../../../analysis/searches/advising/library-advice.ts'
+import { type Batch, searchSettings } from '../../../analysis/searches/advising/library-search.ts'
 import {
   type AdvisedLibrary,
   type Candidate,
   type ClusterShape,
   isAdvisable,
   runDurationMs,
-} from '../../../analysis/figures/advising/library-settings.ts'
-import type { Wish } from '../../../analysis/figures/advising/wish.ts'
-import { plural } from '../../../analysis/figures/format.ts'
-import { shellWord } from '../../../analysis/figures/shell-word.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { SEARCH_METHOD } from '../../../analysis/reports/advice-library.ts'
+} from '../../../analysis/searches/advising/library-settings.ts'
+import type { Wish } from '../../../analysis/searches/advising/wish.ts'
 import { simulationExecutor } from '../../experiment/executors.ts'
 import { refuse } from '../../machine/option.ts'
 import {

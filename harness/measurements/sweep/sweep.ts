@@ -2,25 +2,25 @@
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
-import {
-  type AdviceMetrics,
-  libraryAdvice,
-} from '../../../analysis/figures/advising/library-advice.ts'
-import type { Stage } from '../../../analysis/figures/advising/library-search.ts'
-import { advised, type Standing, triedOf } from '../../../analysis/figures/advising/search.ts'
-import type { Wish } from '../../../analysis/figures/advising/wish.ts'
-import { healthyDeaths } from '../../../analysis/figures/detection/healthy-members.ts'
-import { formatDuration } from '../../../analysis/figures/format.ts'
-import { invalidRunWarnings } from '../../../analysis/figures/invalid-runs.ts'
-import {
-  type MeasuredPoint,
-  measuredPoints,
-  type SurveyPoint,
-} from '../../../analysis/figures/survey.ts'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
+import { healthyDeaths } from '../../../analysis/metrics/detection/healthy-members.ts'
+import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
 import { surveyDocument } from '../../../analysis/reports/survey-document.ts'
+import {
+  type AdviceMetrics,
+  libraryAdvice,
+} from '../../../analysis/searches/advising/library-advice.ts'
+import type { Stage } from '../../../analysis/searches/advising/library-search.ts'
+import { advised, type Standing, triedOf } from '../../../analysis/searches/advising/search.ts'
+import type { Wish } from '../../../analysis/searches/advising/wish.ts'
+import {
+  type MeasuredPoint,
+  measuredPoints,
+  type SurveyPoint,
+} from '../../../analysis/searches/survey.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
 import { type Position, type StepView, timeLeft } from '../../experiment/progress.ts'

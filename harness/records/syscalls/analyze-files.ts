@@ -6,12 +6,12 @@ import {
   describeDatagram,
 } from '../../../agent/wire/describe-datagram.ts'
 import { version1Describer } from '../../../agent/wire/describe-version-1.ts'
-import { formatCount, plural } from '../../../analysis/figures/format.ts'
+import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import {
   type SummaryOptions,
   SyscallSummary,
-} from '../../../analysis/figures/syscalls/summarize.ts'
-import { syscallWarnings } from '../../../analysis/figures/syscalls/syscall-warnings.ts'
+} from '../../../analysis/metrics/syscalls/summarize.ts'
+import { syscallWarnings } from '../../../analysis/metrics/syscalls/syscall-warnings.ts'
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'

@@ -5,7 +5,7 @@
 
 import { readdirSync, type Stats, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { shellWord } from '../../../analysis/figures/shell-word.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 

@@ -6,8 +6,8 @@
 
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
-import { plural } from '../../../analysis/figures/format.ts'
-import { shellWord } from '../../../analysis/figures/shell-word.ts'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { BpftraceParser } from '../../../analysis/readers/bpftrace/bpftrace-parser.ts'
 import { PerfTraceParser } from '../../../analysis/readers/perf-trace/perf-trace-parser.ts'
 import type { CountedCall } from '../../../analysis/readers/strace/count-table.ts'

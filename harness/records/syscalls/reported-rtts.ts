@@ -5,7 +5,7 @@
 import { join } from 'node:path'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
-import type { SummaryOptions } from '../../../analysis/figures/syscalls/summarize.ts'
+import type { SummaryOptions } from '../../../analysis/metrics/syscalls/summarize.ts'
 import { parseAgentLine } from '../../cluster/members/parse-agent-line.ts'
 import { plainAttributes, spansOf } from '../../cluster/telemetry/otlp.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'

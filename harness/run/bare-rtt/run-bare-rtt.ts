@@ -4,7 +4,7 @@
  * is noted and left out; the run goes on.
  */
 
-import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { Distribution, RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../run-options.ts'

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { isolationsOf } from '../../../analysis/figures/detection/isolations.ts'
-import { outagesOf } from '../../../analysis/figures/detection/outages.ts'
+import { isolationsOf } from '../../../analysis/metrics/detection/isolations.ts'
+import { outagesOf } from '../../../analysis/metrics/detection/outages.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'

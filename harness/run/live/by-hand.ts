@@ -3,7 +3,7 @@
  * and is written down, so that a module replays it. Deeds are done one after the other, however quickly they are asked for.
  */
 import { z } from 'zod'
-import { formatPercent } from '../../../analysis/figures/format.ts'
+import { formatPercent } from '../../../analysis/formatting/format.ts'
 import type { LiveUpdate } from '../../../analysis/reports/live/live-update.ts'
 import { messageOf } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'

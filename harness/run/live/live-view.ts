@@ -2,9 +2,9 @@
 
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
-import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
-import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
-import { clusterSizesOf } from '../../../analysis/figures/views/cluster-sizes.ts'
+import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
+import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
+import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { median } from 'simple-statistics'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
-import { delayLimits, judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
+import { delayLimits, judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { CpuDelay, Delay } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { nowNs } from '../../machine/now-ns.ts'

@@ -3,7 +3,7 @@
  * exceeds it keeps samples of every period. Per-probe lines leave a reserve for rare events.
  */
 
-import { formatBytes } from '../../../analysis/figures/format.ts'
+import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { type RunOptions, TRACES_BYTES_MAX } from '../run-options.ts'
 
 const INITIAL_SHARE = 0.25

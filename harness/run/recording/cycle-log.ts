@@ -3,14 +3,14 @@
  * the others in flight. Cycles are aggregated as they arrive, so memory does not grow with the run.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
-import { CycleFigures } from '../../../analysis/figures/latency/cycle-figures.ts'
-import { ProbeSample } from '../../../analysis/figures/latency/probe-sample.ts'
-import { samplesNeeded } from '../../../analysis/figures/latency/quantile-interval.ts'
-import { histogramOf } from '../../../analysis/figures/latency/rtt-histogram.ts'
+import { CycleFigures } from '../../../analysis/metrics/latency/cycle-figures.ts'
+import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
+import { samplesNeeded } from '../../../analysis/metrics/latency/quantile-interval.ts'
+import { histogramOf } from '../../../analysis/metrics/latency/rtt-histogram.ts'
 import {
   PERCENTILE_NAMES,
   PERCENTILES,
-} from '../../../analysis/figures/latency/summarize-latency.ts'
+} from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'

@@ -1,5 +1,5 @@
 /** Settles where a run's probe cycles came from, and warns about the sources that should have worked and did not. */
-import { formatPercent } from '../../../analysis/figures/format.ts'
+import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'

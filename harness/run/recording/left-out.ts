@@ -1,7 +1,7 @@
 /** Warns when a long run's tables and captures are sampled. Its metrics still cover the whole run. */
 
-import { formatCount, formatPercent } from '../../../analysis/figures/format.ts'
-import { AGENTS_MAX } from '../../../analysis/figures/latency/cycle-figures.ts'
+import { formatCount, formatPercent } from '../../../analysis/formatting/format.ts'
+import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Measurement } from './measurement.ts'
 

@@ -1,5 +1,5 @@
 /** Warnings about a run that cannot be derived from its record alone. */
-import { formatCount, plural } from '../../../analysis/figures/format.ts'
+import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'

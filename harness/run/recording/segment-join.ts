@@ -4,7 +4,7 @@
  * in batches. Sequence numbers restart with each process, so the matching reply is the one between ping and ack.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
-import { splitRoundTrip } from '../../../analysis/figures/latency/segments.ts'
+import { splitRoundTrip } from '../../../analysis/metrics/latency/segments.ts'
 import { NumberRows } from './number-rows.ts'
 
 type Answers = Extract<AgentEvent, { event: 'answers' }>

@@ -5,9 +5,9 @@
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
-import { Accusations } from '../../../analysis/figures/detection/accusations.ts'
-import { Detections } from '../../../analysis/figures/detection/detections.ts'
-import type { Outage } from '../../../analysis/figures/detection/outages.ts'
+import { Accusations } from '../../../analysis/metrics/detection/accusations.ts'
+import { Detections } from '../../../analysis/metrics/detection/detections.ts'
+import type { Outage } from '../../../analysis/metrics/detection/outages.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import type { RunOptions } from '../run-options.ts'

@@ -1,7 +1,7 @@
 /** Packet statistics of the measurement window, in the form of a record. */
 
 import type { Ping } from '../../../analysis/diagnosis/packets/ping.ts'
-import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { AgentRecord, RunRecord } from '../../../analysis/records/run-record.ts'
 import type { TimedEvidence } from '../../cluster/packets/evidence-log.ts'
 import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'

@@ -6,7 +6,7 @@
 import { sample } from '../../../agent/protocol/chance.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
-import { faultText } from '../../../analysis/figures/fault-text.ts'
+import { faultText } from '../../../analysis/formatting/fault-text.ts'
 import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'

@@ -2,7 +2,7 @@
  * How old news is when simulated members first hear it: counted from the first that came to think so, as a packet observer
  * counts it from packets.
  */
-import { summarizeSamples } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'

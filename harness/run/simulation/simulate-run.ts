@@ -1,6 +1,6 @@
 /** One simulated run, from start to record: with its tables and its report where somebody wants to read it. */
 import { join } from 'node:path'
-import { checkThresholds } from '../../../analysis/figures/thresholds.ts'
+import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { ProcessSampler } from '../../machine/process-sampler.ts'
 import { writeRecord } from '../../records/write-run.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { idOf, runsChart } from '../../../analysis/charts/comparison-runs.ts'
-import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
+import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import type { Side } from '../../../analysis/records/comparison.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 

@@ -3,8 +3,8 @@ import { describe, test } from 'node:test'
 import type { ChartOption, Json } from '../../../analysis/charts/chart.ts'
 import { chartIdOf, historyChart } from '../../../analysis/charts/history-chart.ts'
 import { LIGHT } from '../../../analysis/charts/palette.ts'
-import type { History, HistorySeries } from '../../../analysis/figures/history/history.ts'
 import { renderSvg } from '../../../analysis/index.ts'
+import type { History, HistorySeries } from '../../../analysis/metrics/history/history.ts'
 import {
   historyOf,
   metricNamed,

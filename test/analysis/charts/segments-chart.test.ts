@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { ChartOption } from '../../../analysis/charts/chart.ts'
 import { segmentsChart } from '../../../analysis/charts/segments-chart.ts'
-import { SEGMENT_NAMES } from '../../../analysis/figures/latency/segments.ts'
+import { SEGMENT_NAMES } from '../../../analysis/metrics/latency/segments.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 
 const { record } = sampleRun({ agents: 4, durationS: 600 })

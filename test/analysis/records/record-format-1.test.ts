@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
-import { recordWarnings } from '../../../analysis/figures/record-warnings.ts'
+import { recordWarnings } from '../../../analysis/metrics/record-warnings.ts'
 import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { runDocument } from '../../../analysis/reports/run/run-document.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import { bareRttDocument } from '../../../analysis/reports/bare-rtt-document.ts'
 import { rowsIn, saidIn } from '../../support/in-document.ts'
 

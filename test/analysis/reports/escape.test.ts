@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import { printable, printableStrings } from '../../../analysis/figures/printable.ts'
+import { printable, printableStrings } from '../../../analysis/formatting/printable.ts'
 import {
   elementText,
   html,

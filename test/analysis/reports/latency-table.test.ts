@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { summarizeLatency } from '../../../analysis/figures/latency/summarize-latency.ts'
+import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import { plainText } from '../../../analysis/reports/document.ts'
 import { latencyTable } from '../../../analysis/reports/latency-table.ts'
 import { shownRun } from '../../support/shown-run.ts'

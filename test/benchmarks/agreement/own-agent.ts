@@ -4,8 +4,8 @@
  */
 import { parseArgs } from 'node:util'
 import { configFrom } from '../../../agent/index.ts'
-import { estimateMean } from '../../../analysis/figures/statistics/student-t.ts'
 import { formatDuration, type RunRecord } from '../../../analysis/index.ts'
+import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 import { recordRun } from '../../../harness/run/run.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { performSimulated } from '../../../harness/run/simulation/simulate-run.ts'

@@ -1,8 +1,8 @@
 /** Runs as many real clusters at once as the machine carries, and keeps the runs that were not short of CPU. */
 import { randomInt } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
-import { judgeCpuDelay } from '../../../analysis/figures/cpu-shortage.ts'
-import { type RunProblem, runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
+import { type RunProblem, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { planRun } from '../../../harness/library/run.ts'
 import { messageOf } from '../../../harness/machine/errors.ts'

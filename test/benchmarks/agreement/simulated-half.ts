@@ -1,5 +1,5 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
-import { runProblem } from '../../../analysis/figures/invalid-runs.ts'
+import { runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'
 import { buildRecord } from '../../../harness/run/recording/build-record.ts'

@@ -1,9 +1,9 @@
 /** The comparison of real and simulated runs, as a Markdown table. */
 import { sum } from 'simple-statistics'
-import { formatNumber } from '../../../analysis/figures/format.ts'
-import { estimateRate, type RateEstimate } from '../../../analysis/figures/statistics/event-rate.ts'
-import { estimateMean, type MeanEstimate } from '../../../analysis/figures/statistics/student-t.ts'
+import { formatNumber } from '../../../analysis/formatting/format.ts'
 import type { Interruption, RunRecord } from '../../../analysis/records/run-record.ts'
+import { estimateRate, type RateEstimate } from '../../../analysis/statistics/event-rate.ts'
+import { estimateMean, type MeanEstimate } from '../../../analysis/statistics/student-t.ts'
 import { LONG_PAUSE_MS } from './pauses.ts'
 import type { Results, Workload } from './workloads.ts'
 

@@ -2,12 +2,12 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sampleStandardDeviation, shuffle } from 'simple-statistics'
-import { withChanges } from '../../../analysis/figures/changes/changes.ts'
-import { compareSides } from '../../../analysis/figures/comparison/compare-sides.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/figures/comparison/judge.ts'
-import { usualMetrics } from '../../../analysis/figures/comparison/metrics.ts'
-import { seededRandom } from '../../../analysis/figures/statistics/seeded-random.ts'
+import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
+import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { type Explanation, parseExplanation } from '../../../analysis/records/explanation.ts'
+import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
 import {
   type MeasuredBlock,
   readBlocks,

@@ -4,13 +4,13 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../../agent/index.ts'
-import { Ranked } from '../../../analysis/figures/latency/ranked.ts'
 import {
   formatDuration,
   formatInterval,
   formatPercent,
   summarizeLatency,
 } from '../../../analysis/index.ts'
+import { Ranked } from '../../../analysis/metrics/latency/ranked.ts'
 import { measureBareRtt } from '../../../harness/run/bare-rtt/measure-bare-rtt.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { type AgentRun, runAgents } from './agent-run.ts'

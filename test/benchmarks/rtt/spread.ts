@@ -1,8 +1,8 @@
 /** What rounds say about a ratio: each round is one observation, whatever is in it. */
 
-import { quantileInterval } from '../../../analysis/figures/latency/quantile-interval.ts'
-import { ROUNDS_MIN } from '../../../analysis/figures/overhead/arms.ts'
-import { estimateMean } from '../../../analysis/figures/statistics/student-t.ts'
+import { quantileInterval } from '../../../analysis/metrics/latency/quantile-interval.ts'
+import { ROUNDS_MIN } from '../../../analysis/metrics/overhead/arms.ts'
+import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 
 export type Ratio = {
   /** Geometric mean over the rounds. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { MEMBERS_UNREACHED } from '../../../analysis/figures/record-warnings.ts'
+import { MEMBERS_UNREACHED } from '../../../analysis/metrics/record-warnings.ts'
 import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
 import { startCommand } from '../../../harness/machine/command.ts'
 import { unreachedMembers } from '../../../harness/run/unreached-members.ts'

@@ -1,6 +1,6 @@
 /** `swimbench flamegraph diff`: what grew and what shrank between two profiles. */
 import { Args, Flags } from '@oclif/core'
-import type { ProfileDiff } from '../../../../analysis/figures/profiles/diff-profiles.ts'
+import type { ProfileDiff } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
 import { foldersOf } from '../../../records/store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'

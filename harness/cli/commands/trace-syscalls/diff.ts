@@ -1,6 +1,6 @@
 /** `swimbench trace-syscalls diff`: two captures side by side. */
 import { Args } from '@oclif/core'
-import type { SyscallDiff } from '../../../../analysis/figures/syscalls/diff.ts'
+import type { SyscallDiff } from '../../../../analysis/metrics/syscalls/diff.ts'
 import { foldersOf } from '../../../records/store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'

@@ -1,6 +1,6 @@
 /** Refuses a simulated cluster that does not fit in memory, and queues those that do not fit at the same time. */
 import { freemem, totalmem } from 'node:os'
-import { formatBytes, formatCount } from '../../../../analysis/figures/format.ts'
+import { formatBytes, formatCount } from '../../../../analysis/formatting/format.ts'
 import { refuse } from '../../../machine/option.ts'
 import type { LibrarySimulator } from '../../../subjects/simulator.ts'
 

@@ -1,7 +1,7 @@
 /** Collects pods and their current and previous logs into a folder that `explain` can read again later. */
 import { readdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { plural } from '../../../../analysis/figures/format.ts'
+import { plural } from '../../../../analysis/formatting/format.ts'
 import { parseJson } from '../../../../analysis/readers/logs/fields.ts'
 import { NOT_COLLECTED } from '../../../../analysis/readers/logs/listings/row.ts'
 import { inParallel } from '../../../cluster/processes/in-parallel.ts'

@@ -4,8 +4,8 @@
  * nothing below JavaScript. It samples by the clock, so a thread that waits is seen waiting.
  */
 
-import { plural } from '../../../../analysis/figures/format.ts'
-import { mergeProfiles } from '../../../../analysis/figures/profiles/merge-profiles.ts'
+import { plural } from '../../../../analysis/formatting/format.ts'
+import { mergeProfiles } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'

@@ -1,5 +1,5 @@
 /** Warns of stacks that end before the function that their thread began in, and of functions without names. */
-import { summarizeProfile } from '../../../../analysis/figures/profiles/hottest.ts'
+import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { Runtime } from '../process-runtime.ts'

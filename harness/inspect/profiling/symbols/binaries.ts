@@ -1,5 +1,5 @@
 /** Adds what perf does not tell from the binaries in a recording: inlined functions, Go's names, and own code. */
-import { regroup } from '../../../../analysis/figures/profiles/merge-profiles.ts'
+import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { objectName } from '../../../../analysis/readers/profiles/frame-name.ts'
 import { layerOf } from '../../../../analysis/readers/profiles/layers.ts'
 import { isKernel } from '../../../../analysis/readers/profiles/perf-frames.ts'

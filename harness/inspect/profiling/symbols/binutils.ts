@@ -1,5 +1,5 @@
 /** Looks up inlined functions and mangled names with binutils, in batches. Both are optional. */
-import { regroup } from '../../../../analysis/figures/profiles/merge-profiles.ts'
+import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { nativeName } from '../../../../analysis/readers/profiles/frame-name.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import { findProgram, runCommand } from '../../../machine/command.ts'

@@ -1,6 +1,6 @@
 /** Finds out from an executable which of its statically linked functions are the program's own. */
 
-import { regroup } from '../../../../analysis/figures/profiles/merge-profiles.ts'
+import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import {
   cxxOrigin,
   goPackage,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import { summarizeProfile } from '../../../../analysis/figures/profiles/hottest.ts'
+import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
 import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
 import { foldedStacks } from '../../../../analysis/readers/profiles/folded.ts'
 import { sampledCluster } from '../../../support/sampled-cluster.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { viewOf } from '../../../../analysis/figures/profiles/report-profiles.ts'
+import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts'
 import { parseJvmStacks } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
 import { parsePerfScript } from '../../../../analysis/readers/profiles/perf-script.ts'
 

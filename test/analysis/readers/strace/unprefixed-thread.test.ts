@@ -1,7 +1,7 @@
 /** `strace -f` on stderr omits `[pid N]` while there is only one thread. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { SyscallSummary } from '../../../../analysis/figures/syscalls/summarize.ts'
+import { SyscallSummary } from '../../../../analysis/metrics/syscalls/summarize.ts'
 import { StraceParser } from '../../../../analysis/readers/strace/strace-parser.ts'
 import { threadTable } from '../../../../analysis/reports/syscalls/syscall-tables.ts'
 

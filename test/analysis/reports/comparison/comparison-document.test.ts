@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { diffSummaries } from '../../../../analysis/figures/syscalls/diff.ts'
+import { diffSummaries } from '../../../../analysis/metrics/syscalls/diff.ts'
 import { comparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { diffProfiles } from '../../../../analysis/figures/profiles/diff-profiles.ts'
+import { diffProfiles } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
 import { profileDiffDocument } from '../../../../analysis/reports/flamegraph/profile-diff-document.ts'
 import { profileFrom } from '../../../support/arbitrary-profile.ts'
 import { factsIn, outlineOf, rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'

@@ -4,7 +4,7 @@ import type {
   History,
   HistorySeries,
   HistoryStep,
-} from '../../../../analysis/figures/history/history.ts'
+} from '../../../../analysis/metrics/history/history.ts'
 import {
   bisectText,
   commonText,

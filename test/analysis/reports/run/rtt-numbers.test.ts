@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { formatDuration } from '../../../../analysis/figures/format.ts'
+import { formatDuration } from '../../../../analysis/formatting/format.ts'
 import { rttNumbers } from '../../../../analysis/reports/run/rtt-numbers.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { shownRun } from '../../../support/shown-run.ts'

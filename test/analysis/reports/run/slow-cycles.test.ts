@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { SEGMENT_LABELS } from '../../../../analysis/figures/latency/segments.ts'
+import { SEGMENT_LABELS } from '../../../../analysis/metrics/latency/segments.ts'
 import type { SlowCycle } from '../../../../analysis/records/run-record.ts'
 import type { Timeline } from '../../../../analysis/reports/document.ts'
 import { slowCycles } from '../../../../analysis/reports/run/slow-cycles.ts'

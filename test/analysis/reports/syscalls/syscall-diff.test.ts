@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { diffSummaries } from '../../../../analysis/figures/syscalls/diff.ts'
+import { diffSummaries } from '../../../../analysis/metrics/syscalls/diff.ts'
 import { syscallDiffDocument } from '../../../../analysis/reports/syscalls/syscall-diff.ts'
 import { factsIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 import { sampleCapture } from '../../../support/sample-capture.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { SyscallSummary } from '../../../../analysis/figures/syscalls/summarize.ts'
+import { SyscallSummary } from '../../../../analysis/metrics/syscalls/summarize.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import { syscallDocument } from '../../../../analysis/reports/syscalls/syscall-document.ts'
 import { feed } from '../../../support/fake-syscall.ts'

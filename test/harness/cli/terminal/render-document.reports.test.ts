@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
-import { diffSummaries } from '../../../../analysis/figures/syscalls/diff.ts'
 import {
   bareRttDocument,
   bisectionDocument,
@@ -18,6 +17,7 @@ import {
   visualizationDocument,
   withFiles,
 } from '../../../../analysis/index.ts'
+import { diffSummaries } from '../../../../analysis/metrics/syscalls/diff.ts'
 import { type Paint, plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'

@@ -1,9 +1,9 @@
 /** The search for a library's settings, against a model whose answer is known. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { seededRandom } from '../../../../analysis/figures/statistics/seeded-random.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import { renderMarkdown } from '../../../../analysis/reports/render/markdown.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { parseDuration } from '../../../../harness/machine/duration.ts'
 import { adviseSubject } from '../../../../harness/measurements/sweep/advise.ts'
 import { writeSurvey } from '../../../../harness/measurements/sweep/sweep.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, it, test } from 'node:test'
-import { delayLimits, judgeCpuDelay } from '../../../../analysis/figures/cpu-shortage.ts'
+import { delayLimits, judgeCpuDelay } from '../../../../analysis/metrics/cpu-shortage.ts'
 import { DelayLog, runQueueDelay } from '../../../../harness/run/pool/member-load.ts'
 
 const LAN = delayLimits({ probeTimeoutS: 0.5, suspicionS: 4 })

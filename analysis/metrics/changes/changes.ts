@@ -1,0 +1,96 @@
+/**
+ * Lists the established differences of a comparison. The primary metrics have their own error rate. All other claims
+ * together are false in at most 1.5 % of comparisons: 0.5 % for secondary metrics, and 1 % for untimed trials.
+ */
+import type {
+  Change,
+  CompareOptions,
+  Comparison,
+  MetricComparison,
+} from '../../records/comparison.ts'
+import type { Explanation } from '../../records/explanation.ts'
+import { studentTWithin } from '../../statistics/student-t.ts'
+import { weightedMean } from '../../statistics/weighted-mean.ts'
+import { trialChanges } from './trial-changes.ts'
+
+const SECONDARY_ALPHA = 0.005
+/** Fewer values say too little about their spread. */
+const RUNS_MIN = 4
+/** These do not depend on the machine's speed, which drifts between runs that were not interleaved. */
+const UNTIMED = /^(?:memory|messages|traffic)\./
+const DRIFT_MARGINS = 4
+
+/** Adds `changes`, most important first. A secondary metric is a regression or an improvement only if it is listed. */
+export function withChanges(comparison: Comparison, explanation?: Explanation): Comparison {
+  const tests = comparison.metrics.filter(isSecondary).length
+  const metrics = comparison.metrics.map((metric) =>
+    metric.role === 'primary'
+      ? metric
+      : rejudged(metric, SECONDARY_ALPHA / tests, comparison.options),
+  )
+  const ofRole = (role: MetricComparison['role']): Change[] =>
+    metrics.filter((metric) => metric.role === role).flatMap(changeOf)
+  const others = [...(explanation ? trialChanges(explanation) : []), ...ofRole('exploratory')]
+  const changes = [
+    ...ofRole('primary'),
+    ...others.filter(({ verdict }) => verdict === 'regression'),
+    ...others.filter(({ verdict }) => verdict === 'improvement'),
+  ]
+  return { ...comparison, metrics, changes }
+}
+
+/** The baseline RTT measures the machine, not the subject. */
+function isSecondary({ role, metric, change }: MetricComparison): boolean {
+  return role === 'exploratory' && change !== null && !metric.startsWith('bareRtt.')
+}
+
+function changeOf(metric: MetricComparison): Change[] {
+  const { verdict, baseLevel: base, candidateLevel: candidate, unit } = metric
+  if (verdict !== 'regression' && verdict !== 'improvement') return []
+  if (base === null || candidate === null) return []
+  return [{ kind: 'metric', name: metric.metric, base, candidate, unit, verdict }]
+}
+
+function rejudged(
+  metric: MetricComparison,
+  alpha: number,
+  options: CompareOptions,
+): MetricComparison {
+  if (isSecondary(metric) && isEstablished(metric, alpha, options)) {
+    const isWorse = (metric.change ?? 0) > 0 === (metric.better === 'lower')
+    const verdict = isWorse ? 'regression' : 'improvement'
+    return { ...metric, verdict, reason: null, blocksToDecide: null }
+  }
+  if (metric.verdict === 'equivalent' || metric.verdict === 'inconclusive') return metric
+  const reason = isSecondary(metric)
+    ? 'the change is not significant with this many metrics; name it with --primary to test it'
+    : 'it measures the machine, not the subject'
+  return { ...metric, verdict: 'inconclusive', reason }
+}
+
+/** The estimate reaches the margin, and a t test shows that the change exceeds half of it. */
+function isEstablished(
+  metric: MetricComparison,
+  alpha: number,
+  { design }: CompareOptions,
+): boolean {
+  const isRatio = metric.scale === 'ratio'
+  const onScale = (change: number): number => (isRatio ? Math.log1p(change) : change)
+  const isPaired = design === 'interleaved'
+  const groups = isPaired
+    ? [metric.blocks.map(({ change }) => onScale(change))]
+    : [metric.base, metric.candidate].map(({ values }) =>
+        values.map((value) => (isRatio ? Math.log(value) : value)),
+      )
+  const count = Math.min(...groups.map(({ length }) => length))
+  if (count < RUNS_MIN) return false
+  const margins = isPaired || UNTIMED.test(metric.metric) ? 1 : DRIFT_MARGINS
+  const margin = margins * onScale(metric.margin)
+  const size = Math.abs(onScale(metric.change ?? 0))
+  if (size < margin || size === 0) return false
+  const weights = metric.blocks.map(({ weight = 1 }) => weight)
+  const means = groups.map((values) => weightedMean(values, weights))
+  const error = Math.hypot(...means.map(({ error }) => error))
+  const degrees = Math.min(...means.map(({ degrees }) => degrees))
+  return 1 - studentTWithin((size - margin / 2) / error, degrees) <= alpha
+}

@@ -1,0 +1,151 @@
+/**
+ * Decides whether a quantity differs between the members of two sides. Members of one cluster are not independent, so
+ * a test alone would claim too much. A shift must also be large enough to matter, and repeat in every pair of clusters.
+ */
+import { mean, sampleVariance, sum } from 'simple-statistics'
+import type { Explanation, MemberTrial, Period } from '../../records/explanation.ts'
+import { studentTWithin } from '../../statistics/student-t.ts'
+
+/** The chance of a false claim in each of five families: calls, messages, functions, memory and instructions. */
+export const FAMILY_ALPHA = 0.002
+
+/** By cluster and member. */
+export type Sides<T> = Readonly<Record<'base' | 'candidate', readonly (readonly T[])[]>>
+export type Levels = { readonly base: number; readonly candidate: number }
+
+export type Criterion = {
+  readonly alpha: number
+  /** The smallest difference that matters, given the lower of the two levels. */
+  readonly threshold: (lower: number) => number
+  /** The variance that counting or sampling alone gives a member's value at this level. */
+  readonly varianceMin?: (level: number) => number
+}
+
+export function mapSides<T, U>(
+  sides: Sides<T>,
+  of: (member: T, cluster: readonly T[]) => U,
+): Sides<U> {
+  const map = (clusters: Sides<T>['base']) =>
+    clusters.map((cluster) => cluster.map((member) => of(member, cluster)))
+  return { base: map(sides.base), candidate: map(sides.candidate) }
+}
+
+export function allOf<T>({ base, candidate }: Sides<T>): T[] {
+  return [...base, ...candidate].flat()
+}
+
+/** One instrument's readings. Undefined unless both sides have two clusters, and every member has a reading. */
+export function readingsOf<Key extends keyof MemberTrial>(
+  explanation: Explanation,
+  key: Key,
+): Sides<NonNullable<MemberTrial[Key]>> | undefined {
+  const readings = mapSides(explanation, (member) => member[key])
+  const isReplicated = [readings.base, readings.candidate].every(
+    (clusters) => clusters.length >= 2 && clusters.every(({ length }) => length > 0),
+  )
+  if (!isReplicated || allOf(readings).includes(undefined)) return undefined
+  return readings as Sides<NonNullable<MemberTrial[Key]>>
+}
+
+export function levelsOf({ base, candidate }: Sides<number>): Levels {
+  return { base: mean(base.flat()), candidate: mean(candidate.flat()) }
+}
+
+/** The values must not be negative. Undefined if no shift is established. */
+export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | undefined {
+  const levels = levelsOf(values)
+  const sign = Math.sign(levels.candidate - levels.base)
+  const threshold = criterion.threshold(Math.min(levels.base, levels.candidate))
+  const repeats = values.base.every((one) =>
+    values.candidate.every((other) => sign * (mean([...other]) - mean([...one])) >= threshold),
+  )
+  if (!repeats || sign === 0) return undefined
+  // A few very slow members, as when a JIT compiler is late, hide a shift on a linear scale but not on a logarithmic one.
+  const scales = [(value: number) => value, (value: number) => Math.log(value + threshold)]
+  const ps = scales.flatMap((scale) => {
+    const lower = Math.min(levels.base, levels.candidate)
+    const floors = [levels.base, levels.candidate].map(
+      (level) =>
+        (scale(level + Math.sqrt(criterion.varianceMin?.(level) ?? 0)) - scale(level)) ** 2,
+    )
+    const margin = scale(lower + threshold / 2) - scale(lower)
+    return pValues(mapSides(values, scale), { sign, margin, varianceMin: sum(floors) })
+  })
+  return ps.length * Math.min(...ps) <= criterion.alpha ? levels : undefined
+}
+
+/** Of Welch's, the paired and Yuen's trimmed t test, that the sides differ by no more than `margin`. */
+function pValues(
+  values: Sides<number>,
+  { sign, margin, varianceMin }: Readonly<Record<'sign' | 'margin' | 'varianceMin', number>>,
+): number[] {
+  const [base, candidate] = [values.base.flat(), values.candidate.flat()]
+  const count = Math.min(base.length, candidate.length)
+  const pOf = (shift: number, variance: number, degrees: number): number => {
+    const error = Math.sqrt(Math.max(variance, varianceMin) / count)
+    return 1 - studentTWithin(Math.max(0, sign * shift - margin) / error || 0, degrees)
+  }
+  const [a, b] = [sampleVariance(base), sampleVariance(candidate)]
+  const welchDegrees = Math.floor(((count - 1) * (a + b) ** 2) / (a ** 2 + b ** 2)) || count - 1
+  // Pairing members by their place in the cluster removes differences of role, such as the seed's.
+  const differences = base.slice(0, count).map((value, at) => (candidate[at] ?? 0) - value)
+  const shift = mean(candidate) - mean(base)
+  const [before, after] = [trimmed(base), trimmed(candidate)]
+  return [
+    pOf(shift, a + b, welchDegrees),
+    pOf(shift, sampleVariance(differences), count - 1),
+    // perf can misname a function in one member, when a JIT compiler reuses its address.
+    pOf(after.mean - before.mean, before.variance + after.variance, Math.max(1, count - 3)),
+  ]
+}
+
+/** Without the lowest and the highest value. `variance` divided by the number of all values is that of the mean. */
+function trimmed(values: readonly number[]): { readonly mean: number; readonly variance: number } {
+  const inner = values.toSorted((a, b) => a - b).slice(1, -1)
+  if (inner.length < 2) return { mean: mean([...values]), variance: Number.POSITIVE_INFINITY }
+  const winsorized = [...inner, Math.min(...inner), Math.max(...inner)]
+  const pairs = (count: number): number => count * (count - 1)
+  const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(inner.length)
+  return { mean: mean(inner), variance }
+}
+
+/** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown. */
+export class Rates<T extends Period> {
+  readonly per: 'cycle' | 'second'
+  readonly #readings: Sides<T>
+  /** A member's mean number of cycles, or of seconds. */
+  readonly exposure: number
+
+  constructor(readings: Sides<T>) {
+    this.#readings = readings
+    const { base, candidate } = readings
+    const hasCycles = [...base, ...candidate].every((cluster) => cyclesPerS(cluster) > 0)
+    this.per = hasCycles ? 'cycle' : 'second'
+    this.exposure = mean(allOf(mapSides(readings, (one, cluster) => this.#divisor(one, cluster))))
+  }
+
+  of(total: (reading: T) => number): Sides<number> {
+    return mapSides(this.#readings, (one, cluster) => total(one) / this.#divisor(one, cluster))
+  }
+
+  /** The shift must also hold per second, so that a miscount or a change of the probe rate alone claims nothing. */
+  shift(total: (reading: T) => number, criterion: Criterion): Levels | undefined {
+    const levels = shiftOf(this.of(total), criterion)
+    if (levels === undefined || this.per === 'second') return levels
+    const rate = cyclesPerS(allOf(this.#readings))
+    const timed = mapSides(this.#readings, (one) => total(one) / (one.durationS * rate))
+    const other = shiftOf(timed, criterion)
+    const agrees = other && other.candidate > other.base === levels.candidate > levels.base
+    return agrees ? levels : undefined
+  }
+
+  /** A member also answers the probes of others, so the cluster's rate counts and not its own. */
+  #divisor({ durationS }: T, cluster: readonly T[]): number {
+    return durationS * (this.per === 'cycle' ? cyclesPerS(cluster) : 1)
+  }
+}
+
+/** NaN if unknown. */
+function cyclesPerS(members: readonly Period[]): number {
+  return mean(members.map(({ cycles, durationS }) => (cycles ?? Number.NaN) / durationS))
+}

@@ -1,0 +1,146 @@
+/**
+ * What a run was made under, apart from the commit: two runs that differ in any of it cannot be held against
+ * each other. Keys and values are those of the run record, so that no wording decides what is comparable.
+ *
+ * Left out is what changes from run to run (seed, load), and versions of Node and the kernel: a commit may bring
+ * a new Node with it, and a history that began anew with every update of the machine would never grow long. Histories
+ * name a changed version beside the step that it may explain.
+ */
+
+import { formatCount, formatDurationShort } from '../../formatting/format.ts'
+import type { Circumstances } from '../../records/comparison.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+
+export function circumstancesOf(record: RunRecord): Circumstances {
+  const { environment, implementation, measuredUnder } = record
+  const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
+  return {
+    world: record.world + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
+    ...(record.hosts !== null && { hosts: record.hosts.length }),
+    ...Object.fromEntries(
+      Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),
+    ),
+    implementation: implementation.name,
+    ...(implementation.transport !== null && { transport: implementation.transport }),
+    spans: measuredUnder.spans,
+    realtime: measuredUnder.realtime,
+    tool: measuredUnder.tool,
+    host: environment.host,
+    cpuModel: environment.cpuModel,
+    cores: environment.cores,
+    // Whole GiB: the kernel keeps a little more or less of it for itself at each boot.
+    memoryGiB: Math.ceil(environment.memoryBytes / 2 ** 30),
+    platform: environment.platform,
+    arch: environment.arch,
+  }
+}
+
+/** What the run was asked for; settings of the implementation as `settings.probeIntervalS`. */
+export function settingsOf({ config, implementation }: RunRecord): Circumstances {
+  const { scenario, nodes, agentsPerProcess, requestedDurationS, warmupS, preset } = config
+  const settings = Object.entries(implementation.settings)
+  return {
+    scenario,
+    nodes,
+    agentsPerProcess,
+    requestedDurationS,
+    warmupS,
+    ...(preset !== null && { preset }),
+    scenarioOptions: optionsText(config.scenarioOptions),
+    ...Object.fromEntries(settings.map(([name, value]) => [settingKey(name), value])),
+  }
+}
+
+function settingKey(name: string): string {
+  return `settings.${name}`
+}
+
+/** `crashes 3`: one value, since a scenario without an option differs from one with it. */
+function optionsText(options: RunRecord['config']['scenarioOptions']): string {
+  const texts = Object.entries(options).map(([name, value]) => `${name} ${value}`)
+  return texts.length === 0 ? 'none' : texts.sort().join(', ')
+}
+
+/** For display only, where a key is unclear. Nothing is decided by these words. */
+const NAMES: Readonly<Record<string, string>> = {
+  nodes: 'agents',
+  requestedDurationS: 'requested duration',
+  warmupS: 'warm-up',
+  realtime: 'real-time priority',
+  host: 'machine',
+  cpuModel: 'CPU',
+  memoryGiB: 'memory',
+  platform: 'system',
+  arch: 'architecture',
+}
+
+/** `settings.probeIntervalS` → `probe interval`. */
+export function circumstanceName(key: string): string {
+  const known = Object.hasOwn(NAMES, key) ? NAMES[key] : undefined
+  return (
+    known ??
+    key
+      .replace(/^settings\./, '')
+      .replace(/(?<=[a-z])S$/, '')
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .toLowerCase()
+  )
+}
+
+export function circumstanceText(key: string, value: Circumstances[string]): string {
+  if (typeof value === 'string') return value
+  if (key === 'spans') return value ? 'on' : 'off'
+  if (typeof value === 'boolean') return value ? 'yes' : 'no'
+  if (key === 'memoryGiB') return `${value} GiB`
+  if (!/[a-z]S$/.test(key)) return formatCount(value)
+  // An interval of zero switches off what would happen at it.
+  return value === 0 && key.startsWith('settings.') ? 'off' : formatDurationShort(value)
+}
+
+export type Difference = {
+  /** As in `Circumstances`. */
+  readonly key: string
+  /** Null if the run did not record the value. */
+  readonly here: Circumstances[string] | null
+  readonly there: Circumstances[string] | null
+}
+
+/**
+ * Groups runs by their conditions, preserving order. An older run that lacks a newer setting joins the group it
+ * does not contradict. If several groups fit, it stays with the runs that also lack the setting.
+ */
+export function groupComparable<R extends { readonly circumstances: Circumstances }>(
+  runs: readonly R[],
+): R[][] {
+  const groups: { key: string; known: Circumstances; runs: R[] }[] = []
+  const sizeOf = ({ circumstances }: R) => Object.keys(circumstances).length
+  // Those that say most come first, so that the groups exist when those that say less look for theirs.
+  const fullestFirst = [...runs].sort((a, b) => sizeOf(b) - sizeOf(a))
+  for (const run of fullestFirst) {
+    const known = run.circumstances
+    const key = JSON.stringify(Object.entries(known).sort())
+    const agreeing = groups.filter((group) => contradictions(group.known, known).length === 0)
+    const group = groups.find((one) => one.key === key) ?? agreeing[0]
+    if (group === undefined || (group.key !== key && agreeing.length > 1)) {
+      groups.push({ key, known, runs: [run] })
+    } else {
+      group.runs.push(run)
+      group.known = { ...group.known, ...known }
+    }
+  }
+  const place = new Map(runs.map((run, index) => [run, index]))
+  const placeOf = (run: R) => place.get(run) ?? 0
+  return groups.map((group) => group.runs.sort((a, b) => placeOf(a) - placeOf(b)))
+}
+
+/** The conditions that differ between two runs. */
+export function differences(here: Circumstances, there: Circumstances): Difference[] {
+  return Object.keys({ ...here, ...there })
+    .map((key) => ({ key, here: here[key] ?? null, there: there[key] ?? null }))
+    .filter((difference) => difference.here !== difference.there)
+}
+
+/** Like `differences`, but ignores values that only one run recorded. */
+export function contradictions(here: Circumstances, there: Circumstances): Difference[] {
+  return differences(here, there).filter((each) => each.here !== null && each.there !== null)
+}

@@ -1,0 +1,194 @@
+/** One metric of two sides: the values of their runs, and how far they lie apart. The verdict comes later. */
+
+import { mean, median } from 'simple-statistics'
+import type {
+  CompareOptions,
+  MetricComparison,
+  RunValues,
+  Side,
+  Spread,
+} from '../../records/comparison.ts'
+import type { Quantity } from '../../records/quantity.ts'
+import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../statistics/effect.ts'
+import { blockWeights } from './block-weights.ts'
+import { rttSourceConflict } from './measurement-methods.ts'
+import { METRICS } from './metrics.ts'
+import { levelOf, type Ruler, rulerOf } from './scale.ts'
+
+/** Chance of a false claim, two-sided, unless asked for less. */
+export const ALPHA = 0.05
+
+export type MetricEffect = {
+  readonly quantity: Quantity
+  readonly unit: MetricComparison['unit']
+  readonly ruler: Ruler
+  readonly base: Spread
+  readonly candidate: Spread
+  /** What the effect lies between. */
+  readonly levels: { readonly base: number | null; readonly candidate: number | null }
+  /** Undefined where a side has no value, or no block has one on both sides. */
+  readonly effect: Effect | undefined
+  /** Why there is no effect although both sides have values. */
+  readonly conflict?: string
+  readonly blocks: MetricComparison['blocks']
+}
+
+export function effectOf(
+  quantity: Quantity,
+  base: Side,
+  candidate: Side,
+  options: CompareOptions,
+): MetricEffect {
+  const read = reader(quantity, options)
+  const bases = valuesOf(base.runs, read)
+  const candidates = valuesOf(candidate.runs, read)
+  const ruler = rulerOf(quantity, bases, candidates, options.margin)
+  const alpha = options.alpha ?? ALPHA
+  const isPaired = options.design === 'interleaved'
+  const blocks = isPaired ? blocksOf(base, candidate, read, ruler) : []
+  const isRtt = quantity.id.startsWith('rtt.')
+  const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
+  // A run without its pair has no part in the change, nor in the levels that stand beside it.
+  const [before, after] =
+    blocks.length > 0
+      ? [blocks.map((each) => each.base), blocks.map((each) => each.candidate)]
+      : [bases.map(ruler.toScale), candidates.map(ruler.toScale)]
+  const effect = isPaired
+    ? pairedEffect(blocks.map(differenceIn), alpha, options.seed, weights)
+    : welchEffect(before, after, alpha)
+  const isUnseen =
+    quantity.marginAbsolute !== null && [...bases, ...candidates].every((value) => value === 0)
+  const conflict = isRtt ? rttSourceConflict([...base.runs, ...candidate.runs]) : undefined
+  return {
+    quantity,
+    unit: isNormalized(quantity, options) ? 'bare-rtts' : quantity.unit,
+    ruler,
+    base: spreadOf(bases),
+    candidate: spreadOf(candidates),
+    levels: { base: levelOf(before, ruler, weights), candidate: levelOf(after, ruler, weights) },
+    effect:
+      isUnseen && effect !== undefined
+        ? unseenEffect(effect, exposureOf(quantity, base, candidate), alpha)
+        : effect,
+    blocks: blocks.map((each, index) => ({
+      block: each.block,
+      change: ruler.toChange(differenceIn(each)),
+      ...(weights && { weight: weights[index] }),
+    })),
+    ...(conflict !== undefined && { conflict, effect: undefined, blocks: [] }),
+  }
+}
+
+type Read = (run: RunValues) => number | null
+
+/** A run's value of a metric; null where it was not measured, or cannot be normalized. */
+function reader(quantity: Quantity, options: CompareOptions): Read {
+  return (run) => {
+    const value = run.values[quantity.id] ?? null
+    if (value === null || !Number.isFinite(value)) return null
+    if (!isNormalized(quantity, options)) return value
+    return run.bareRttP50S !== null && run.bareRttP50S > 0 ? value / run.bareRttP50S : null
+  }
+}
+
+function isNormalized({ scalesWithBareRtt }: Quantity, { normalizeBy }: CompareOptions): boolean {
+  return normalizeBy === 'bare-rtt' && scalesWithBareRtt
+}
+
+/** Both sides of a block, on the scale. */
+type Block = {
+  readonly block: number
+  readonly base: number
+  readonly candidate: number
+  readonly runs: readonly RunValues[]
+}
+
+function differenceIn({ base, candidate }: Block): number {
+  return candidate - base
+}
+
+/** Those that have a value on both sides. Several runs of a side in one block count as their mean. */
+function blocksOf(base: Side, candidate: Side, read: Read, ruler: Ruler): Block[] {
+  const inside = (runs: Pair['base']) => {
+    const values = valuesOf(runs, read).map(ruler.toScale)
+    return values.length === 0 ? undefined : mean(values)
+  }
+  return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
+    const [before, after] = [inside(pair.base), inside(pair.candidate)]
+    if (before === undefined || after === undefined) return []
+    return [
+      {
+        block: pair.block,
+        base: before,
+        candidate: after,
+        runs: [...pair.base, ...pair.candidate],
+      },
+    ]
+  })
+}
+
+function valuesOf(runs: readonly RunValues[], read: Read): number[] {
+  return runs.map(read).filter((value) => value !== null)
+}
+
+/**
+ * How often a rare event could have happened in a run: once where whole events are counted, with every probe
+ * where it is a share of probes. Null where runs do not tell how many probes they sent.
+ */
+function exposureOf({ unit }: Quantity, base: Side, candidate: Side): number | null {
+  if (unit !== 'share') return 1
+  const probes = [...base.runs, ...candidate.runs].map((run) => run.probes ?? null)
+  const known = probes.filter((count) => count !== null)
+  return known.length < probes.length || known.length === 0 ? null : mean(known)
+}
+
+export function spreadOf(values: readonly number[]): Spread {
+  if (values.length === 0) return { runs: 0, median: null, low: null, high: null, values }
+  return {
+    runs: values.length,
+    median: median([...values]),
+    low: Math.min(...values),
+    high: Math.max(...values),
+    values,
+  }
+}
+
+type Pair = {
+  readonly block: number
+  readonly base: readonly RunValues[]
+  readonly candidate: readonly RunValues[]
+}
+
+type Pairs = {
+  /** In the order of the blocks. */
+  readonly pairs: readonly Pair[]
+  /** Runs that have no block, or whose block has no run of the other side. */
+  readonly unpaired: readonly RunValues[]
+}
+
+/** Finds the runs of two sides that were measured together, in one block. */
+export function pairUp(base: readonly RunValues[], candidate: readonly RunValues[]): Pairs {
+  const bases = Map.groupBy(base, ({ block }) => block)
+  const candidates = Map.groupBy(candidate, ({ block }) => block)
+  const pairs: Pair[] = []
+  for (const [block, runs] of bases) {
+    const others = candidates.get(block)
+    if (block !== undefined && others !== undefined) {
+      pairs.push({ block, base: runs, candidate: others })
+    }
+  }
+  pairs.sort((a, b) => a.block - b.block)
+  const paired = new Set(pairs.map(({ block }) => block))
+  const isUnpaired = ({ block }: RunValues) => block === undefined || !paired.has(block)
+  return { pairs, unpaired: [...base, ...candidate].filter(isUnpaired) }
+}
+
+/** A run's value of a metric as it was compared. */
+export function valueReader(
+  { metric }: MetricComparison,
+  options: CompareOptions,
+): (run: RunValues) => number | null {
+  const known: readonly Quantity[] = options.metrics ?? METRICS
+  const quantity = known.find(({ id }) => id === metric)
+  return quantity === undefined ? (run) => run.values[metric] ?? null : reader(quantity, options)
+}

@@ -1,0 +1,155 @@
+/**
+ * Did it get faster? Compares the runs of two builds metric by metric and comes to a verdict. How, and why:
+ *
+ * - The run is the unit. Samples of one run resemble each other more than those of another, so tests on
+ *   pooled samples find differences between identical builds in nearly half of all cases.
+ * - Runs of one block are compared with each other: what slows a whole block cancels out. Runs that were not
+ *   measured in blocks are compared side against side, with the warning that the machine may have changed
+ *   meanwhile.
+ * - The interval is held against the smallest change that matters, so that "no change" is a finding of its
+ *   own and not the lack of one.
+ * - One to three primary metrics make the verdict (and the exit code). Their p values are adjusted by Holm,
+ *   which keeps the chance of any false claim below 5 %. All others are there to be explored and have q
+ *   values.
+ *
+ * test/simulation/comparison.test.ts holds all of this to its error rates.
+ */
+
+import type {
+  CompareOptions,
+  Comparison,
+  MetricComparison,
+  Side,
+  Verdict,
+} from '../../records/comparison.ts'
+import type { Quantity } from '../../records/quantity.ts'
+import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
+import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
+import { comparisonWarnings } from './comparison-warnings.ts'
+import { judge } from './judge.ts'
+import { METRICS } from './metrics.ts'
+
+/** The worst first. */
+const GRAVITY: readonly Verdict[] = ['regression', 'inconclusive', 'improvement', 'equivalent']
+
+export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
+  const effects = quantitiesOf(base, candidate, options.metrics ?? METRICS).map((quantity) =>
+    effectOf(quantity, base, candidate, options),
+  )
+  const primary = options.primary.flatMap((id) => effects.filter((each) => isOf(each, id)))
+  const exploratory = effects.filter((each) => !primary.includes(each))
+  const metrics = [
+    ...judged(primary, 'primary', options),
+    ...judged(exploratory, 'exploratory', options),
+  ]
+  const { metrics: _, ...kept } = options
+  return {
+    base: base.label,
+    candidate: candidate.label,
+    options: kept,
+    verdict: worst(metrics.filter((metric) => countsForVerdict(metric, options))),
+    metrics,
+    warnings: comparisonWarnings({ base, candidate, metrics, options }),
+  }
+}
+
+/**
+ * A bounded metric may stay open, unless its interval shows that it got worse. With few blocks, the adjusted p value
+ * cannot confirm even the largest regression, and the verdict must then wait.
+ */
+export function countsForVerdict(
+  { role, metric, verdict, better, change, interval, margin }: MetricComparison,
+  { bounded }: CompareOptions,
+): boolean {
+  if (role !== 'primary') return false
+  if (verdict !== 'inconclusive' || !bounded?.includes(metric)) return true
+  const sign = better === 'lower' ? 1 : -1
+  return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
+}
+
+function isOf({ quantity }: MetricEffect, id: string): boolean {
+  return quantity.id === id
+}
+
+/** Every metric that some run has; those of which only the id is known come last. */
+function quantitiesOf(base: Side, candidate: Side, known: readonly Quantity[]): Quantity[] {
+  const measured = new Set(
+    [...base.runs, ...candidate.runs].flatMap(({ values }) =>
+      Object.keys(values).filter((id) => (values[id] ?? null) !== null),
+    ),
+  )
+  const others = [...measured].filter((id) => !known.some((quantity) => quantity.id === id))
+  return [...known.filter(({ id }) => measured.has(id)), ...others.map(undescribed)]
+}
+
+function undescribed(id: string): Quantity {
+  const unit = 'number'
+  return { id, title: id, unit, better: 'lower', marginAbsolute: null, scalesWithBareRtt: false }
+}
+
+function judged(
+  effects: readonly MetricEffect[],
+  role: MetricComparison['role'],
+  options: CompareOptions,
+): MetricComparison[] {
+  const tested = effects.filter(({ effect }) => (effect?.p ?? null) !== null)
+  const ps = tested.map(({ effect }) => effect?.p ?? 1)
+  const adjusted = role === 'primary' ? holm(ps) : benjaminiHochberg(ps)
+  return effects.map((each) => {
+    const p = adjusted[tested.indexOf(each)] ?? null
+    const tests = role === 'primary' ? tested.length : 1
+    return metricComparison(each, role, p, tests, options)
+  })
+}
+
+function metricComparison(
+  { quantity, unit, ruler, base, candidate, levels, effect, conflict, blocks }: MetricEffect,
+  role: MetricComparison['role'],
+  p: number | null,
+  tests: number,
+  options: CompareOptions,
+): MetricComparison {
+  const { better } = quantity
+  const { alpha = ALPHA } = options
+  const interval = effect?.interval ?? null
+  const judgement =
+    effect === undefined
+      ? ({
+          verdict: 'inconclusive',
+          reason: conflict ?? missing(base.runs, candidate.runs),
+          blocksToDecide: null,
+        } as const)
+      : judge(effect, p, { better, margin: ruler.marginOnScale, alpha, tests })
+  return {
+    metric: quantity.id,
+    title: quantity.title,
+    unit,
+    better,
+    role,
+    scale: ruler.scale,
+    margin: ruler.margin,
+    base,
+    candidate,
+    baseLevel: levels.base,
+    candidateLevel: levels.candidate,
+    change: effect === undefined ? null : ruler.toChange(effect.estimate),
+    interval: interval === null ? null : [ruler.toChange(interval[0]), ruler.toChange(interval[1])],
+    p: effect?.p ?? null,
+    test: effect?.test ?? (options.design === 'interleaved' ? 'sign-flip' : 'welch'),
+    pAdjusted: role === 'primary' ? p : null,
+    q: role === 'exploratory' ? p : null,
+    ...judgement,
+    blocks,
+  }
+}
+
+function missing(baseRuns: number, candidateRuns: number): string {
+  if (baseRuns === 0) return 'it was not measured in any base run'
+  if (candidateRuns === 0) return 'it was not measured in any candidate run'
+  return 'no block measured it on both sides'
+}
+
+function worst(metrics: readonly MetricComparison[]): Verdict {
+  const found = GRAVITY.find((verdict) => metrics.some((metric) => metric.verdict === verdict))
+  return found ?? 'inconclusive'
+}

@@ -1,0 +1,374 @@
+/** The reasons to doubt a comparison, each with what to do about it. */
+
+import { linearRegression, mean } from 'simple-statistics'
+import { formatDuration, formatPercent, plural } from '../../formatting/format.ts'
+import type {
+  Circumstances,
+  CompareOptions,
+  MetricComparison,
+  RunValues,
+  Side,
+} from '../../records/comparison.ts'
+import type { Warning } from '../../records/run-record.ts'
+import { outliersOf } from '../../statistics/outliers.ts'
+import { trendOf } from '../../statistics/trend.ts'
+import { BARE_RTT_MOVED_RATIO } from '../latency/bare-rtt.ts'
+import { when } from '../record-warnings.ts'
+import { circumstanceName, circumstanceText } from './circumstances.ts'
+import { pairUp, valueReader } from './compare-metric.ts'
+import { BLOCKS_MIN } from './judge.ts'
+import { methodWarnings } from './measurement-methods.ts'
+import { METRICS } from './metrics.ts'
+
+type Rule = (compared: Compared) => readonly Warning[]
+
+/** In the order in which a reader should hear of them. */
+const RULES: readonly Rule[] = [
+  nothingMeasured,
+  ({ base, candidate }) => methodWarnings([base, candidate]),
+  tooFewRuns,
+  notAllBlocks,
+  circumstanceWarnings,
+  timeWarnings,
+  unpairedRuns,
+  unbalancedOrder,
+  missingValues,
+  zeros,
+  noisyBlocks,
+  outliers,
+  normalized,
+]
+
+export function comparisonWarnings(compared: Compared): Warning[] {
+  return RULES.flatMap((rule) => rule(compared))
+}
+
+function nothingMeasured({ metrics, options }: Compared): Warning[] {
+  return options.primary
+    .filter((id) => !metrics.some(({ metric }) => metric === id))
+    .map((id) => ({
+      code: 'primary-not-measured',
+      message: `no run of either side has ${id}: it is excluded from the verdict`,
+      advice:
+        'Use a longer --duration or a shorter --probe-interval, or choose other metrics with --primary.',
+    }))
+}
+
+function tooFewRuns({ base, candidate, options }: Compared): Warning[] {
+  const isPaired = options.design === 'interleaved'
+  const count = isPaired
+    ? pairUp(base.runs, candidate.runs).pairs.length
+    : Math.min(base.runs.length, candidate.runs.length)
+  return when(
+    count < BLOCKS_MIN,
+    'too-few-runs',
+    `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${BLOCKS_MIN}`,
+    'Measure more: --measure --blocks 10.',
+  )
+}
+
+/** Whoever stops as soon as the numbers look good takes chance for a finding. */
+function notAllBlocks({ base, candidate, options }: Compared): Warning[] {
+  const { plannedBlocks = 0 } = options
+  const { length } = pairUp(base.runs, candidate.runs).pairs
+  return when(
+    length < plannedBlocks,
+    'before-the-end',
+    `${length} of ${plural(plannedBlocks, 'planned block')} were measured: stopping early makes a false verdict more likely`,
+    'Finish the planned blocks with --resume.',
+  )
+}
+
+function unpairedRuns({ base, candidate, options }: Compared): Warning[] {
+  if (options.design !== 'interleaved') return []
+  const { unpaired } = pairUp(base.runs, candidate.runs)
+  return when(
+    unpaired.length > 0,
+    'unpaired-runs',
+    `${plural(unpaired.length, 'run')} excluded because the other run of the block is missing (${named(unpaired)})`,
+    'Check why the missing runs failed.',
+  )
+}
+
+/** If the base runs first in as many blocks as the candidate, a drift within blocks slows both alike. */
+function unbalancedOrder({ base, candidate, options }: Compared): Warning[] {
+  if (options.design !== 'interleaved') return []
+  const { pairs } = pairUp(base.runs, candidate.runs)
+  const first = pairs.filter((pair) => pair.base.some(({ order }) => order === 'first')).length
+  const second = pairs.filter((pair) => pair.base.some(({ order }) => order === 'second')).length
+  return when(
+    Math.abs(first - second) > Math.max(1, 0.2 * pairs.length),
+    'unbalanced-order',
+    `the base ran first in ${plural(first, 'block')} and second in ${second}: a drift within blocks does not cancel out`,
+    'Finish the blocks that were planned: their order is balanced.',
+  )
+}
+
+function missingValues(compared: Compared): Warning[] {
+  const runs = compared.base.runs.length + compared.candidate.runs.length
+  return primaryOf(compared).flatMap(({ title, base, candidate }) =>
+    when(
+      base.runs + candidate.runs < runs,
+      'missing-values',
+      `${plural(runs - base.runs - candidate.runs, 'run')} of ${runs} had no ${title} and did not count for that metric`,
+      'Use a longer --duration or a shorter --probe-interval for more samples.',
+    ),
+  )
+}
+
+function zeros({ metrics }: Compared): Warning[] {
+  const forced = metrics.filter(
+    ({ scale, metric }) =>
+      scale === 'difference' && METRICS.some((m) => m.id === metric && m.marginAbsolute === null),
+  )
+  return when(
+    forced.length > 0,
+    'zeros',
+    `${forced.map(({ title }) => title).join(', ')}: some runs measured zero, so the change is absolute, not a percentage`,
+    'The margin is relative to the median of the base.',
+  )
+}
+
+/** A block with less than this weight was clearly disturbed. */
+const NOISY_WEIGHT = 0.25
+
+function isNoisy({ weight = 1 }: MetricComparison['blocks'][number]): boolean {
+  return weight < NOISY_WEIGHT
+}
+
+function noisyBlocks(compared: Compared): Warning[] {
+  const { blocks = [] } = primaryOf(compared).find((metric) => metric.blocks.some(isNoisy)) ?? {}
+  return when(
+    blocks.length > 0,
+    'noisy-blocks',
+    `RTT varied widely on both sides in ${blocks.filter(isNoisy).length} of ${plural(blocks.length, 'block')}, which count less`,
+    'The result describes the quieter blocks. A quiet machine needs fewer.',
+  )
+}
+
+function outliers(compared: Compared): Warning[] {
+  return primaryOf(compared).flatMap((metric) => {
+    const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
+    const read = valueReader(metric, compared.options)
+    const odd = [compared.base, compared.candidate].flatMap(({ runs }) => {
+      const known = runs.filter(
+        (run) => read(run) !== null && !noisy.some((one) => one === run.block),
+      )
+      const values = known.map((run) => read(run) ?? 0)
+      const scaled = metric.scale === 'ratio' ? values.map(Math.log) : values
+      return outliersOf(scaled).flatMap((index) => known[index] ?? [])
+    })
+    return when(
+      odd.length > 0,
+      'outliers',
+      `${metric.title} of ${plural(odd.length, 'run')} is an outlier (${named(odd)}); no run was excluded`,
+      'If machine load was the cause, measure again on a quiet machine.',
+    )
+  })
+}
+
+function normalized({ options, metrics }: Compared): Warning[] {
+  return when(
+    options.normalizeBy === 'bare-rtt',
+    'normalized',
+    `RTT metrics were divided by the baseline RTT of their run (${metrics
+      .filter(({ unit }) => unit === 'bare-rtts')
+      .map(({ title }) => title)
+      .join(', ')})`,
+    `Changes of ${formatPercent(options.margin)} refer to multiples of the baseline RTT, not to seconds, and include its noise.`,
+  )
+}
+
+type Value = Circumstances[string]
+
+const OF_MACHINE: readonly string[] = ['host', 'cpuModel', 'cores', 'memoryGiB', 'platform', 'arch']
+
+/** Interleaved runs get the same options, so these fields differ only because the two sides do. */
+const OF_SIDES: readonly string[] = ['implementation', 'transport']
+
+function circumstanceWarnings({ base, candidate, options }: Compared): Warning[] {
+  const isInTurns = options.design === 'interleaved'
+  return [...differing(base, candidate, isInTurns), ...dirtyTrees(base), ...dirtyTrees(candidate)]
+}
+
+/** One side whose own runs differ is as bad as two sides that differ: it is noise that nobody asked for. */
+function differing(base: Side, candidate: Side, isInTurns: boolean): Warning[] {
+  const keys = new Set(
+    [...base.runs, ...candidate.runs].flatMap(({ circumstances }) =>
+      Object.keys(circumstances ?? {}),
+    ),
+  )
+  return [...keys].flatMap((key) => {
+    const [here, there] = [valuesOf(key, base), valuesOf(key, candidate)]
+    const isOneEach = here.length === 1 && there.length === 1
+    if (isInTurns && OF_SIDES.includes(key) && isOneEach) return []
+    const listed = (values: readonly Value[]) =>
+      values.map((value) => circumstanceText(key, value)).join(' and ') || 'nothing'
+    return when(
+      new Set([...here, ...there]).size > 1,
+      OF_MACHINE.includes(key) ? 'different-machines' : `different-${kebabCase(key)}`,
+      `${circumstanceName(key)} differs: ${base.label} has ${listed(here)}, ${candidate.label} has ${listed(there)}`,
+      'This may explain the change. Compare runs that differ only in the build.',
+    )
+  })
+}
+
+/** Each once. */
+function valuesOf(key: string, { runs }: Side): Value[] {
+  return [...new Set(runs.flatMap(({ circumstances }) => circumstances?.[key] ?? []))]
+}
+
+/** `settings.probeIntervalS` → `settings-probe-interval-s`. */
+function kebabCase(key: string): string {
+  return key
+    .replace('.', '-')
+    .replace(/([a-z])([A-Z])/g, '$1-$2')
+    .toLowerCase()
+}
+
+function dirtyTrees({ label, runs }: Side): Warning[] {
+  const dirty = runs.filter((run) => run.dirty === true)
+  return when(
+    dirty.length > 0,
+    'dirty-tree',
+    `${plural(dirty.length, 'run')} of ${label} had uncommitted changes (${named(dirty)})`,
+    'Commit first, so that the result can be reproduced.',
+  )
+}
+
+/**
+ * Up to three tests for a trend are made of every metric. With 5 % for each, noise alone would often raise a
+ * warning.
+ */
+const P_MAX = 0.01
+
+/** The machine changed during the comparison, or the difference between the builds did. */
+function timeWarnings(compared: Compared): Warning[] {
+  return [
+    ...notInterleaved(compared),
+    ...primaryOf(compared).flatMap((metric) => [
+      ...drift(compared, metric),
+      ...changingChange(compared, metric),
+    ]),
+    ...bareRttMoved(compared),
+    ...bareRttDiffers(compared),
+    ...withoutBareRtt(compared),
+  ]
+}
+
+function notInterleaved({ options }: Compared): Warning[] {
+  return when(
+    options.design === 'recorded',
+    'drift-not-excluded',
+    'the runs were not interleaved, so a change in machine load can look like a change in the build',
+    'Use --measure to interleave the runs of two commits.',
+  )
+}
+
+/**
+ * Whether everything became slower or faster: by blocks, both sides together, or of each side by time where
+ * there are none.
+ */
+function drift({ base, candidate, options }: Compared, metric: MetricComparison): Warning[] {
+  const read = valueReader(metric, options)
+  const levels =
+    options.design === 'interleaved'
+      ? [pairUp(base.runs, candidate.runs).pairs.map((pair) => [...pair.base, ...pair.candidate])]
+      : [base, candidate].map(({ runs }) => byTime(runs).map((run) => [run]))
+  return levels.flatMap((blocks) => {
+    const series = blocks.flatMap((runs) => {
+      const values = runs.map(read).filter((value) => value !== null && value > 0)
+      return values.length === runs.length ? mean(values.map((value) => Math.log(value ?? 1))) : []
+    })
+    const trend = trendOf(series)
+    return when(
+      trend !== undefined && trend.p < P_MAX,
+      'drift',
+      `${metric.title} drifted by about ${signedPercent(Math.expm1(riseOf(series)))} from the first ${options.design === 'interleaved' ? 'block' : 'run'} to the last`,
+      options.design === 'interleaved'
+        ? 'Interleaving cancels most of the drift. A quieter machine needs fewer blocks.'
+        : 'Drift alone can explain the difference. Use --measure to interleave the runs.',
+    )
+  })
+}
+
+function changingChange(_: Compared, { title, blocks, scale }: MetricComparison): Warning[] {
+  const changes = blocks.map(({ change }) => (scale === 'ratio' ? Math.log1p(change) : change))
+  const trend = trendOf(changes)
+  return when(
+    trend !== undefined && trend.p < P_MAX,
+    'change-drifts',
+    `the change in ${title} ${(trend?.tau ?? 0) > 0 ? 'grew' : 'shrank'} from block to block, so a single number does not describe it`,
+    'Check the chart of changes by block. The effect may depend on how long the machine has been under load.',
+  )
+}
+
+function bareRttMoved({ base, candidate, options }: Compared): Warning[] {
+  const bareRtts = [...base.runs, ...candidate.runs].flatMap(({ bareRttP50S }) => bareRttP50S || [])
+  const [least, most] = [Math.min(...bareRtts), Math.max(...bareRtts)]
+  return when(
+    bareRtts.length > 1 && most / least > BARE_RTT_MOVED_RATIO,
+    'bare-rtt-moved',
+    `the baseline RTT varied between ${formatDuration(least)} and ${formatDuration(most)} over the runs`,
+    options.normalizeBy === 'bare-rtt'
+      ? 'Each run was normalized by its own baseline RTT, but a quiet machine is more reliable.'
+      : 'The machine had other load. Use a quiet machine, or reduce the effect with --normalize bare-rtt.',
+  )
+}
+
+/** A different baseline RTT means that the machine changed, and not (only) the build. */
+function bareRttDiffers({ metrics, options }: Compared): Warning[] {
+  const bareRtt = metrics.find(({ metric }) => metric === 'bareRtt.p50')
+  return when(
+    bareRtt !== undefined &&
+      (bareRtt.verdict === 'regression' || bareRtt.verdict === 'improvement'),
+    'bare-rtt-differs',
+    `the baseline RTT differs between the sides by ${signedPercent(bareRtt?.change ?? 0)}: the machine changed, not only the build`,
+    options.normalizeBy === 'bare-rtt'
+      ? 'Each run was normalized by its own baseline RTT.'
+      : 'Compare with --normalize bare-rtt, or measure again with interleaved blocks.',
+  )
+}
+
+function withoutBareRtt({ base, candidate, options }: Compared): Warning[] {
+  const runs = [...base.runs, ...candidate.runs]
+  const without = runs.filter(({ bareRttP50S }) => bareRttP50S === null).length
+  return when(
+    options.normalizeBy === 'bare-rtt' && without > 0,
+    'no-bare-rtt',
+    `${without} of ${runs.length} runs have no baseline RTT and were excluded from the normalized metrics`,
+    'Record them again without --no-bare-rtt, or compare without --normalize.',
+  )
+}
+
+/** How much a straight line through the values rises from the first to the last. */
+function riseOf(series: readonly number[]): number {
+  return linearRegression(series.map((value, index) => [index, value])).m * (series.length - 1)
+}
+
+function byTime(runs: readonly RunValues[]): RunValues[] {
+  return runs
+    .filter(({ startedAt }) => startedAt !== null)
+    .sort((a, b) => ((a.startedAt ?? '') < (b.startedAt ?? '') ? -1 : 1))
+}
+
+function signedPercent(share: number): string {
+  return `${share < 0 ? '−' : '+'}${formatPercent(Math.abs(share))}`
+}
+
+type Compared = {
+  readonly base: Side
+  readonly candidate: Side
+  readonly metrics: readonly MetricComparison[]
+  readonly options: CompareOptions
+}
+
+function primaryOf({ metrics }: Compared): readonly MetricComparison[] {
+  return metrics.filter(({ role }) => role === 'primary')
+}
+
+/** A few of them by name. */
+function named(runs: readonly RunValues[]): string {
+  const ids = runs.slice(0, 3).map(({ id }) => id)
+  return runs.length > 3 ? `${ids.join(', ')} and ${runs.length - 3} more` : ids.join(', ')
+}

@@ -1,0 +1,142 @@
+/**
+ * From a measured change to a verdict, by its interval and the margin, the smallest change that matters:
+ *
+ * - regression, improvement: zero lies outside the interval, and the estimate is at least the margin;
+ * - equivalent: the whole interval lies within the margins. Too little data cannot bring that about: it makes
+ *   intervals wide;
+ * - inconclusive: neither, or too few blocks.
+ *
+ * The estimate has to reach the margin, and not the whole interval: that stricter rule would miss half of all
+ * changes of 10 % at ten blocks. A regression or an improvement also needs a p that holds after the
+ * adjustment for the other primary metrics, so that looking at more of them does not find more. No change is
+ * 0 on every scale here.
+ */
+
+import { formatPercent } from '../../formatting/format.ts'
+import type {
+  CompareOptions,
+  Comparison,
+  MetricComparison,
+  Verdict,
+} from '../../records/comparison.ts'
+import type { Effect } from '../../statistics/effect.ts'
+import { leastSignFlipP } from '../../statistics/sign-flip.ts'
+import { METRICS } from './metrics.ts'
+
+/** Minimum number of blocks for a verdict. With fewer, the sign-flip test cannot reach p < 0.05. */
+export const BLOCKS_MIN = 6
+
+/** The smallest relative change that matters, unless `--margin` sets another. */
+export const DEFAULT_MARGIN = 0.05
+const BLOCKS_MAX = 1000
+
+export type Bar = {
+  readonly better: 'lower' | 'higher'
+  /** The smallest change that matters, on the scale that the metric is compared on. */
+  readonly margin: number
+  readonly alpha: number
+  /** How many metrics share the chance of a false claim. */
+  readonly tests: number
+}
+
+export type Judgement = {
+  readonly verdict: Verdict
+  readonly reason: string | null
+  readonly blocksToDecide: number | null
+}
+
+/** `p` is already adjusted for the other metrics. */
+export function judge(effect: Effect, p: number | null, bar: Bar): Judgement {
+  const { count, estimate, interval } = effect
+  const { margin, alpha } = bar
+  if (count < BLOCKS_MIN) {
+    return undecided(effect, bar, `only ${count} of the ${BLOCKS_MIN} runs needed per side`)
+  }
+  if (interval === null || p === null) {
+    return undecided(effect, bar, 'the number of probes behind these rates is unknown')
+  }
+  const [low, high] = interval
+  const isReal = low > 0 || high < 0
+  const matters = Math.abs(estimate) >= margin
+  if (isReal && matters && p <= alpha) {
+    const worse = bar.better === 'lower' ? estimate > 0 : estimate < 0
+    return decided(worse ? 'regression' : 'improvement')
+  }
+  if (-margin <= low && high <= margin) return decided('equivalent')
+  if (!isReal)
+    return undecided(effect, bar, 'the interval includes both zero and changes beyond the margin')
+  if (!matters)
+    return undecided(effect, bar, 'there is a change, but it may be smaller than the margin')
+  return undecided(effect, bar, 'the change is not significant with this many metrics and blocks')
+}
+
+function decided(verdict: Verdict): Judgement {
+  return { verdict, reason: null, blocksToDecide: null }
+}
+
+function undecided(effect: Effect, bar: Bar, reason: string): Judgement {
+  return { verdict: 'inconclusive', reason, blocksToDecide: blocksToDecide(effect, bar) }
+}
+
+/**
+ * Advice on how many blocks to measure: the fewest that would come to a verdict in four of five measurements,
+ * if estimate and spread stay as they are. Null where the spread is not known, and where it would take more
+ * than a thousand: then the change is as large as the margin, and no number of blocks tells on which side of
+ * it.
+ */
+function blocksToDecide(effect: Effect, { margin, alpha, tests }: Bar): number | null {
+  if (effect.count < 2) return null
+  const claims = Math.abs(effect.estimate) >= margin
+  const room = claims ? Math.abs(effect.estimate) : margin - Math.abs(effect.estimate)
+  const suffices = (blocks: number) => {
+    if (claims && effect.test !== 'welch' && leastSignFlipP(blocks) * tests > alpha) return false
+    return effect.reachOf(blocks) <= room
+  }
+  if (!suffices(BLOCKS_MAX)) return null
+  let [low, high] = [BLOCKS_MIN, BLOCKS_MAX]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    if (suffices(middle)) high = middle
+    else low = middle + 1
+  }
+  return Math.max(low, effect.count + 1)
+}
+
+const PRIMARY_MAX = 3
+
+/**
+ * Each metric's noise floor from an A/A comparison: the smallest relative margin at which the identical builds
+ * count as equivalent. Covers only ratio metrics with enough blocks for a verdict.
+ */
+export function noiseFloors(aa: Comparison): ReadonlyMap<string, number> {
+  return new Map(
+    aa.metrics.flatMap((metric): [string, number][] => {
+      const floor = noiseFloorOf(metric)
+      return floor === undefined ? [] : [[metric.metric, floor]]
+    }),
+  )
+}
+
+function noiseFloorOf(metric: MetricComparison): number | undefined {
+  const { scale, interval, base, candidate, blocks } = metric
+  const count = metric.test === 'welch' ? Math.min(base.runs, candidate.runs) : blocks.length
+  if (scale !== 'ratio' || interval === null || count < BLOCKS_MIN) return undefined
+  const reach = Math.max(...interval.map((end) => Math.abs(Math.log1p(end))))
+  return Math.expm1(reach)
+}
+
+/** An error message if the options are invalid, otherwise undefined. */
+export function optionsProblem(options: CompareOptions): string | undefined {
+  const { margin, primary, noiseFloor, metrics = METRICS } = options
+  if (!(margin > 0 && Number.isFinite(margin))) return 'the margin must be more than 0 %'
+  if (primary.length === 0 || primary.length > PRIMARY_MAX) {
+    return `expected 1 to ${PRIMARY_MAX} primary metrics, got ${primary.length}`
+  }
+  const unknown = primary.find((id) => !metrics.some((metric) => metric.id === id))
+  if (unknown !== undefined) return `unknown metric ${unknown}`
+  if (new Set(primary).size < primary.length) return 'a primary metric is named twice'
+  if (noiseFloor !== undefined && margin < noiseFloor) {
+    return `a margin of ${formatPercent(margin)} is below this machine's noise floor: identical builds differed by up to ${formatPercent(noiseFloor)}`
+  }
+  return undefined
+}

@@ -1,0 +1,61 @@
+/**
+ * A group sequential design: a comparison is judged at a few planned block counts, and stops at the first verdict. Every
+ * look uses the same, lower significance level, so that all intervals together keep their 95 %. Sources: S. J. Pocock,
+ * *Group sequential methods in the design and analysis of clinical trials*, Biometrika 64 (1977); C. Jennison and
+ * B. W. Turnbull, *Interim analyses: the repeated confidence interval approach*, JRSS B 51 (1989).
+ */
+import { seededRandom } from '../../statistics/seeded-random.ts'
+import { studentTQuantile } from '../../statistics/student-t.ts'
+import { ALPHA } from './compare-metric.ts'
+
+export type SequentialDesign = {
+  /** The block counts at which the comparison is judged. The last is the most that it may take. */
+  readonly looks: readonly number[]
+  /** The two-sided significance level of each look. */
+  readonly alpha: number
+}
+
+/** With fewer blocks, the sign-flip test cannot reach the level of a look. With two metrics, a change may need ten. */
+export const FIRST_LOOK = 8
+/** Closer looks would lower the level and save little time. */
+const GROWTH_MIN = 1.2
+const PATHS = 10_000
+const BISECTIONS = 14
+
+/** Looks are at even counts, where each side has come first equally often. */
+export function sequentialDesign(blocksMax: number): SequentialDesign {
+  const looks: number[] = []
+  for (let at = FIRST_LOOK; at < blocksMax; at = 2 * Math.ceil((at * GROWTH_MIN) / 2))
+    looks.push(at)
+  looks.push(blocksMax)
+  return { looks, alpha: looks.length === 1 ? ALPHA : levelFor(looks) }
+}
+
+/** Pocock's tables assume a known variance and equal groups, so the level comes from a seeded simulation of t tests. */
+function levelFor(looks: readonly number[]): number {
+  const random = seededRandom(1)
+  const paths = Array.from({ length: PATHS }, () => tStatistics(looks, random))
+  let [low, high] = [ALPHA / looks.length, ALPHA]
+  for (let step = 0; step < BISECTIONS; step += 1) {
+    const level = (low + high) / 2
+    const limits = looks.map((blocks) => studentTQuantile(1 - level, blocks - 1))
+    const wrong = paths.filter((path) => path.some((t, look) => t > (limits[look] ?? 0))).length
+    if (wrong <= ALPHA * PATHS) low = level
+    else high = level
+  }
+  return Math.floor(low * 1e4) / 1e4
+}
+
+/** The absolute t statistic at each look, for identical builds with normal noise. */
+function tStatistics(looks: readonly number[], random: () => number): number[] {
+  let [count, sum, squares] = [0, 0, 0]
+  return looks.map((blocks) => {
+    for (; count < blocks; count += 1) {
+      const value = Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())
+      sum += value
+      squares += value ** 2
+    }
+    const variance = (squares - sum ** 2 / count) / (count - 1)
+    return Math.abs(sum) / Math.sqrt(variance * count)
+  })
+}

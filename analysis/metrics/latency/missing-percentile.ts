@@ -1,0 +1,59 @@
+/** Says of a percentile that has too few samples how many it needs, and how long a run would have them. */
+
+import { formatDurationShort, plural } from '../../formatting/format.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { samplesNeeded } from './quantile-interval.ts'
+import { PERCENTILES, type PercentileName } from './summarize-latency.ts'
+
+/** So much longer than it should take, so that a few time-outs do not matter. */
+const MARGIN = 1.1
+/** Round values to suggest. Below 10 ms, a small machine starts to skip probes. */
+const PROBE_INTERVALS_MS = [1000, 500, 250, 200, 100, 50, 40, 25, 20, 10]
+
+/**
+ * `needs 368 samples: --duration 1m42s`, which leaves room for other columns beside it. Without a duration where
+ * nothing tells how fast samples come.
+ */
+export function missingPercentile(
+  percentile: PercentileName,
+  count: number,
+  durationS: number | undefined,
+): string {
+  const needed = samplesNeeded(PERCENTILES[percentile])
+  const text = `needs ${plural(needed, 'sample')}`
+  if (count === 0 || durationS === undefined || !(durationS > 0)) return text
+  return `${text}: --duration ${durationFor(needed, count / durationS)}`
+}
+
+/** The observed value of a percentile that is null. Older records have it only among their slowest cycles. */
+export function roughPercentile(
+  { count, max, rough }: Pick<NonNullable<RunRecord['rtt']>, 'count' | 'max' | 'rough'>,
+  percentile: PercentileName,
+  slowest: RunRecord['slowest'] = [],
+): number | null {
+  const slower = count - Math.ceil(PERCENTILES[percentile] * count - 1e-9)
+  const direct = slowest.filter(({ outcome }) => outcome === 'acked')
+  return rough?.[percentile] ?? (slower === 0 ? max : (direct[slower]?.answerS ?? null))
+}
+
+/** The longest probe interval, in milliseconds, at which the same run would have enough samples. */
+export function probeIntervalFor(
+  percentile: PercentileName,
+  count: number,
+  probeIntervalS: number,
+): number | undefined {
+  const needed = samplesNeeded(PERCENTILES[percentile]) * MARGIN
+  return PROBE_INTERVALS_MS.find((ms) => ms <= (probeIntervalS * 1000 * count) / needed)
+}
+
+/** How long a run has to be for so many samples. */
+export function secondsFor(samples: number, samplesPerSecond: number): number {
+  return Math.ceil((samples / samplesPerSecond) * MARGIN)
+}
+
+/** The same as `--duration` takes it: `1m42s`. */
+export function durationFor(samples: number, samplesPerSecond: number): string {
+  const seconds = secondsFor(samples, samplesPerSecond)
+  const whole = seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60
+  return formatDurationShort(whole).replace(' ', '')
+}

@@ -1,0 +1,77 @@
+/**
+ * A probe table that never has more rows than it may, however long a run is. When it is full, the
+ * slowest cycles stay as they are, because they are what people look for; of the others, several with the same
+ * outcome that came one after the other become one row, which is any one of them.
+ */
+import {
+  cycleAt,
+  PROBE_OUTCOMES,
+  type ProbeCycle,
+  type ProbeTable,
+} from '../../records/probe-table.ts'
+import { ProbeTableBuilder } from '../../records/probe-table-builder.ts'
+import { seededRandom } from '../../statistics/seeded-random.ts'
+import { WHOLE_CYCLES_MAX } from './cycle-figures.ts'
+
+/** So much of the room is for the slowest; after thinning, as much again is for the others, and the rest is free. */
+const SLOWEST_SHARE = 0.25
+
+export class ProbeSample {
+  readonly #random = seededRandom(1)
+  readonly #rowsMax: number
+  #rows = new ProbeTableBuilder()
+
+  constructor(rowsMax = WHOLE_CYCLES_MAX) {
+    this.#rowsMax = rowsMax
+  }
+
+  append(cycle: ProbeCycle): void {
+    if (this.#rows.length === this.#rowsMax) {
+      this.#rows = thinned(this.#rows.build(), this.#rowsMax * SLOWEST_SHARE, this.#random)
+    }
+    this.#rows.append(cycle)
+  }
+
+  /** A snapshot of the rows appended so far. */
+  build(): ProbeTable {
+    return this.#rows.build()
+  }
+}
+
+/** With at most `each` of the slowest rows, and about as many others. */
+export function thinned(table: ProbeTable, each: number, random: () => number): ProbeTableBuilder {
+  const isSlow = slowestOf(table, each)
+  let others = 0
+  for (let row = 0; row < table.length; row += 1) {
+    if (!isSlow(row)) others += table.cycles[row] as number
+  }
+  const cyclesMax = others / each
+  const rows = new ProbeTableBuilder()
+  const open: ({ row: number; cycles: number } | undefined)[] = PROBE_OUTCOMES.map(() => undefined)
+  const close = (group: (typeof open)[number]) => {
+    if (group !== undefined) rows.append(cycleAt(table, group.row), group.cycles)
+  }
+  for (let row = 0; row < table.length; row += 1) {
+    const cycles = table.cycles[row] as number
+    const outcome = table.outcome[row] as number
+    const group = open[outcome]
+    if (isSlow(row)) {
+      rows.append(cycleAt(table, row), cycles)
+    } else if (group !== undefined && group.cycles + cycles <= cyclesMax) {
+      group.cycles += cycles
+      if (random() * group.cycles < cycles) group.row = row
+    } else {
+      close(group)
+      open[outcome] = { row, cycles }
+    }
+  }
+  open.forEach(close)
+  return rows
+}
+
+/** Tells the rows that took longest, at most `most` of them; a time-out takes for ever. */
+function slowestOf({ answerS, length }: ProbeTable, most: number): (row: number) => boolean {
+  // NaN comes last.
+  const limitS = answerS.toSorted()[length - most - 1] ?? 0
+  return (row) => !Number.isNaN(limitS) && !((answerS[row] as number) <= limitS)
+}

@@ -1,0 +1,88 @@
+/** Finds the probe timer in the times of a cluster's requests, and the messages that each of its ticks sent. */
+import { median, quantile } from 'simple-statistics'
+import { firstWhere } from '../../statistics/first-where.ts'
+
+export type ProbeTimer = {
+  readonly periodNs: number
+  /** How far a gap between two ticks may be from the period, as a share of it. */
+  readonly tolerance: number
+}
+
+/** A message that may be a probe. `weight` is 1 for an answered one that looks like other requests. */
+type Candidate = { readonly sentNs: number; readonly weight: number }
+
+const [TOLERANCE_MIN, TOLERANCE_MAX] = [0.03, 0.6]
+/** What a gap costs, in weights: skipped ticks, a timer that slipped, and two probes in one period. */
+const [SKIPPED, SLIPPED, EARLY] = [0.1, 0.35, 1]
+
+/** `series`: when each member sent its answered requests, in order. Some are missing, and some are not probes. */
+export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer | undefined {
+  const gapsAt = (lag: number): number[] =>
+    series.flatMap((times) => times.slice(lag).map((atNs, index) => atNs - (times[index] ?? 0)))
+  const gapsNs = gapsAt(1).sort((a, b) => a - b)
+  if (gapsNs.length === 0) return undefined
+  const exactNs = commonGap([gapsNs, gapsAt(2), gapsAt(3), gapsAt(4)].flat(), gapsNs.length / 2)
+  const near = (centreNs: number): number[] =>
+    gapsNs.filter((gapNs) => Math.abs(gapNs - centreNs) <= TOLERANCE_MAX * centreNs)
+  if (exactNs !== undefined) return { periodNs: exactNs, tolerance: TOLERANCE_MIN }
+  const periodNs = median(near(gapsNs[Math.floor(0.35 * gapsNs.length)] as number))
+  const errors = near(periodNs).map((gapNs) => Math.abs(gapNs / periodNs - 1))
+  const tolerance = Math.min(TOLERANCE_MAX, Math.max(TOLERANCE_MIN, 3 * quantile(errors, 0.6)))
+  return { periodNs, tolerance }
+}
+
+/** The period of an exact timer: the shortest gap that recurs about as often as any, and `countMin` times or more. */
+function commonGap(gapsNs: number[], countMin: number): number | undefined {
+  gapsNs.sort((a, b) => a - b)
+  const counts = gapsNs.map((gapNs, first) => {
+    const limitNs = gapNs * (1 + TOLERANCE_MIN)
+    return firstWhere(first, gapsNs.length, (index) => (gapsNs[index] as number) > limitNs) - first
+  })
+  const most = counts.reduce((a, b) => Math.max(a, b), 0)
+  if (most < countMin) return undefined
+  const first = counts.findIndex((count) => count >= 0.75 * most)
+  return gapsNs[first + ((counts[first] ?? 0) >> 1)]
+}
+
+/** The heaviest sequence of one member's candidates that keeps to the timer. They are in the order of sending. */
+export function onTimer<One extends Candidate>(
+  candidates: readonly One[],
+  timer: ProbeTimer,
+): One[] {
+  type Step = { readonly one: One; readonly total: number; readonly before: Step | undefined }
+  const steps: Step[] = []
+  // The best of the steps that are too long ago for the timer to matter.
+  let distant: Step | undefined
+  let recent = 0
+  for (const one of candidates) {
+    for (; recent < steps.length; recent++) {
+      const step = steps[recent] as Step
+      if (one.sentNs - step.one.sentNs <= 3.5 * timer.periodNs) break
+      if (step.total > (distant?.total ?? 0)) distant = step
+    }
+    let [before, total] = [distant, (distant?.total ?? 0) - SLIPPED]
+    for (let index = recent; index < steps.length; index++) {
+      const step = steps[index] as Step
+      const through = step.total - costOf(one.sentNs - step.one.sentNs, timer)
+      if (through > total) [before, total] = [step, through]
+    }
+    steps.push({ one, total: total + one.weight, before })
+  }
+  const chosen: One[] = []
+  let last = steps.reduce<Step | undefined>(
+    (best, step) => (step.total > (best?.total ?? 0) ? step : best),
+    undefined,
+  )
+  for (; last !== undefined; last = last.before) chosen.push(last.one)
+  return chosen.reverse()
+}
+
+function costOf(gapNs: number, { periodNs, tolerance }: ProbeTimer): number {
+  const periods = gapNs / periodNs
+  if (periods < 0.1) return Number.POSITIVE_INFINITY
+  const ticks = Math.max(1, Math.round(periods))
+  const error = Math.abs(periods - ticks)
+  if (error <= tolerance) return (ticks === 1 ? 0 : SKIPPED) + (0.02 * error) / tolerance
+  // A late tick is followed by a short gap, so a gap that is only a little short costs less.
+  return periods < 0.75 ? EARLY : SLIPPED
+}

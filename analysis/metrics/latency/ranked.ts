@@ -1,0 +1,82 @@
+/** Samples in the order of their length, to be asked for by rank, whether each was kept or they were counted in bins. */
+import { firstWhere } from '../../statistics/first-where.ts'
+import { Bins } from './bins.ts'
+import type { Samples } from './samples.ts'
+
+export class Ranked {
+  readonly count: number
+  /** Ascending. */
+  readonly #valuesS: Float64Array
+  /** How many samples there are up to each value; undefined where every value is one sample. */
+  readonly #upTo: Float64Array | undefined
+
+  constructor(valuesS: Float64Array, upTo?: Float64Array) {
+    this.#valuesS = valuesS
+    this.#upTo = upTo
+    this.count = upTo === undefined ? valuesS.length : (upTo.at(-1) ?? 0)
+  }
+
+  /** The sample of this rank; the shortest has rank 1. */
+  at(rank: number): number {
+    const upTo = this.#upTo
+    if (upTo === undefined) return this.#valuesS[rank - 1] as number
+    const index = firstWhere(0, upTo.length - 1, (one) => (upTo[one] as number) >= rank)
+    return this.#valuesS[index] as number
+  }
+
+  /**
+   * The smallest sample that has at least the share `q` of all at or below it: nearest rank; Hyndman & Fan
+   * 1996, definition 1; HdrHistogram does the same. There has to be a sample.
+   */
+  quantile(q: number): number {
+    // Subtracting a little keeps 0.07 · 100, which is 7.000000000000001 here, at rank 7.
+    return this.at(Math.min(this.count, Math.max(1, Math.ceil(q * this.count - 1e-9))))
+  }
+
+  /** Every value with how many samples it stands for, shortest first. */
+  *[Symbol.iterator](): Generator<readonly [valueS: number, times: number]> {
+    let before = 0
+    for (const [index, valueS] of this.#valuesS.entries()) {
+      const upTo = this.#upTo?.[index] ?? index + 1
+      yield [valueS, upTo - before]
+      before = upTo
+    }
+  }
+}
+
+/** All of them together. */
+export function rank(all: readonly Samples[]): Ranked {
+  const kept = all.flatMap((samples) => samples.kept ?? [])
+  return kept.length === all.length ? new Ranked(joined(kept).sort()) : rankBins(all)
+}
+
+function joined(sequences: readonly Float64Array[]): Float64Array {
+  const whole = new Float64Array(sequences.reduce((total, { length }) => total + length, 0))
+  let offset = 0
+  for (const sequence of sequences) {
+    whole.set(sequence, offset)
+    offset += sequence.length
+  }
+  return whole
+}
+
+function rankBins(all: readonly Samples[]): Ranked {
+  const together = new Bins()
+  for (const samples of all) together.addAll(samples.inBins())
+  const bins = [...together]
+  const valuesS = Float64Array.from(bins, ([valueS]) => valueS)
+  let count = 0
+  const upTo = Float64Array.from(bins, ([, times]) => {
+    count += times
+    return count
+  })
+  // The ends are known exactly, also where both are in one bin.
+  const minS = Math.min(...all.map((samples) => samples.minS))
+  const maxS = Math.max(...all.map((samples) => samples.maxS))
+  if (bins.length === 1 && count > 1) {
+    return new Ranked(Float64Array.of(minS, maxS), Float64Array.of(count - 1, count))
+  }
+  valuesS[0] = minS
+  valuesS[valuesS.length - 1] = maxS
+  return new Ranked(valuesS, upTo)
+}

@@ -1,0 +1,131 @@
+/** What the counters of `perf stat` amount to: rates, costs of a probe cycle, and ratios between counters. */
+
+import {
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../formatting/format.ts'
+import type { CounterReport, PerfCounter } from '../records/perf-stat-report.ts'
+import { CYCLE_SOURCE_WORDS } from '../records/probe-cycles.ts'
+
+/** One counter that has a value, as tables show it. */
+export type PerfRow = {
+  readonly label: string
+  readonly total: string
+  readonly perSecond: string
+  /** Empty also where cycles are not known, or there were none. */
+  readonly perCycle: string
+  readonly note: string
+}
+
+export type PerfRatio = { readonly label: string; readonly value: string }
+
+const LABELS: Readonly<Record<string, string>> = {
+  'task-clock': 'task clock',
+  'context-switches': 'context switches',
+  'cpu-migrations': 'CPU migrations',
+  'page-faults': 'page faults',
+  'minor-faults': 'minor faults',
+  'major-faults': 'major faults',
+  cycles: 'CPU cycles',
+  'branch-misses': 'branch misses',
+  'cache-references': 'cache references',
+  'cache-misses': 'cache misses',
+}
+const REASONS: Readonly<Record<PerfCounter['status'], string>> = {
+  counted: '',
+  'not-supported': 'not supported by this machine',
+  'not-counted': 'not counted',
+  'not-permitted': 'no permission to count kernel events',
+}
+
+export function perfRows(report: CounterReport): PerfRow[] {
+  const { counters, wallS, cycles } = report
+  return counters.flatMap((counter) => {
+    const { event, value, unit } = counter
+    if (value === null) return []
+    const amount = (of: number) =>
+      unit === 'ms'
+        ? formatDuration(of / 1000)
+        : Number.isInteger(of)
+          ? formatCount(of)
+          : formatNumber(of)
+    const per = (count: number | null) =>
+      count === null || count === 0 ? '' : amount(value / count)
+    return [
+      {
+        label: labelOf(event),
+        total: amount(value),
+        perSecond:
+          unit === 'ms' && event.includes('-clock') && wallS ? cores(value, wallS) : per(wallS),
+        perCycle: per(cycles),
+        note: noteOf(counter),
+      },
+    ]
+  })
+}
+
+/** Only ratios whose counters both have values. */
+export function perfRatios({ counters }: CounterReport): PerfRatio[] {
+  const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
+  const ratio = (one: string, other: string) => {
+    const [above, below] = [value(one), value(other)]
+    return above === null || below === null || below === 0 ? undefined : above / below
+  }
+  const instructions = ratio('instructions', 'cycles')
+  const branchMisses = ratio('branch-misses', 'branches')
+  const cacheMisses = ratio('cache-misses', 'cache-references')
+  const cyclesPerMs = ratio('cycles', 'task-clock')
+  return [
+    ...(instructions === undefined
+      ? []
+      : [{ label: 'instructions per CPU cycle', value: formatNumber(instructions) }]),
+    ...(cyclesPerMs === undefined
+      ? []
+      : [{ label: 'clock', value: `${formatNumber(cyclesPerMs / 1e6)} GHz` }]),
+    ...(branchMisses === undefined
+      ? []
+      : [{ label: 'branches mispredicted', value: formatPercent(branchMisses) }]),
+    ...(cacheMisses === undefined
+      ? []
+      : [{ label: 'cache references missed', value: formatPercent(cacheMisses) }]),
+  ]
+}
+
+/** Why something has no figures, and what it is: `not supported by this machine: cycles, instructions`. */
+export function missingText({ counters }: CounterReport): string[] {
+  return Object.entries(REASONS).flatMap(([status, reason]) => {
+    const missing = counters.filter((one) => one.value === null && one.status === status)
+    if (missing.length === 0) return []
+    return [`${reason}: ${missing.map(({ event }) => labelOf(event)).join(', ')}`]
+  })
+}
+
+/** The number of probe cycles and its source, or why there are none. */
+export function cyclesText({ cycles, probeCycles }: CounterReport): string {
+  const { source = null, reason = null } = probeCycles ?? {}
+  if (reason !== null) return `no figures per probe cycle: ${reason}`
+  if (cycles === null) return 'the number of probe cycles is unknown: perf stat does not record it'
+  const counted = plural(cycles, 'probe cycle')
+  return source === null
+    ? `${counted} completed during the capture`
+    : `${counted} during the capture, ${CYCLE_SOURCE_WORDS[source]}`
+}
+
+function cores(clockMs: number, wallS: number): string {
+  return `${formatPercent(clockMs / 1000 / wallS)} of a core`
+}
+
+function noteOf({ isUserOnly, countedShare }: PerfCounter): string {
+  const notes = [
+    isUserOnly ? 'user space only' : '',
+    countedShare < 1 ? `counted ${formatPercent(countedShare)} of the time, scaled up` : '',
+  ]
+  return notes.filter((note) => note !== '').join('; ')
+}
+
+function labelOf(event: string): string {
+  return (Object.hasOwn(LABELS, event) ? LABELS[event] : undefined) ?? event
+}

@@ -1,0 +1,314 @@
+/**
+ * The reasons to doubt a run that can be read from its record, each with what to do about it. The harness
+ * adds those that a record does not show, such as lines of an agent that nobody could read.
+ */
+
+import {
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatPercent,
+  plural,
+} from '../formatting/format.ts'
+import type { RunRecord, Warning } from '../records/run-record.ts'
+import { cpuShortage } from './cpu-shortage.ts'
+import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
+import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
+import { processOf } from './process-of.ts'
+
+/** The code of the warning that says why a cluster failed to form. */
+export const NOT_FORMED = 'cluster-not-formed'
+/** The code of the warning that signals and resource sampling may have missed the gossiping process. */
+export const MEMBERS_UNREACHED = 'members-unreached'
+
+type Unwarned = Omit<RunRecord, 'warnings'>
+type Rule = (record: Unwarned) => readonly Warning[]
+
+/** A busy machine skips a cycle now and then; from this share on it changes the result. */
+const SKIPPED_SHARE_MAX = 0.01
+
+/** During garbage collection the protocol thread can neither send nor answer. */
+const PROTOCOL_GC_S_MAX = 0.005
+/** The telemetry thread has no deadline, but if it has to wait this long, the machine is too busy. */
+const TELEMETRY_DELAY_S_MAX = 0.1
+
+/** When one wake-up in a hundred finds that the host has taken the core away, that is what p99 shows. */
+const STOLEN_SHARE_MAX = 0.01
+/** The kernel counts in hundredths of a second, and a few of them are in every run on a virtual machine. */
+const STOLEN_S_MIN = 0.05
+
+/** In the order in which a reader should hear of them. */
+const RULES: readonly Rule[] = [
+  notWhole,
+  shortOfCpu,
+  notConverged,
+  hostsLost,
+  agentsDied,
+  falsePositives,
+  missedCrashes,
+  timedOut,
+  unbalanced,
+  skippedCycles,
+  longGarbageCollection,
+  networkBehind,
+  bareRttMoved,
+  delayedTelemetry,
+  malformedMessages,
+  busyMachine,
+  stolenCpu,
+  fewCores,
+  dirtyTree,
+]
+
+export function recordWarnings(record: Unwarned): Warning[] {
+  return RULES.flatMap((rule) => rule(record))
+}
+
+function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
+  return when(
+    outcome !== 'complete',
+    `run-${outcome}`,
+    `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
+    'The results up to that point are valid. Run again for the full duration.',
+  )
+}
+
+function shortOfCpu(record: Unwarned): Warning[] {
+  const reason = cpuShortage(record)
+  return when(
+    reason !== undefined,
+    'short-of-cpu',
+    `the run was short of CPU: ${reason}`,
+    'Its results are unreliable. Use fewer --jobs or members, or stop other work on this machine.',
+  )
+}
+
+/** False where it is unknown, and for simulated members, which know each other from the start. */
+export function hasNotConverged({
+  convergenceS,
+  outcome,
+  world,
+  falsePositives,
+}: Unwarned): boolean {
+  if (falsePositives.deaths === null) return false
+  return convergenceS === null && outcome === 'complete' && world !== 'simulated'
+}
+
+/** One warning if something holds, else none. */
+export function when(holds: boolean, code: string, message: string, advice: string): Warning[] {
+  return holds ? [{ code, message, advice }] : []
+}
+
+function notConverged(record: Unwarned): Warning[] {
+  return when(
+    hasNotConverged(record),
+    'not-converged',
+    'measurement started before every member saw every other member alive',
+    'Use a longer --warmup or fewer members, and check the membership views in the report.',
+  )
+}
+
+/** Its members are not told of one by one. */
+function hostsLost({ hosts }: Unwarned): Warning[] {
+  return (hosts ?? []).flatMap(({ name, members, lostAtS }) =>
+    when(
+      lostAtS !== null,
+      'host-lost',
+      `host ${name} was lost after ${formatNumber(lostAtS ?? 0)} s, and ${plural(members.length, 'member')} with it`,
+      'The run continued without them. Check that the host is up and reachable.',
+    ),
+  )
+}
+
+function agentsDied({ perAgent, hosts }: Unwarned): Warning[] {
+  const lost = (hosts ?? []).filter(({ lostAtS }) => lostAtS !== null)
+  const others = perAgent.filter(({ agent }) =>
+    lost.every(({ members }) => !members.includes(agent)),
+  )
+  return [...Map.groupBy(others, processOf).values()].flatMap((agents) => {
+    const died = agents.filter(({ outcome }) => outcome === 'died')
+    const [first] = died
+    if (first === undefined) return []
+    const names =
+      died.length > 3 ? plural(died.length, 'agent') : died.map((a) => a.agent).join(', ')
+    const { exit, pid } = first
+    const how =
+      exit === null
+        ? ''
+        : ` at ${formatNumber(exit.atS)} s with ${exit.signal ?? `code ${exit.code}`}`
+    return when(
+      true,
+      'agent-died',
+      `${names}${pid === null ? '' : ` (pid ${pid})`} exited unexpectedly${how}`,
+      'Its results up to that point are in the record. The run continued without it.',
+    )
+  })
+}
+
+function falsePositives(record: Unwarned): Warning[] {
+  const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
+  return when(
+    (suspicions ?? deaths ?? 0) > 0,
+    'false-positives',
+    `healthy members were ${suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `}declared dead ${plural(deaths ?? 0, 'time')}`,
+    'Check in the report whether the reporters were themselves delayed (lag), or raise --probe-timeout.',
+  )
+}
+
+function missedCrashes({ detection, falsePositives }: Unwarned): Warning[] {
+  const missed = detection.filter(({ allDeadS }) => allDeadS === null).length
+  return when(
+    missed > 0 && falsePositives.deaths !== null,
+    'crashes-missed',
+    `${missed} of ${plural(detection.length, 'crash', 'crashes')} had not been detected by every survivor when the member restarted or the run ended`,
+    'Leave more time between crash and restart, or run for longer.',
+  )
+}
+
+function timedOut({ probes, faults }: Unwarned): Warning[] {
+  const { sent, timedOut: lost } = probes
+  if (sent === null || lost === null) return []
+  return when(
+    lost > 0 && faults.length === 0,
+    'probes-timed-out',
+    `${plural(lost, 'probe')} of running members timed out (${formatPercent(lost / sent)})`,
+    'They have no RTT, so the percentiles cover answered probes only.',
+  )
+}
+
+function unbalanced({ probes }: Unwarned): Warning[] {
+  const { intended, skipped, sent, acked, ackedIndirect, timedOut: lost, inFlight } = probes
+  const begun = sumOf([sent, skipped])
+  const ended = sumOf([acked, ackedIndirect, lost, inFlight])
+  return when(
+    differ(intended, begun) || differ(sent, ended),
+    'counts-do-not-balance',
+    `of ${formatCount(intended)} intended probe cycles, ${formatCount(sent)} were sent and ${formatCount(skipped)} skipped; ${formatCount(ended)} have a known outcome`,
+    'Percentiles may miss samples; this is a bug in the agent or in swimbench.',
+  )
+}
+
+/** Null where one of them is not known. */
+function sumOf(counts: readonly (number | null)[]): number | null {
+  const known = counts.filter((count) => count !== null)
+  return known.length < counts.length ? null : known.reduce((sum, count) => sum + count, 0)
+}
+
+/** Only what is known can differ. */
+function differ(one: number | null, other: number | null): boolean {
+  return one !== null && other !== null && one !== other
+}
+
+function skippedCycles({ probes: { intended, skipped } }: Unwarned): Warning[] {
+  return when(
+    intended !== null && skipped !== null && skipped > intended * SKIPPED_SHARE_MAX,
+    'cycles-skipped',
+    `${formatCount(skipped)} of ${formatCount(intended)} probe cycles could not be started in time and were skipped`,
+    'The machine is overloaded. Use fewer agents or a longer --probe-interval.',
+  )
+}
+
+function longGarbageCollection({ runtime }: Unwarned): Warning[] {
+  const longestS = runtime?.gc.protocol.measuredMaxS ?? 0
+  return when(
+    longestS > PROTOCOL_GC_S_MAX,
+    'protocol-gc-pause',
+    `garbage collection stopped a protocol thread for up to ${formatDuration(longestS)}; RTTs and lag may be affected`,
+    'Check the slowest probe cycles in the report, or lower --agents-per-process.',
+  )
+}
+
+function bareRttMoved({ bareRtt }: Unwarned): Warning[] {
+  const ratio = bareRtt === null ? undefined : bareRttMove(bareRtt)
+  return when(
+    ratio !== undefined,
+    'bare-rtt-moved',
+    `the baseline RTT changed from ${formatDuration(bareRtt?.before?.p50)} before the run to ${formatDuration(bareRtt?.after?.p50)} after it, more than a factor of ${BARE_RTT_MOVED_RATIO}`,
+    'Machine load changed during the run. Run again on a quiet machine.',
+  )
+}
+
+function delayedTelemetry({ runtime }: Unwarned): Warning[] {
+  const longestS = runtime?.telemetryDelay.measuredMaxS ?? 0
+  return when(
+    longestS > TELEMETRY_DELAY_S_MAX,
+    'telemetry-delayed',
+    `a telemetry thread was up to ${formatDuration(longestS)} late; RTTs are not affected, the protocol thread does not wait for it`,
+    'The machine is busy or span export is slow. Lower --agents-per-process, or use --no-spans.',
+  )
+}
+
+function networkBehind({ network, parallel }: Unwarned): Warning[] {
+  const held = network?.held?.p99S
+  return when(
+    // A few milliseconds matter only to RTTs, which parallel runs do not have.
+    network?.fellBehind === true && (parallel === undefined || network.overrun > 0),
+    'network-behind',
+    `the virtual network could not keep up: p99 added delay ${formatDuration(held)}, ${formatCount(network?.overrun)} packets dropped`,
+    'Use fewer members or a longer --probe-interval. Without packet faults, --network loopback avoids this overhead.',
+  )
+}
+
+/** How the target of a TCP ping counts it when the sender has given up, as after a pause or packet loss. */
+const ABANDONED_STREAM = /^stream-(?:closed|deadline|ECONNRESET|EPIPE)$/
+
+function malformedMessages({ messages, implementation }: Unwarned): Warning[] {
+  const malformed = Object.entries(messages?.malformed ?? {}).filter(
+    ([reason]) => !(implementation.settings['tcpPing'] === true && ABANDONED_STREAM.test(reason)),
+  )
+  const count = malformed.reduce((sum, [, each]) => sum + each, 0)
+  const reasons = malformed
+    .filter(([, each]) => each > 0)
+    .map(([reason, each]) => `${formatCount(each)} ${reason}`)
+  return when(
+    count > 0,
+    'malformed-datagrams',
+    `${plural(count, 'datagram')} or streams were malformed or from another cluster (${reasons.join(', ')})`,
+    'Another program may be sending to these ports. Use --base-port 0 for random ports.',
+  )
+}
+
+function busyMachine({ environment, world, parallel }: Unwarned): Warning[] {
+  const { loadAverage1m, cores } = environment
+  return when(
+    // Virtual time passes as it should on any machine.
+    world !== 'simulated' && parallel === undefined && loadAverage1m > cores,
+    'busy-machine',
+    `the machine was busy when the run began: load ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')}`,
+    'Run on an idle machine for comparable results.',
+  )
+}
+
+function stolenCpu({ machineCpu }: Unwarned): Warning[] {
+  const { usedS, stolenS } = machineCpu ?? { usedS: 0, stolenS: 0 }
+  const share = stolenS / (usedS + stolenS)
+  return when(
+    stolenS >= STOLEN_S_MIN && share > STOLEN_SHARE_MAX,
+    'cpu-stolen',
+    `CPU steal: ${formatDuration(stolenS)} (${formatPercent(share)} of demand)`,
+    'This inflates the slowest RTTs. Run when the hypervisor is less busy, or on dedicated cores.',
+  )
+}
+
+/** Processes that mostly sleep can share cores; busy ones cannot. */
+function fewCores({ environment, hosts, perAgent }: Unwarned): Warning[] {
+  const machines = hosts?.map((host) => host.environment) ?? [environment]
+  const cores = machines.reduce((sum, machine) => sum + machine.cores, 0)
+  const byProcess = new Map(perAgent.map((agent) => [processOf(agent), agent.cpuCores ?? 0]))
+  const busy = [...byProcess.values()].reduce((sum, cores) => sum + cores, 0)
+  return when(
+    busy > cores * 0.8,
+    'cores-exhausted',
+    `${plural(byProcess.size, 'agent process', 'agent processes')} kept ${formatNumber(busy)} of ${plural(cores, 'core')} busy`,
+    'RTTs include waiting for a core. Use fewer agents, a longer --probe-interval or a larger machine.',
+  )
+}
+
+function dirtyTree({ commit }: Unwarned): Warning[] {
+  return when(
+    commit?.dirty === true,
+    'dirty-tree',
+    'the working tree had uncommitted changes',
+    'Commit first if you want to compare this run with others.',
+  )
+}

@@ -1,0 +1,42 @@
+/** Divides a trace's calls by its probe cycles. Every call counts, including replies to peers and background work. */
+
+import { formatPercent } from '../../formatting/format.ts'
+import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
+import type { SyscallReport } from '../../records/syscall-report.ts'
+
+/** If a larger share of datagrams cannot be read, they are of another protocol or were cut by the tool. */
+export const UNDECODED_SHARE_MAX = 0.05
+
+export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles): SyscallReport {
+  const { count } = probeCycles
+  const perCycle = (calls: number): number | null => (count ? calls / count : null)
+  return {
+    ...report,
+    probeCycles,
+    callsPerCycle: perCycle(report.calls),
+    bySyscall: report.bySyscall.map((row) => ({ ...row, callsPerCycle: perCycle(row.calls) })),
+  }
+}
+
+/** Captures from earlier releases have no `probeCycles`, but may have decoded pings. */
+export function cyclesOf({ probeCycles, protocol }: SyscallReport): ProbeCycles {
+  return probeCycles ?? decodedCycles(protocol) ?? noCycles('no pings were decoded')
+}
+
+/** The pings that the trace shows. Undefined if it has no datagram of a known protocol. */
+export function decodedCycles(protocol: SyscallReport['protocol']): ProbeCycles | undefined {
+  if (protocol === null) return undefined
+  const share = undecodedShare(protocol)
+  if (share > UNDECODED_SHARE_MAX) {
+    return noCycles(`${formatPercent(share)} of the datagrams could not be decoded`)
+  }
+  const count = protocol.cycles.pings
+  return { count, source: 'decoder', reason: count === 0 ? 'the process sent no ping' : null }
+}
+
+export function undecodedShare({
+  messages,
+  undecoded,
+}: NonNullable<SyscallReport['protocol']>): number {
+  return undecoded / (undecoded + messages.reduce((sum, { count }) => sum + count, 0))
+}

@@ -1,0 +1,81 @@
+/** Finds, before a run begins, the thresholds that it can only miss because it will not have what they need. */
+import { formatCount, plural } from '../formatting/format.ts'
+import { durationFor, secondsFor } from './latency/missing-percentile.ts'
+import { samplesNeeded } from './latency/quantile-interval.ts'
+import { PERCENTILE_LABELS, PERCENTILE_NAMES, PERCENTILES } from './latency/summarize-latency.ts'
+import type { Threshold } from './thresholds.ts'
+
+/** What can be expected of the measured part of a run. */
+export type RunPlan = {
+  readonly durationS: number
+  readonly probeIntervalS: number
+  readonly members: number
+  /** How many of an interval's probes are answered at the least. */
+  readonly answeredMin: number
+  /** How long one crash takes until the next one; undefined where nobody crashes. */
+  readonly crashS: number | undefined
+  /** Somebody may kill members by hand. */
+  readonly isPlayedWith: boolean
+  /** The run ends after so many, whatever its duration. */
+  readonly crashes: number | undefined
+  readonly bareRtt: boolean
+  /** The members may yield more than one sample per `probeIntervalS`. */
+  readonly isRateUnknown?: boolean
+}
+
+export type Undecidable = { readonly problem: string; readonly advice: string }
+
+/** Finds the most demanding threshold that the planned run cannot evaluate, if any. */
+export function findUndecidable(
+  thresholds: readonly Threshold[],
+  plan: RunPlan,
+): Undecidable | undefined {
+  for (const { text, metric } of thresholds) {
+    const problem = `${text} cannot be evaluated`
+    if (metric.startsWith('detection.') && plan.crashS === undefined && !plan.isPlayedWith) {
+      return {
+        problem: `${problem}: no member crashes in this scenario`,
+        advice: 'Add --scenario crash.',
+      }
+    }
+    if (metric === 'bareRtt.p50' && !plan.bareRtt) {
+      const advice = 'Leave out --no-bare-rtt.'
+      return { problem: `${problem}: this run does not measure it`, advice }
+    }
+  }
+  // All that can be sent are counted as answered, and one more for each member, whose probes may fall on both
+  // ends: what is refused could not be decided by any luck.
+  const samples = Math.floor(plan.members * (plan.durationS / plan.probeIntervalS + 1))
+  const most = mostDemanding(thresholds)
+  if (most === undefined || samples >= most.samples || plan.isRateUnknown) return undefined
+  const needed = most.samples
+  return {
+    problem: `${most.text} cannot be evaluated: it needs ${plural(needed, 'sample')}, and this run will have at most ${formatCount(samples)}`,
+    advice: `Use ${enough(needed, plan)}, or a shorter --probe-interval.`,
+  }
+}
+
+/** The threshold that needs the most answered probes, and their number. */
+export function mostDemanding(
+  thresholds: readonly Threshold[],
+): { readonly text: string; readonly samples: number } | undefined {
+  const needs = thresholds.map(({ text, metric }) => ({ text, samples: samplesFor(metric) }))
+  return needs.toSorted((a, b) => b.samples - a.samples)[0]
+}
+
+function enough(samples: number, plan: RunPlan): string {
+  const perSecond = plan.answeredMin / plan.probeIntervalS
+  if (plan.crashes === undefined || plan.crashS === undefined) {
+    return `--duration ${durationFor(samples, perSecond)}`
+  }
+  return `--crashes ${Math.ceil(secondsFor(samples, perSecond) / plan.crashS)}`
+}
+
+/** How many probes have to be answered before the metric has a value. */
+export function samplesFor(metric: string): number {
+  if (metric === 'probes.lost') return 1
+  const [, name] = /^(?:rtt|lag)\.(.+)$/.exec(metric) ?? []
+  if (name === undefined) return 0
+  const percentile = PERCENTILE_NAMES.find((one) => PERCENTILE_LABELS[one] === name)
+  return percentile === undefined ? 1 : samplesNeeded(PERCENTILES[percentile])
+}

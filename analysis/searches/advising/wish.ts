@@ -1,0 +1,97 @@
+/** The goal of `--advise`, and whether simulated runs meet it. */
+
+import { healthyDeaths } from '../../metrics/detection/healthy-members.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { estimateRate, type RateEstimate } from '../../statistics/event-rate.ts'
+
+export type Wish = {
+  /** Target for the full detection time. */
+  readonly withinS: number
+  /** Upper limit on healthy members declared dead per day, across the cluster. */
+  readonly deathsPerDay: number
+}
+
+/** `open`: the runs are too few, or too short, to tell. */
+export type Answer = 'yes' | 'no' | 'open'
+
+export type Judged = {
+  readonly crashes: number
+  /** Of crashes, those that not all knew of in time. Undefined where nobody crashed. */
+  readonly late: Share | undefined
+  /** Undefined where there is no run. */
+  readonly deaths: (Share & { readonly count: number }) | undefined
+  readonly isInTime: Answer
+  readonly isSeldomWrong: Answer
+}
+
+/** With its 95 % interval. */
+type Share = { readonly mean: number; readonly interval: readonly [number, number] }
+
+/** “Within 5 s” means so many of all crashes: the last few have bad luck with any settings. */
+export const LATE_MAX = 0.05
+const DAY_HOURS = 24
+
+export function judge(records: readonly RunRecord[], wish: Wish): Judged {
+  const crashes = records.reduce((sum, { detection }) => sum + detection.length, 0)
+  // A rate as any other, but for each crash instead of each hour.
+  const late = estimateRate(
+    records.map(({ detection }) => ({
+      events: detection.filter(({ allDeadS }) => !(allDeadS !== null && allDeadS <= wish.withinS))
+        .length,
+      hours: detection.length,
+    })),
+  )
+  const deaths = estimateRate(
+    records.flatMap((record) => {
+      const events = healthyDeaths(record)
+      return events === null ? [] : [{ events, hours: record.durationS / 3600 }]
+    }),
+  )
+  return {
+    crashes,
+    late: late && {
+      mean: late.perHour,
+      interval: [late.interval[0], Math.min(1, late.interval[1])],
+    },
+    deaths: deaths && { ...inUnits(deaths, DAY_HOURS), count: deaths.events },
+    isInTime: isBelow(late && inUnits(late, 1), LATE_MAX),
+    isSeldomWrong: isBelow(deaths && inUnits(deaths, DAY_HOURS), wish.deathsPerDay),
+  }
+}
+
+/** A quantile of the full detection time: infinite if it falls on a missed crash, and undefined without crashes. */
+export function detectionQuantile(
+  records: readonly RunRecord[],
+  share: number,
+): number | undefined {
+  const times = Float64Array.from(
+    records.flatMap(({ detection }) => detection),
+    ({ allDeadS }) => allDeadS ?? Infinity,
+  ).sort()
+  return times[Math.max(0, Math.ceil(share * times.length) - 1)]
+}
+
+/** The number of runs without a false positive needed to show that the rate is below the target. */
+export function runsToTell(
+  { deathsPerDay }: Pick<Wish, 'deathsPerDay'>,
+  hoursEach: number,
+): number {
+  const unseen = estimateRate([{ events: 0, hours: 1 }])
+  const hours = ((unseen?.interval[1] ?? 0) * DAY_HOURS) / deathsPerDay
+  return Math.floor(hours / hoursEach) + 1
+}
+
+/** Whether it was so on average, certain or not. */
+export function isLikely({ late, deaths }: Judged, { deathsPerDay }: Wish): boolean {
+  return late !== undefined && late.mean < LATE_MAX && (deaths?.mean ?? Infinity) < deathsPerDay
+}
+
+function inUnits({ perHour, interval: [low, high] }: RateEstimate, hours: number): Share {
+  return { mean: perHour * hours, interval: [low * hours, high * hours] }
+}
+
+function isBelow(share: Share | undefined, limit: number): Answer {
+  if (share === undefined) return 'open'
+  const [low, high] = share.interval
+  return high < limit ? 'yes' : low > limit ? 'no' : 'open'
+}

@@ -1,0 +1,113 @@
+/**
+ * Whether a commit behaves like GOOD or like BAD. It was measured against GOOD in blocks; each difference is
+ * the logarithm of commit ÷ GOOD in one block.
+ *
+ * A clear commit should not cost as many blocks as a doubtful one, so there are several looks: a few blocks
+ * first, more if they decide nothing. Looking often finds more by chance, so every look and every commit gets
+ * only its share of the allowed chance of error (Bonferroni). Intervals are Student's.
+ */
+import { mean, sampleStandardDeviation } from 'simple-statistics'
+import { studentTQuantile, studentTWithin } from '../../statistics/student-t.ts'
+
+/** Chance that any verdict of a whole bisection is wrong. */
+export const BISECTION_ALPHA = 0.05
+
+/** An interim analysis in the sequential test of a commit. */
+export type Look = {
+  /** Blocks measured by this point. */
+  readonly blocks: number
+  /** Significance level of this analysis. */
+  readonly level: number
+  /** This analysis's share of the commit's error budget. */
+  readonly share: number
+}
+
+export type Decision = {
+  readonly verdict: 'moved' | 'not-moved' | 'undecided'
+  /** Mean of the differences, and its interval at this look. */
+  readonly estimate: number
+  readonly interval: readonly [number, number]
+  /** Confidence in the verdict, corrected for all interim analyses; 0 while undecided. */
+  readonly confidence: number
+}
+
+/** The block count at each interim analysis. It doubles after each inconclusive result. */
+export function lookSchedule(first: number, most: number): number[] {
+  const looks: number[] = []
+  for (let blocks = first; blocks < most; blocks *= 2) looks.push(blocks)
+  return [...looks, most]
+}
+
+/**
+ * Divides the error budget of a bisection among its interim analyses. Each halving measures one commit; BAD
+ * counts twice because its test is two-sided. Later analyses get a larger share because they decide the hard
+ * cases.
+ */
+export function planLooks(commits: number, schedule: readonly number[]): Look[] {
+  const tests = 2 + Math.ceil(Math.log2(Math.max(1, commits)))
+  const all = schedule.reduce((sum, blocks) => sum + blocks, 0)
+  return schedule.map((blocks) => {
+    const share = blocks / all
+    return { blocks, share, level: (BISECTION_ALPHA / tests) * share }
+  })
+}
+
+/**
+ * Tests whether BAD differs from GOOD by at least `margin` (a log ratio). Other commits are compared with the
+ * midpoint of the two, so `moved` also requires BAD to be significantly beyond that midpoint.
+ */
+export function decideEnds(differences: readonly number[], margin: number, look: Look): Decision {
+  const { estimate, interval, errorOf } = spreadOf(differences, look)
+  const distance = Math.abs(estimate)
+  const [low, high] = interval
+  const nearest = Math.min(Math.abs(low), Math.abs(high))
+  const confidence = (room: number) => Math.max(0, 1 - 2 * errorOf(room))
+  if (low * high > 0 && distance >= margin && nearest > distance / 2) {
+    return { verdict: 'moved', estimate, interval, confidence: confidence(distance / 2) }
+  }
+  if (-margin < low && high < margin) {
+    return { verdict: 'not-moved', estimate, interval, confidence: confidence(margin - distance) }
+  }
+  return { verdict: 'undecided', estimate, interval, confidence: 0 }
+}
+
+/** Tests whether a commit is beyond the midpoint between GOOD and BAD. `distance` is their log ratio. */
+export function decideCommit(
+  differences: readonly number[],
+  distance: number,
+  look: Look,
+): Decision {
+  const { estimate, interval, errorOf } = spreadOf(differences, look)
+  const middle = distance / 2
+  const [low, high] = interval
+  const isBeyond = distance > 0 ? low > middle : high < middle
+  const isBefore = distance > 0 ? high < middle : low > middle
+  if (!isBeyond && !isBefore) return { verdict: 'undecided', estimate, interval, confidence: 0 }
+  const confidence = 1 - errorOf(Math.abs(estimate - middle))
+  return { verdict: isBeyond ? 'moved' : 'not-moved', estimate, interval, confidence }
+}
+
+type SpreadOfBlocks = {
+  readonly estimate: number
+  /** The true value lies beyond each of its ends with the chance that the look allows. */
+  readonly interval: readonly [number, number]
+  /** How likely an estimate is that far off to one side, or farther, at any look. */
+  readonly errorOf: (distance: number) => number
+}
+
+function spreadOf(differences: readonly number[], { level, share }: Look): SpreadOfBlocks {
+  if (differences.length < 2) {
+    const interval = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY] as const
+    return { estimate: differences[0] ?? 0, interval, errorOf: () => 1 }
+  }
+  const degrees = differences.length - 1
+  const estimate = mean([...differences])
+  const error = sampleStandardDeviation([...differences]) / Math.sqrt(differences.length)
+  const half = error === 0 ? 0 : studentTQuantile(1 - 2 * level, degrees) * error
+  return {
+    estimate,
+    interval: [estimate - half, estimate + half],
+    errorOf: (distance) =>
+      error === 0 ? 0 : Math.min(1, (1 - studentTWithin(distance / error, degrees)) / 2 / share),
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * A survey: several implementations or settings, each measured by some runs. What it says of the best is what holds for
+ * all its runs, because whoever turns one knob is sooner and wrong more often, or neither.
+ */
+
+import { type RunsFigure, type RunsFigureName, runsFigures } from '../metrics/repeated-runs.ts'
+import type { RunRecord } from '../records/run-record.ts'
+import type { SearchRole } from './advising/library-search.ts'
+
+/** One configuration in a sweep: an implementation and its settings. */
+export type SurveyPoint = {
+  readonly side: string
+  /** The value of each swept flag, as typed; `default` if omitted. */
+  readonly settings: Readonly<Record<string, string>>
+  readonly records: readonly RunRecord[]
+  /** Equivalent configuration lines, by program. */
+  readonly inOtherWords?: Readonly<Record<string, readonly string[]>> | undefined
+  /** Only in a search for a library's settings. */
+  readonly role?: SearchRole | undefined
+}
+
+export type MeasuredPoint = SurveyPoint & {
+  /** Display name from the implementation and overridden settings: `serf`, `loss 5%`. */
+  readonly name: string
+  readonly isAtDefaults: boolean
+  readonly figures: Partial<Record<RunsFigureName, RunsFigure>>
+  readonly crashes: number
+  /** Number of crashes not detected by every survivor. */
+  readonly missed: number
+}
+
+export const DEFAULT_SETTING = 'default'
+
+/** Metrics of the configurations that have at least one run. */
+export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] {
+  const sides = new Set(points.map(({ side }) => side))
+  return points
+    .filter(({ records }) => records.length > 0)
+    .map((point) => {
+      const { side, settings, records } = point
+      const turned = Object.entries(settings).filter(([, value]) => value !== DEFAULT_SETTING)
+      const words = turned.map(([flag, value]) => settingText(flag, value))
+      const crashes = records.flatMap(({ detection }) => detection)
+      return {
+        ...point,
+        name: [...(sides.size > 1 || words.length === 0 ? [side] : []), ...words].join(', '),
+        isAtDefaults: turned.length === 0,
+        figures: runsFigures(records),
+        crashes: crashes.length,
+        missed: crashes.filter(({ allDeadS }) => allDeadS === null).length,
+      }
+    })
+}
+
+/** `loss 5%`; of what is on or off, `no lifeguard` and `with lifeguard`. */
+function settingText(flag: string, value: string): string {
+  const [, what = flag] = /^no-(.*)/.exec(flag) ?? []
+  if (value !== 'yes' && value !== 'no') return `${flag} ${value}`
+  return (value === 'yes') === (what === flag) ? `with ${what}` : `no ${what}`
+}
+
+/**
+ * Who knows of crashes soonest, and whether that is worth anything; undefined where no two can be held against each
+ * other. Only who is not wrong more often is `better`.
+ */
+export function soonest(
+  points: readonly MeasuredPoint[],
+): { readonly isBetter: boolean; readonly text: string } | undefined {
+  const timed = points.flatMap((point) => {
+    const { lastVerdict } = point.figures
+    return lastVerdict === undefined ? [] : [{ point, lastVerdict }]
+  })
+  const [first, ...others] = timed.toSorted(
+    (one, other) => one.lastVerdict.mean - other.lastVerdict.mean,
+  )
+  if (first === undefined || others.length === 0) return undefined
+  const isClear = others.every(({ lastVerdict }) => isBelow(first.lastVerdict, lastVerdict))
+  if (!isClear) return { isBetter: false, text: 'No configuration is significantly fastest' }
+  const { name, figures, missed } = first.point
+  const sooner = `${name} has the shortest full detection time`
+  if (missed > 0) return { isBetter: false, text: `${sooner}, and missed ${missed}` }
+  const rarer = others.filter(({ point }) => isWrongMoreOften(figures, point.figures))
+  if (rarer.length === 0) {
+    return { isBetter: true, text: `${sooner}, and no more false positives than the others` }
+  }
+  const rarerNames =
+    rarer.length === others.length
+      ? 'all others'
+      : rarer.map(({ point }) => `“${point.name}”`).join(' and ')
+  return { isBetter: false, text: `${sooner}, but more false positives than ${rarerNames}` }
+}
+
+function isBelow({ interval }: RunsFigure, other: RunsFigure): boolean {
+  return interval !== undefined && other.interval !== undefined && interval[1] < other.interval[0]
+}
+
+/** By what was counted, however little that is: who is called better must have nothing against it. */
+function isWrongMoreOften(one: MeasuredPoint['figures'], other: MeasuredPoint['figures']): boolean {
+  const [its, theirs] = [one.falseDeaths, other.falseDeaths]
+  return its === undefined || theirs === undefined || its.mean > theirs.mean
+}

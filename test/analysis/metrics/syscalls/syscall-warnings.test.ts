@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { SyscallSummary } from '../../../../analysis/metrics/syscalls/summarize.ts'
+import { syscallWarnings } from '../../../../analysis/metrics/syscalls/syscall-warnings.ts'
+import {
+  decodeWords,
+  type FakeSyscall,
+  feed,
+  probing,
+  sends,
+} from '../../../support/fake-syscall.ts'
+
+const counts = {
+  lines: 10,
+  calls: 7,
+  signals: 0,
+  exits: 0,
+  notices: 0,
+  continuations: 0,
+  unrecognized: 3,
+}
+
+function codesOf(fakes: readonly FakeSyscall[], tool: string | null = 'bpftrace'): string[] {
+  const report = feed(new SyscallSummary({ decode: decodeWords }), fakes).summary()
+  return syscallWarnings(report, tool).map(({ code }) => code)
+}
+
+describe('reasons to doubt a capture', () => {
+  test('are none where all is well', () => {
+    assert.deepEqual(codesOf(probing(20)), [])
+  })
+
+  test('are the tool itself, where it slows every call down', () => {
+    assert.deepEqual(codesOf(probing(20), 'strace'), ['slow-tool'])
+  })
+
+  test('are lines that were not recognized and calls that were lost', () => {
+    const outcome = { counts, unrecognized: [], unfinished: 0, originS: 0, lost: 4 }
+    const report = feed(new SyscallSummary(), probing(1)).summary({ outcome })
+    const codes = syscallWarnings(report, null).map(({ code }) => code)
+    assert.deepEqual(codes, ['unrecognized-lines', 'lost-calls'])
+  })
+
+  test('are times that are missing or out of order', () => {
+    const adviceOf = (missing: FakeSyscall) => {
+      const calls = [
+        { atUs: 1, ...missing },
+        { atUs: 9, ...missing },
+      ]
+      const report = feed(new SyscallSummary(), calls).summary()
+      return syscallWarnings(report, 'strace').map(({ code, advice }) => `${code}: ${advice}`)
+    }
+    assert.deepEqual(adviceOf({ tookUs: Number.NaN }), ['no-durations: Run strace with -T.'])
+    assert.deepEqual(adviceOf({ tookUs: Number.NaN, atUs: Number.NaN }), [
+      'no-durations: Run strace with -ttt -T.',
+    ])
+    const [untimed, slow] = adviceOf({ atUs: Number.NaN })
+    assert.equal(untimed, 'no-times: Run strace with -ttt.')
+    assert.match(slow ?? '', /^slow-tool/)
+    assert.deepEqual(codesOf([...probing(2), ...probing(2)]), ['out-of-order'])
+    assert.deepEqual(codesOf([]), ['no-calls'])
+  })
+
+  test('are pings without acks and datagrams that cannot be read', () => {
+    const late: FakeSyscall = { name: 'epoll_wait', atUs: 10, tookUs: 3e6, result: 0 }
+    assert.deepEqual(codesOf([sends('ping 1'), late]), ['unanswered-pings'])
+    assert.deepEqual(codesOf([...probing(2), sends('?', { atUs: 1e5 })]), ['undecoded'])
+  })
+})
