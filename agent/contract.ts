@@ -33,7 +33,7 @@ export type ReadyEvent = {
   readonly event: 'ready'
   readonly agent: Address
   readonly timeNs: number
-  /** The identity of this life, as peers report it in `member` events. */
+  /** The identity of this instance of the member, as peers report it in `member` events. */
   readonly id?: string
   readonly contract?: number
   readonly pid?: number
@@ -69,7 +69,7 @@ export type MemberLine = {
   readonly timeNs: number
   readonly peer: Address
   readonly state: MemberState
-  /** The life of the peer that `state` is about. An address is alive while any of its lives is. */
+  /** The identity of the peer that `state` is about. An address is alive while any of its identities is. */
   readonly id?: string
   /** An earlier identity that `id` supersedes without a reported death. */
   readonly replaces?: string

@@ -1,4 +1,4 @@
-/** Where the process entry is: beside this file, in whichever form this file is running. */
+/** Locates the agent's entry point, which is next to this file and has the same extension. */
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 

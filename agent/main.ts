@@ -1,6 +1,6 @@
 /**
- * The entry of an agent process, and the only file of the agent that reads `process`: arguments, environment,
- * streams and signals. What happens with them is in `process/telemetry-thread.ts`.
+ * The entry point of an agent process, and the only file of the agent that reads `process`: arguments, environment,
+ * streams and signals. It passes them to `process/telemetry-thread.ts`.
  */
 import { randomInt } from 'node:crypto'
 import { createInterface } from 'node:readline'
@@ -9,19 +9,18 @@ import { parseCommandLine } from './process/command-line.ts'
 import { LineWriter } from './process/line-writer.ts'
 import { TelemetryThread } from './process/telemetry-thread.ts'
 
-/** A seed that nobody chose is short enough to be typed again. */
+/** Keeps a generated seed short enough to type when repeating a run. */
 const RANDOM_SEED_MAX = 2 ** 32
-/** After the last line the process should end by itself. If something still keeps it, it ends after this long. */
+/** The process should exit by itself after its last line. If a handle keeps it alive, it exits after this delay. */
 const EXIT_GRACE_MS = 200
-/** How long whoever reads our stdout may take for the last lines. */
+/** How long to wait for the reader of stdout to take the last lines. */
 const DRAIN_MS_MAX = 1000
 
 /**
- * Switches off V8's memory reducer. Every 100 seconds it collects the garbage of an idle heap to give back a
- * few megabytes: 10 to 40 ms in each thread, in which probes are late, and compiled code is thrown away with
- * it. In minutes with such a collection it was a third of what an idle agent costs. V8 has plainer flags for
- * this, but does not heed them once it runs, and a flag on the command line would only help agents that we
- * start.
+ * Disables V8's memory reducer, which collects an idle heap every 100 seconds to release a few megabytes. Each
+ * collection pauses each thread for 10 to 40 ms, which delays probes, and discards compiled code. In a minute with
+ * such a collection, it accounted for a third of an idle agent's cost. V8 has more direct flags for this, but ignores
+ * them after startup, and a command-line flag would apply only to agents that swimbench starts.
  * To check: `node --trace-memory-reducer agent/main.ts --bind 127.0.0.1:0 --ignore-stdin` must not print
  * "started GC" within four minutes.
  *
@@ -52,7 +51,7 @@ if (commandLine.ok) {
       telemetryThread.leave()
     })
   }
-  // Whoever read our lines is gone.
+  // The reader of stdout has gone away.
   process.stdout.on('error', () => telemetryThread.shutdown())
   const stdin = createInterface({ input: process.stdin, terminal: false })
   stdin.on('line', (line) => telemetryThread.command(line))
@@ -62,7 +61,7 @@ if (commandLine.ok) {
   process.exitCode = await telemetryThread.finished
   process.stdin.destroy()
   exitAfter(DRAIN_MS_MAX)
-  // Not awaited: if nobody reads our lines any more, this never resolves.
+  // Not awaited, because this never resolves if stdout is no longer being read.
   void lines.empty().then(() => process.stdout.write('', () => exitAfter(EXIT_GRACE_MS)))
 } else {
   process.stderr.write(`swimbench agent: ${commandLine.problem}\n`)

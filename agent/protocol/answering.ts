@@ -1,4 +1,4 @@
-/** Answers pings. For one that carries trace context it also reports when the ack was sent, for a span. */
+/** Acks pings. If a ping carries trace context, also reports when its ack was sent, so that it can become a span. */
 import type { Core } from './core.ts'
 import type { Arrival } from './event.ts'
 import type { Address, TraceContext } from './message.ts'
@@ -14,8 +14,8 @@ type Answer = {
 export class Answering {
   readonly #core: Core
   readonly #messenger: Messenger
-  /** Answers whose time of sending is still to be reported by the runtime, by `sendId`. Hardly ever more than one. */
-  readonly #leaving = new Map<number, Answer>()
+  /** Acks whose send time the runtime has yet to report, by `sendId`. There is rarely more than one. */
+  readonly #awaitingSendTime = new Map<number, Answer>()
 
   constructor(core: Core, messenger: Messenger) {
     this.#core = core
@@ -34,14 +34,19 @@ export class Answering {
       return
     }
     const sendId = this.#core.nextSequence()
-    this.#leaving.set(sendId, { from, receivedMs: nowMs, context, ...(arrival && { arrival }) })
+    this.#awaitingSendTime.set(sendId, {
+      from,
+      receivedMs: nowMs,
+      context,
+      ...(arrival && { arrival }),
+    })
     this.#messenger.answer(from, { kind: 'ack', sequence }, sendId)
   }
 
   sent(sendId: number, atMs: number): void {
-    const answer = this.#leaving.get(sendId)
+    const answer = this.#awaitingSendTime.get(sendId)
     if (answer === undefined) return
-    this.#leaving.delete(sendId)
+    this.#awaitingSendTime.delete(sendId)
     this.#core.report({ kind: 'answered', ...answer, sentMs: atMs })
   }
 }

@@ -1,4 +1,4 @@
-/** Random choices. The source of randomness is the caller's, so that a seed repeats them. */
+/** Random choices. The caller supplies the random source, so a seed reproduces them. */
 
 /** Uniform in [0, 1). */
 export type Random = () => number

@@ -1,6 +1,6 @@
 /**
- * What the parts of the state machine share: configuration, randomness, counters, timers, and the list of
- * effects that the current input has caused. No decisions are made here.
+ * The state shared by all parts of the state machine: configuration, randomness, counters, timers, the broadcast
+ * queue, and the effects of the current input. It makes no protocol decisions.
  */
 
 import type { Random } from './chance.ts'
@@ -17,27 +17,27 @@ import type { Roster } from './roster.ts'
 import { Timers } from './timers.ts'
 
 export type SwimOptions = {
-  /** Where this agent listens: its identity in the cluster. */
+  /** The address this agent listens on, which is also its identity in the cluster. */
   readonly self: Address
-  /** Members to join through. Without any, this agent founds a cluster. Its own address is ignored. */
+  /** Members to join through. With none, this agent starts a new cluster. Its own address is ignored. */
   readonly seeds: readonly Address[]
   readonly config: ProtocolConfig
   readonly random: Random
   /**
-   * Below 2³². If nobody can guess it, nobody can have kept the answer to a ping of this agent from an
-   * earlier one. By default `random` chooses.
+   * The initial sequence number, below 2³². An unpredictable value prevents acks recorded from an earlier process from
+   * being replayed to this one. Drawn from `random` by default.
    */
   readonly firstSequence?: number
-  /** How many bytes a piece of news takes in a message. */
+  /** The encoded size of a membership update. */
   readonly updateSizeBytes: (update: MemberUpdate) => number
   readonly metadata?: string
   /** `LIMITS.members` when left out. */
   readonly membersMax?: number
-  /** Members that know each other already, this one among them: then it does not join. */
+  /** The initial members of a simulated cluster, including this one. An agent with a roster skips joining. */
   readonly roster?: Roster
   /**
-   * For members that are simulated: when a ping that is sent now and has no news is answered without any, if that is
-   * certain, and before `untilMs`. Then it need not be sent.
+   * A shortcut for simulations. Returns when the ack to a ping sent now would arrive, if it is certain to arrive before
+   * `untilMs` and neither message would carry updates. The ping is then not sent.
    */
   readonly foresee?: (target: Address, nowMs: number, untilMs: number) => number | undefined
 }
@@ -54,7 +54,7 @@ export class Core {
   readonly refusals = new Refusals()
   readonly timers = new Timers<Deadline>()
   readonly health: LocalHealth
-  readonly news: Dissemination
+  readonly broadcasts: Dissemination
   #effects: Effect[] = []
   #sequence: number
 
@@ -67,8 +67,8 @@ export class Core {
     this.foresee = options.foresee
     this.membersMax = options.membersMax ?? LIMITS.members
     this.health = new LocalHealth(options.config.localHealthMax)
-    this.news = new Dissemination(options.updateSizeBytes, this.refusals)
-    // A random start: late answers to an earlier process with this address then match no ping of this one.
+    this.broadcasts = new Dissemination(options.updateSizeBytes, this.refusals)
+    // With a random start, late acks meant for an earlier process at this address match none of this agent's pings.
     this.#sequence = options.firstSequence ?? Math.floor(options.random() * 0x1_0000_0000)
   }
 

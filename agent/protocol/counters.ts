@@ -1,4 +1,4 @@
-/** What an agent counts. Counters only grow, so that readers can take differences. */
+/** An agent's protocol counters. They only increase, so readers can compute differences. */
 
 export type Counters = {
   /** Probe cycles that were due: intended = sent + skipped. */
@@ -11,7 +11,7 @@ export type Counters = {
   probesTimedOut: number
   /** Direct acks that came after their cycle had timed out or been answered through a relay. */
   acksLate: number
-  /** Acks and nacks that answer nothing this agent has sent. */
+  /** Acks and nacks that match no request from this agent. */
   acksStray: number
   suspicionsStarted: number
   suspicionsRefuted: number

@@ -1,7 +1,7 @@
-/** What a member waits for. */
+/** The kinds of protocol timer. */
 import type { Address } from './message.ts'
 
-/** Everything that a timer can be set for. */
+/** The value stored with a timer. `Swim` dispatches on its `kind` when the timer fires. */
 export type Deadline =
   | { readonly kind: 'probe-cycle' }
   | { readonly kind: 'probe-timeout'; readonly sequence: number }

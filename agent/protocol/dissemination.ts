@@ -1,36 +1,35 @@
 /**
- * The queue of membership news that waits to be sent along with messages. What was
- * sent least goes first, the newest first among equals, and each piece of news is
- * sent a bounded number of times (SWIM paper, §4.1). News about a member replaces
- * older news about it, but accusations by different members are kept side by side.
- * When the queue is full, a piece goes that was sent most.
+ * The broadcast queue: membership updates waiting to be piggybacked on messages. The least transmitted update goes
+ * first, the newest first among equals, and each is transmitted a limited number of times (SWIM paper, §4.1).
+ * An update replaces older ones about the same member, except that suspicions from different reporters are all kept.
+ * When the queue is full, the most transmitted update is evicted.
  */
 import { LIMITS, type Refusals } from './limits.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import { supersedes } from './precedence.ts'
 
-type News = {
+type Entry = {
   readonly update: MemberUpdate
   readonly sizeBytes: number
   transmits: number
   live: boolean
-  /** What lies under it in the stack of those that were sent as often. */
-  below: News | undefined
+  /** The next entry in the stack of entries with the same transmit count. */
+  below: Entry | undefined
 }
 
-/** How many pieces of news may be too long for what is left of a message before it counts as full. */
+/** A message counts as full once this many updates have failed to fit into its remaining space. */
 const TOO_LONG_MAX = 8
-/** Fewer dropped pieces than this are never worth the sweeping. */
-const SWEPT_MIN = 256
+/** Sweeping is not worthwhile for fewer dropped entries than this. */
+const SWEEP_THRESHOLD = 256
 
 export class Dissemination {
   /**
-   * By how often the news was sent, a stack each, the newest on top. What was dropped stays until somebody comes
-   * across it, or until most of it is such.
+   * One stack per transmit count, with the newest entry on top. A dropped entry stays in its stack until it is popped,
+   * or until dropped entries are the majority and are swept out.
    */
-  readonly #tops: (News | undefined)[] = []
-  #filed = 0
-  readonly #byMember = new Map<Address, readonly News[]>()
+  readonly #tops: (Entry | undefined)[] = []
+  #stacked = 0
+  readonly #byMember = new Map<Address, readonly Entry[]>()
   readonly #sizeBytes: (update: MemberUpdate) => number
   readonly #refusals: Refusals
   #size = 0
@@ -50,112 +49,112 @@ export class Dissemination {
 
   add(update: MemberUpdate): void {
     for (const known of this.#byMember.get(update.member) ?? []) {
-      const isOtherAccuser =
+      const isOtherReporter =
         known.update.status === 'suspect' &&
         update.status === 'suspect' &&
         known.update.by !== update.by &&
         !supersedes(update, known.update)
-      if (!isOtherAccuser) this.#drop(known)
+      if (!isOtherReporter) this.#drop(known)
     }
-    if (LIMITS.news <= this.#size) this.#makeRoom()
+    if (LIMITS.news <= this.#size) this.#evict()
     const sizeBytes = this.#sizeBytes(update)
-    const news: News = { update, sizeBytes, transmits: 0, live: true, below: undefined }
-    this.#byMember.set(update.member, [...(this.#byMember.get(update.member) ?? []), news])
+    const entry: Entry = { update, sizeBytes, transmits: 0, live: true, below: undefined }
+    this.#byMember.set(update.member, [...(this.#byMember.get(update.member) ?? []), entry])
     this.#size++
-    this.#file(news)
-    if (2 * this.#size + SWEPT_MIN < this.#filed) this.#sweep()
+    this.#push(entry)
+    if (2 * this.#size + SWEEP_THRESHOLD < this.#stacked) this.#sweep()
   }
 
-  /** Takes as much news as fits into `budgetBytes`. What has then been sent `transmitsMax` times is dropped. */
+  /** Takes as many updates as fit into `budgetBytes`, and drops those that thereby reach `transmitsMax`. */
   take(budgetBytes: number, transmitsMax: number): MemberUpdate[] {
-    let taken: News | undefined
+    let taken: Entry | undefined
     let count = 0
     let leftBytes = budgetBytes
     let tooLong = 0
     for (let transmits = 0; transmits < this.#tops.length; transmits++) {
-      let skipped: News | undefined
+      let skipped: Entry | undefined
       while (tooLong < TOO_LONG_MAX) {
-        const news = this.#pop(transmits)
-        if (news === undefined) break
-        if (leftBytes < news.sizeBytes) {
-          news.below = skipped
-          skipped = news
+        const entry = this.#pop(transmits)
+        if (entry === undefined) break
+        if (leftBytes < entry.sizeBytes) {
+          entry.below = skipped
+          skipped = entry
           tooLong++
         } else {
-          leftBytes -= news.sizeBytes
+          leftBytes -= entry.sizeBytes
           count++
-          news.below = taken
-          taken = news
+          entry.below = taken
+          taken = entry
         }
       }
-      this.#fileAll(skipped)
+      this.#pushAll(skipped)
     }
-    // As long as it will be: one that grows would take several times the memory, and there is one for each message.
+    // Allocated at its final length: a growing array takes several times the memory, and every message needs one.
     const updates = new Array<MemberUpdate>(count)
-    // Only now, so that nothing is taken twice.
-    for (let news = taken; news !== undefined; news = news.below) {
-      news.transmits++
-      updates[--count] = news.update
+    // The entries are pushed back only after the selection, so that none is taken twice.
+    for (let entry = taken; entry !== undefined; entry = entry.below) {
+      entry.transmits++
+      updates[--count] = entry.update
     }
-    this.#fileAll(taken, transmitsMax)
+    this.#pushAll(taken, transmitsMax)
     return updates
   }
 
-  /** From the top of a stack: so what was on top there is on top again. */
-  #fileAll(top: News | undefined, transmitsMax = Number.POSITIVE_INFINITY): void {
-    for (let news = top; news !== undefined; ) {
-      const { below } = news
-      if (news.transmits < transmitsMax) this.#file(news)
-      else this.#drop(news)
-      news = below
+  /** Pushes back a chain of popped entries. The chain is in reverse order, so this restores their original order. */
+  #pushAll(top: Entry | undefined, transmitsMax = Number.POSITIVE_INFINITY): void {
+    for (let entry = top; entry !== undefined; ) {
+      const { below } = entry
+      if (entry.transmits < transmitsMax) this.#push(entry)
+      else this.#drop(entry)
+      entry = below
     }
   }
 
-  #file(news: News): void {
-    while (this.#tops.length <= news.transmits) this.#tops.push(undefined)
-    news.below = this.#tops[news.transmits]
-    this.#tops[news.transmits] = news
-    this.#filed++
+  #push(entry: Entry): void {
+    while (this.#tops.length <= entry.transmits) this.#tops.push(undefined)
+    entry.below = this.#tops[entry.transmits]
+    this.#tops[entry.transmits] = entry
+    this.#stacked++
   }
 
-  /** The newest of those that were sent so often. */
-  #pop(transmits: number): News | undefined {
-    let news = this.#tops[transmits]
-    while (news !== undefined) {
-      this.#tops[transmits] = news.below
-      this.#filed--
-      if (news.live) return news
-      news = news.below
+  /** Removes and returns the newest live entry with this transmit count. */
+  #pop(transmits: number): Entry | undefined {
+    let entry = this.#tops[transmits]
+    while (entry !== undefined) {
+      this.#tops[transmits] = entry.below
+      this.#stacked--
+      if (entry.live) return entry
+      entry = entry.below
     }
     return undefined
   }
 
   #sweep(): void {
     for (const transmits of this.#tops.keys()) {
-      let kept: News | undefined
-      for (let news = this.#pop(transmits); news !== undefined; news = this.#pop(transmits)) {
-        news.below = kept
-        kept = news
+      let kept: Entry | undefined
+      for (let entry = this.#pop(transmits); entry !== undefined; entry = this.#pop(transmits)) {
+        entry.below = kept
+        kept = entry
       }
-      this.#fileAll(kept)
+      this.#pushAll(kept)
     }
   }
 
-  #makeRoom(): void {
+  #evict(): void {
     for (let transmits = this.#tops.length - 1; 0 <= transmits; transmits--) {
-      const news = this.#pop(transmits)
-      if (news === undefined) continue
-      this.#drop(news)
+      const entry = this.#pop(transmits)
+      if (entry === undefined) continue
+      this.#drop(entry)
       this.#refusals.count('news')
       return
     }
   }
 
-  #drop(news: News): void {
-    news.live = false
+  #drop(entry: Entry): void {
+    entry.live = false
     this.#size--
-    const { member } = news.update
-    const left = (this.#byMember.get(member) ?? []).filter((other) => other !== news)
+    const { member } = entry.update
+    const left = (this.#byMember.get(member) ?? []).filter((other) => other !== entry)
     if (left.length === 0) this.#byMember.delete(member)
     else this.#byMember.set(member, left)
   }

@@ -16,7 +16,7 @@ export type ProtocolEvent =
   | {
       readonly kind: 'joined'
       readonly atMs: number
-      /** Absent when this agent founded the cluster. */
+      /** Absent when this agent started the cluster. */
       readonly seed?: Address
       readonly attempts: number
     }
@@ -126,8 +126,8 @@ export type SuspicionEvent = {
   readonly startedMs: number
   readonly endedMs: number
   readonly outcome: 'refuted' | 'confirmed' | 'superseded'
-  /** In the order in which this agent heard of them; the first one started the suspicion. */
-  readonly accusers: readonly Accusation[]
+  /** The reports in the order this agent received them. The first one started the suspicion. */
+  readonly accusers: readonly SuspicionReport[]
 }
 
 /** What followed the timeout of a suspicion, reported when the suspicion is over. */
@@ -139,17 +139,17 @@ export type SuspicionStageEvent = {
   readonly cycle: number | undefined
   readonly startedMs: number
   readonly endedMs: number
-  /** Of the suspicion. */
+  /** The outcome of the suspicion. */
   readonly outcome: SuspicionEvent['outcome']
-  /** Of a witness check. */
+  /** The nacks received, for a witness check. */
   readonly nacks?: number
 }
 
 /** One member's report that another member is not responding. */
-export type Accusation = {
+export type SuspicionReport = {
   readonly by: Address
   readonly atMs: number
-  /** `probe`: this agent's own failed probe cycle; `gossip`: heard from another member. */
+  /** `probe`: this agent's own failed probe cycle; `gossip`: received from another member. */
   readonly evidence: 'probe' | 'gossip'
   /** This agent's probe cycle that failed, with `probe`. */
   readonly cycle?: number

@@ -1,36 +1,36 @@
 /**
- * Exchanges of whole member lists over a stream. That is how an agent joins: it asks the seeds, with growing
- * pauses, until a deadline. Later it exchanges with a random member now and then ("anti-entropy"), which
- * repairs what gossip has lost.
+ * State sync (push/pull): two members exchange their full member lists over a stream. An agent joins by syncing with
+ * its seeds, retrying with exponential backoff until a deadline. Afterwards it periodically syncs with a random member
+ * (anti-entropy), which repairs updates that gossip has lost.
  */
 
 import { sample } from './chance.ts'
 import type { Core } from './core.ts'
-import type { Hearsay } from './hearsay.ts'
+import type { UpdateFilter } from './hearsay.ts'
 import { LIMITS } from './limits.ts'
-import { isLost } from './member.ts'
+import { isVerifiedDead } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address } from './message.ts'
-import type { Told } from './roster.ts'
+import type { SyncedState } from './roster.ts'
 
 const BACKOFF_GROWTH_MAX = 16
-/** Up to this share is added to a pause at random. */
+/** The largest random fraction added to a backoff. */
 const JITTER = 0.25
 
-export class Exchanging {
+export class StateSync {
   readonly #core: Core
   readonly #membership: Membership
-  readonly #hearsay: Hearsay
-  /** Who has not answered yet. Over a stream, anybody can say that they are somebody else. */
-  readonly #asked = new Set<Address>()
+  readonly #updateFilter: UpdateFilter
+  /** Peers whose reply is outstanding. Only they are trusted about themselves, as a stream can claim any sender. */
+  readonly #awaitingReply = new Set<Address>()
   #startedMs = 0
   #attempts = 0
   #caughtUpMs = Number.NEGATIVE_INFINITY
 
-  constructor(core: Core, membership: Membership, hearsay: Hearsay) {
+  constructor(core: Core, membership: Membership, updateFilter: UpdateFilter) {
     this.#core = core
     this.#membership = membership
-    this.#hearsay = hearsay
+    this.#updateFilter = updateFilter
   }
 
   start(nowMs: number): void {
@@ -44,7 +44,7 @@ export class Exchanging {
     else this.attemptJoin(nowMs)
   }
 
-  /** Asks every seed at once; the first answer lets this agent in. */
+  /** Contacts every seed at once. The first reply completes the join. */
   attemptJoin(nowMs: number): void {
     if (this.#membership.own.joined) return
     const { config, timers, random, seeds } = this.#core
@@ -63,18 +63,18 @@ export class Exchanging {
   antiEntropyDue(nowMs: number): void {
     const [peer] = this.#membership.list.choose(
       1,
-      ({ status, hasSpoken }) => status === 'alive' && hasSpoken,
+      ({ status, isVerified }) => status === 'alive' && isVerified,
     )
     if (peer !== undefined) this.#open(peer.address)
-    const lost = this.#lost()
-    if (lost !== undefined) this.#open(lost)
+    const reconnectTarget = this.#reconnectTarget()
+    if (reconnectTarget !== undefined) this.#open(reconnectTarget)
     this.#scheduleAntiEntropy(nowMs, 1)
   }
 
   /**
-   * A member has answered that this agent had not known, or had taken for dead: it has missed news, and that is
-   * sent only a bounded number of times. So it exchanges lists with them, at most once per probe interval.
-   * Without this, a small cluster without anti-entropy may never agree.
+   * Syncs with a member that has responded although this agent did not know it or considered it dead. The agent has
+   * evidently missed updates, and gossip retransmits them only a limited number of times. Without this, a small cluster
+   * with anti-entropy disabled might never converge. Runs at most once per probe interval.
    */
   catchUp(from: Address, nowMs: number): void {
     const isSoon = nowMs - this.#caughtUpMs < this.#core.config.probeIntervalMs
@@ -83,66 +83,66 @@ export class Exchanging {
     this.#open(from)
   }
 
-  requested(stream: number, from: Address, told: Told, nowMs: number): void {
-    const [first, second] = told.members
-    // A state sync begins with its sender. This is a TCP ping (see `tcp-pings.ts`).
+  requested(stream: number, from: Address, synced: SyncedState, nowMs: number): void {
+    const [first, second] = synced.members
+    // A real state sync lists its sender first. A single entry about the receiver is a TCP ping (see `tcp-pings.ts`).
     if (first?.member === this.#core.self && first.member !== from && second === undefined) {
-      this.#hearsay.hear(first, 'exchange', from, nowMs)
+      this.#updateFilter.receive(first, 'exchange', from, nowMs)
       this.#core.effect({ kind: 'exchange-reply', stream, members: [this.#membership.own.update] })
       return
     }
     this.#core.counters.exchangesCompleted++
-    // The list as it was before: whoever joins again must hear what we knew of its last life (see
-    // `Membership`), and not what it has just told us.
+    // Reply with the list from before the merge. A restarted member needs to see the entry for its previous process
+    // (see `OwnStatus`), not the entry that it has just sent.
     const state = this.#membership.state()
-    this.#merge(from, told, nowMs)
+    this.#merge(from, synced, nowMs)
     this.#core.effect({ kind: 'exchange-reply', stream, ...state })
   }
 
-  answered(from: Address, told: Told, nowMs: number): void {
+  answered(from: Address, synced: SyncedState, nowMs: number): void {
     this.#core.counters.exchangesCompleted++
     const isJoining = !this.#membership.own.joined
-    this.#merge(from, told, nowMs, isJoining)
-    if (this.#asked.delete(from)) this.#hearsay.answered(from, told.members, nowMs)
+    this.#merge(from, synced, nowMs, isJoining)
+    if (this.#awaitingReply.delete(from)) this.#updateFilter.answered(from, synced.members, nowMs)
     if (isJoining) this.#joined(from, nowMs)
   }
 
   failed(peer: Address): void {
-    this.#asked.delete(peer)
+    this.#awaitingReply.delete(peer)
     this.#core.counters.exchangesFailed++
   }
 
-  #merge(from: Address, told: Told, nowMs: number, isJoining = false): void {
+  #merge(from: Address, synced: SyncedState, nowMs: number, isJoining = false): void {
     const { list } = this.#membership
-    const members = list.toHear(told)
+    const members = list.updatesFrom(synced)
     const membersMax = isJoining ? this.#core.membersMax : list.size + LIMITS.exchange
     const tooMany = members.length - membersMax
     if (0 < tooMany) this.#core.refusals.count('exchange', tooMany)
     for (const update of members.slice(0, membersMax)) {
-      this.#hearsay.hear(update, isJoining ? 'join' : 'exchange', from, nowMs)
+      this.#updateFilter.receive(update, isJoining ? 'join' : 'exchange', from, nowMs)
     }
   }
 
   /**
-   * A member that is taken for dead, or one that was forgotten. Gossip only reaches living members: when a
-   * network was split, the two halves of the cluster would never find each other again without this.
+   * Picks a member that is considered dead or was reaped, or a seed that is not in the list. Gossip reaches only live
+   * members, so without syncing with these, the two sides of a partition would never reconnect.
    */
-  #lost(): Address | undefined {
+  #reconnectTarget(): Address | undefined {
     const { list } = this.#membership
-    const dead = list.chooseGone(isLost)
+    const dead = list.chooseGone(isVerifiedDead)
     const seeds = this.#core.seeds.filter((seed) => list.get(seed) === undefined)
-    const [forgotten] = sample([...new Set([...seeds, ...list.former])], 1, this.#core.random)
-    const either = [dead?.address, forgotten].filter((address) => address !== undefined)
-    return sample(either, 1, this.#core.random)[0]
+    const [reaped] = sample([...new Set([...seeds, ...list.former])], 1, this.#core.random)
+    const candidates = [dead?.address, reaped].filter((address) => address !== undefined)
+    return sample(candidates, 1, this.#core.random)[0]
   }
 
-  /** Who has never spoken is told of this agent only: somebody else may listen there. */
+  /** Starts a sync. An unverified peer gets only this agent's own entry, because its address may be forged. */
   #open(peer: Address): void {
     const { list, own } = this.#membership
-    this.#asked.add(peer)
-    const isKnown = list.get(peer)?.hasSpoken === true
-    const told = isKnown ? this.#membership.state() : { members: [own.update] }
-    this.#core.effect({ kind: 'exchange', to: peer, ...told })
+    this.#awaitingReply.add(peer)
+    const isVerified = list.get(peer)?.isVerified === true
+    const synced = isVerified ? this.#membership.state() : { members: [own.update] }
+    this.#core.effect({ kind: 'exchange', to: peer, ...synced })
   }
 
   #joined(seed: Address | undefined, nowMs: number): void {
@@ -153,7 +153,7 @@ export class Exchanging {
       attempts: this.#attempts,
       ...(seed !== undefined && { seed }),
     })
-    // The first time after a random part of the interval, so that agents started together do not exchange together.
+    // The first sync comes after a random part of the interval, so that agents started together do not sync together.
     this.#scheduleAntiEntropy(nowMs, this.#core.random())
   }
 

@@ -1,59 +1,59 @@
 /**
- * Sends news in messages of its own, without waiting for a probe: on every gossip tick as long as there is
- * news, and when this agent leaves.
+ * Sends membership updates in dedicated gossip messages, without waiting for a probe: on every gossip tick while
+ * updates are queued, and during a graceful leave.
  *
- * Each piece of news is sent only a few times, so it must not be wasted. Members take turns to be told: of
- * random ones, some would hear it twice and others never. And the dead get no news but what is said about
- * themselves, so that one that lives can refute it.
+ * Each update is transmitted only a few times, so no transmission should be wasted. Targets are chosen round robin,
+ * because random choice would reach some members twice and others never. A dead member receives only the update
+ * about itself, so that it can refute the update if it is alive.
  */
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import { LIMITS } from './limits.ts'
-import { isLost, type Member } from './member.ts'
+import { isVerifiedDead, type Member } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address } from './message.ts'
 import type { Messenger } from './messenger.ts'
-import type { Questions } from './questions.ts'
+import type { StatusQueries } from './questions.ts'
 import type { Timer } from './timers.ts'
 
 const TICK: Deadline = { kind: 'gossip' }
-/** How often a leaving agent repeats itself when the gossip tick is off. */
-const GOODBYE_INTERVAL_MS = 100
+/** The interval at which a leaving agent repeats its announcement when dedicated gossip is disabled. */
+const LEAVE_INTERVAL_MS = 100
 /**
- * While fewer members than this have spoken to this agent, it uses half of its turns to introduce itself: so
- * they know that it can be told news, and answer in time with theirs.
+ * While this agent has verified fewer members than this, it spends half of its fanout on introducing itself to
+ * unverified ones. They can then gossip to it, and the messages that they send verify them in turn.
  */
-const LISTENERS_MIN = 8
+const VERIFIED_MIN = 8
 
 /**
- * So many of all members ask a lost one at each tick. If each of ten thousand did, one that was taken for dead by
- * mistake would drown in questions.
+ * About this many members of the whole cluster query each dead member per tick. If all of ten thousand did, a member
+ * that was wrongly declared dead would be flooded with queries.
  */
-const ASKERS = 8
+const QUERIES_PER_DEAD_MEMBER = 8
 
 export class Gossiping {
   readonly #core: Core
   readonly #membership: Membership
   readonly #messenger: Messenger
-  readonly #questions: Questions
+  readonly #queries: StatusQueries
   #timer: Timer<Deadline> | undefined
   /** When the last tick was. */
   #tickedMs = Number.NEGATIVE_INFINITY
   #leaving = false
 
-  constructor(core: Core, membership: Membership, messenger: Messenger, questions: Questions) {
+  constructor(core: Core, membership: Membership, messenger: Messenger, queries: StatusQueries) {
     this.#core = core
     this.#membership = membership
     this.#messenger = messenger
-    this.#questions = questions
+    this.#queries = queries
   }
 
   /**
-   * Schedules the next tick, if there is news to tell and none is scheduled: now, where the last one is long ago. If
-   * everybody let news wait for an interval, it would reach the last of a hundred members half a second later.
+   * Schedules the next tick if updates are queued and none is scheduled. The tick is immediate if the last one was over
+   * an interval ago. If every hop waited an interval, an update would reach 100 members half a second later.
    */
   arm(nowMs: number): void {
-    if (this.#core.news.size === 0 || this.#timer?.live) return
+    if (this.#core.broadcasts.size === 0 || this.#timer?.live) return
     const intervalMs = this.#intervalMs()
     if (intervalMs === 0 || this.#membership.list.activeCount === 1) return
     const dueMs = Math.max(nowMs, this.#tickedMs + intervalMs)
@@ -62,25 +62,25 @@ export class Gossiping {
 
   tick(nowMs: number): void {
     this.#tickedMs = nowMs
-    const { news, config } = this.#core
+    const { broadcasts, config } = this.#core
     const { list } = this.#membership
-    if (this.#isTurnToAsk()) this.#questions.askGone(nowMs, isLost)
-    const isNew = list.listenerCount < Math.min(LISTENERS_MIN, list.activeCount - 1)
-    const turns = isNew ? Math.ceil(config.gossipFanout / 2) : config.gossipFanout
-    const listeners = list.nextListeners(turns)
-    if (isNew) this.#introduce(config.gossipFanout - listeners.length)
-    for (const listener of listeners) {
-      if (news.size === 0) return
-      this.#messenger.tell(listener)
+    if (this.#shouldQueryDead()) this.#queries.askGone(nowMs, isVerifiedDead)
+    const isNew = list.gossipTargetCount < Math.min(VERIFIED_MIN, list.activeCount - 1)
+    const fanout = isNew ? Math.ceil(config.gossipFanout / 2) : config.gossipFanout
+    const targets = list.nextGossipTargets(fanout)
+    if (isNew) this.#introduce(config.gossipFanout - targets.length)
+    for (const target of targets) {
+      if (broadcasts.size === 0) return
+      this.#messenger.gossip(target)
     }
   }
 
-  /** A member was pinged without news, because it had never spoken. Now that it has, the news follows. */
+  /** Sends the updates that were withheld from a ping because its target was unverified, now that it has replied. */
   followUp(peer: Address): void {
-    if (0 < this.#core.news.size) this.#messenger.send(peer, { kind: 'gossip' })
+    if (0 < this.#core.broadcasts.size) this.#messenger.send(peer, { kind: 'gossip' })
   }
 
-  /** Says goodbye now and on every tick until `leaveMs` is over. */
+  /** Announces a graceful leave now, and on every tick until `leaveMs` has passed. */
   leave(nowMs: number): void {
     this.#leaving = true
     this.#membership.own.leave()
@@ -88,23 +88,23 @@ export class Gossiping {
     this.#core.timers.schedule(nowMs + this.#core.config.leaveMs, { kind: 'leave-end' })
   }
 
-  #isTurnToAsk(): boolean {
+  #shouldQueryDead(): boolean {
     const { counts, activeCount } = this.#membership.list
-    const share = (ASKERS * counts.dead) / activeCount
+    const share = (QUERIES_PER_DEAD_MEMBER * counts.dead) / activeCount
     return 0 < share && (1 <= share || this.#core.random() < share)
   }
 
   #introduce(count: number): void {
-    const isStranger = (member: Member): boolean =>
-      !member.hasSpoken && member.unheard < LIMITS.unheard
-    for (const stranger of this.#membership.list.choose(count, isStranger)) {
-      stranger.unheard++
-      this.#messenger.introduce(stranger.address, { kind: 'gossip' })
+    const needsIntroduction = (member: Member): boolean =>
+      !member.isVerified && member.unverifiedSends < LIMITS.unheard
+    for (const unverified of this.#membership.list.choose(count, needsIntroduction)) {
+      unverified.unverifiedSends++
+      this.#messenger.introduce(unverified.address, { kind: 'gossip' })
     }
   }
 
   #intervalMs(): number {
     const { gossipIntervalMs } = this.#core.config
-    return gossipIntervalMs === 0 && this.#leaving ? GOODBYE_INTERVAL_MS : gossipIntervalMs
+    return gossipIntervalMs === 0 && this.#leaving ? LEAVE_INTERVAL_MS : gossipIntervalMs
   }
 }

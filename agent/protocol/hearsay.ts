@@ -1,74 +1,73 @@
 /**
- * What others say about members comes through here before it counts. `membership.ts` then decides what it means.
+ * Validates the updates that other members send, before `membership.ts` applies them.
  *
- * - Members that this agent has never heard of are let in at once when they are few. When they are many, they have
- *   to wait: a liar can make up thousands with one message. But while a cluster forms, true ones come in such
- *   numbers, and to ask each of them would double its traffic. So one of those who wait is picked at random and
- *   asked. If it answers, all who waited with it are let in. If several in turn do not, all are forgotten.
- * - A claim that is far from what is known about a member (see `precedence.ts`) is not believed, and the member
- *   itself is asked.
- * - Who sends a ping, and is unknown here or taken for dead, is asked, too: this agent has missed something.
+ * - A few unknown members are admitted at once. Larger numbers have to wait, because one forged message can invent
+ *   thousands. Real members also arrive in such numbers while a cluster forms, and querying each would double the
+ *   traffic. So newcomers wait in batches, and one random member of a batch is queried. If it responds, the whole
+ *   batch is admitted. If several in a row do not, the batch is discarded.
+ * - An update whose incarnation is far from the known one (see `precedence.ts`) is rejected, and the member is queried.
+ * - A ping from an unknown or dead member triggers a query to that member, because this agent has missed an update.
  */
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import { LIMITS } from './limits.ts'
 import { isActive } from './member.ts'
-import type { Membership, NewsSource } from './membership.ts'
+import type { Membership, UpdateSource } from './membership.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import { areFarApart, supersedes } from './precedence.ts'
-import type { Questions } from './questions.ts'
+import type { StatusQueries } from './questions.ts'
 import type { Timer } from './timers.ts'
 
-/** Newcomers that were heard of within this time wait together. */
-const GATHER_MS = 100
-/** How long one of them has to answer before the next is asked. */
-const PATIENCE_MS = 250
-/** So many of all members may be let in at once, without a question, until one has answered again. */
-const UNASKED_SHARE = 0.1
+/** Newcomers announced within this window form one batch. */
+const BATCH_WINDOW_MS = 100
+/** How long a queried newcomer has to respond before another member of its batch is queried. */
+const QUERY_TIMEOUT_MS = 250
+/** The fraction of the member list's size that may be admitted unchecked until a queried newcomer next responds. */
+const UNCHECKED_SHARE = 0.1
 
-/** Newcomers that wait together, and those of them that were asked. */
-type Party = { readonly members: readonly Address[]; readonly asked: Address[] }
+/** Newcomers that are admitted or discarded together, and those among them that have been queried. */
+type Batch = { readonly members: readonly Address[]; readonly queried: Address[] }
 
-export class Hearsay {
+export class UpdateFilter {
   readonly #core: Core
   readonly #membership: Membership
-  readonly #questions: Questions
-  /** All newcomers that wait, with what was said of them. */
+  readonly #queries: StatusQueries
+  /** All waiting newcomers, each with the latest update about it. */
   readonly #waiting = new Map<Address, MemberUpdate>()
-  /** Those of them who are in no party yet. */
-  #gathering: Address[] = []
-  /** How many were let in at once since a newcomer has answered. */
-  #unasked = 0
+  /** The waiting newcomers that are not yet in a batch. */
+  #nextBatch: Address[] = []
+  /** The number admitted unchecked since a queried newcomer last responded. */
+  #admittedUnchecked = 0
   #timer: Timer<Deadline> | undefined
-  /** When the last party was formed. */
+  /** When the last batch was formed. */
   #formedMs = Number.NEGATIVE_INFINITY
-  /** By each member that was asked. */
-  readonly #parties = new Map<Address, Party>()
+  /** The open batches, keyed by each of their queried members. */
+  readonly #batches = new Map<Address, Batch>()
 
-  constructor(core: Core, membership: Membership, questions: Questions) {
+  constructor(core: Core, membership: Membership, queries: StatusQueries) {
     this.#core = core
     this.#membership = membership
-    this.#questions = questions
+    this.#queries = queries
   }
 
-  /** What `from` says about a member. */
-  hear(update: MemberUpdate, source: NewsSource, from: Address, nowMs: number): void {
+  /** Handles an update sent by `from`: applies it, holds it back, or queries the member that it is about. */
+  receive(update: MemberUpdate, source: UpdateSource, from: Address, nowMs: number): void {
     const { member } = update
     const known = this.#membership.list.get(member)
     if (member === this.#core.self || source === 'join') {
-      this.#membership.hear(update, source, from, nowMs)
+      this.#membership.receive(update, source, from, nowMs)
     } else if (known === undefined) {
-      if (member === from) this.#questions.ask(member, nowMs)
-      else this.#gather(update, from, nowMs)
+      if (member === from) this.#queries.ask(member, nowMs)
+      else this.#addNewcomer(update, from, nowMs)
     } else if (areFarApart(update, known)) {
       this.#core.refusals.count('incarnations')
-      this.#questions.ask(member, nowMs)
+      this.#queries.ask(member, nowMs)
     } else {
-      this.#membership.hear(update, source, from, nowMs)
+      this.#membership.receive(update, source, from, nowMs)
     }
   }
 
-  /** Whether to hear that once more in gossip changes nothing. */
+  /** Whether receiving this update through gossip would change nothing. */
   isOld(update: MemberUpdate): boolean {
     const known = this.#membership.list.get(update.member)
     return (
@@ -76,51 +75,51 @@ export class Hearsay {
     )
   }
 
-  /** Somebody has sent a ping. */
-  spokenTo(from: Address, nowMs: number): void {
+  /** Queries the sender of a ping if it is unknown or considered gone. */
+  pingedBy(from: Address, nowMs: number): void {
     const member = this.#membership.list.get(from)
     const isExpected = member !== undefined && isActive(member)
-    if (this.#membership.own.joined && !isExpected) this.#questions.ask(from, nowMs)
+    if (this.#membership.own.joined && !isExpected) this.#queries.ask(from, nowMs)
   }
 
   /**
-   * Somebody has answered what this agent had asked. What they say of themselves is true, and who waited with
-   * them is let in. Returns whether this agent had not known them, or had taken them for dead.
+   * Handles a response to one of this agent's requests. The sender's update about itself is authoritative, and its
+   * batch, if any, is admitted. Returns whether the sender was unknown or considered gone.
    */
   answered(from: Address, updates: readonly MemberUpdate[], nowMs: number): boolean {
     const known = this.#membership.list.get(from)
     const wasMissed = known === undefined || !isActive(known)
     const own = updates.find(({ member }) => member === from)
-    if (own !== undefined) this.#membership.hear(own, 'answer', from, nowMs)
-    this.#membership.spoke(from)
-    const party = this.#parties.get(from)
-    if (party !== undefined) {
-      this.#unasked = 0
-      for (const update of this.#dissolve(party)) {
-        this.#membership.hear(update, 'gossip', from, nowMs)
+    if (own !== undefined) this.#membership.receive(own, 'answer', from, nowMs)
+    this.#membership.markVerified(from)
+    const batch = this.#batches.get(from)
+    if (batch !== undefined) {
+      this.#admittedUnchecked = 0
+      for (const update of this.#takeBatch(batch)) {
+        this.#membership.receive(update, 'gossip', from, nowMs)
       }
     }
     return wasMissed
   }
 
-  /** Those who gathered become a party. */
-  gathered(nowMs: number): void {
+  /** Forms a batch from the newcomers collected so far, and queries one of them. */
+  formBatch(nowMs: number): void {
     this.#formedMs = nowMs
-    const members = this.#gathering
-    this.#gathering = []
-    this.#askOneOf({ members, asked: [] }, nowMs)
+    const members = this.#nextBatch
+    this.#nextBatch = []
+    this.#queryOneOf({ members, queried: [] }, nowMs)
   }
 
-  /** A newcomer had time to answer. */
-  waitedFor(newcomer: Address, nowMs: number): void {
-    const party = this.#parties.get(newcomer)
-    if (party === undefined) return
-    if (party.asked.length < LIMITS.strangers) this.#askOneOf(party, nowMs)
-    else this.#core.refusals.count('strangers', this.#dissolve(party).length)
+  /** A queried newcomer's time to respond is over: queries another member of its batch, or discards the batch. */
+  newcomerTimedOut(newcomer: Address, nowMs: number): void {
+    const batch = this.#batches.get(newcomer)
+    if (batch === undefined) return
+    if (batch.queried.length < LIMITS.strangers) this.#queryOneOf(batch, nowMs)
+    else this.#core.refusals.count('strangers', this.#takeBatch(batch).length)
   }
 
-  #gather(update: MemberUpdate, from: Address, nowMs: number): void {
-    // That a stranger is dead is of no use. Everybody would pass it on, and it would never be forgotten.
+  #addNewcomer(update: MemberUpdate, from: Address, nowMs: number): void {
+    // Ignore the death of an unknown member. If every member stored it and passed it on, it would never be reaped.
     if (!isActive(update)) return
     const waiting = this.#waiting.get(update.member)
     if (waiting !== undefined) {
@@ -131,30 +130,30 @@ export class Hearsay {
       this.#core.refusals.count('members')
       return
     }
-    if (this.#unasked < UNASKED_SHARE * this.#membership.list.size) {
-      this.#unasked++
-      this.#membership.hear(update, 'gossip', from, nowMs)
+    if (this.#admittedUnchecked < UNCHECKED_SHARE * this.#membership.list.size) {
+      this.#admittedUnchecked++
+      this.#membership.receive(update, 'gossip', from, nowMs)
       return
     }
     this.#waiting.set(update.member, update)
-    this.#gathering.push(update.member)
+    this.#nextBatch.push(update.member)
     if (this.#timer?.live) return
-    const dueMs = Math.max(nowMs, this.#formedMs + GATHER_MS)
+    const dueMs = Math.max(nowMs, this.#formedMs + BATCH_WINDOW_MS)
     this.#timer = this.#core.timers.schedule(dueMs, { kind: 'newcomers' })
   }
 
-  #askOneOf(party: Party, nowMs: number): void {
-    const newcomer = party.members[Math.floor(this.#core.random() * party.members.length)]
+  #queryOneOf(batch: Batch, nowMs: number): void {
+    const newcomer = batch.members[Math.floor(this.#core.random() * batch.members.length)]
     if (newcomer === undefined) return
-    party.asked.push(newcomer)
-    this.#parties.set(newcomer, party)
-    this.#questions.ask(newcomer, nowMs)
-    this.#core.timers.schedule(nowMs + PATIENCE_MS, { kind: 'newcomer-silent', newcomer })
+    batch.queried.push(newcomer)
+    this.#batches.set(newcomer, batch)
+    this.#queries.ask(newcomer, nowMs)
+    this.#core.timers.schedule(nowMs + QUERY_TIMEOUT_MS, { kind: 'newcomer-silent', newcomer })
   }
 
-  /** They wait no longer; returns what was said of them. */
-  #dissolve({ members, asked }: Party): MemberUpdate[] {
-    for (const newcomer of asked) this.#parties.delete(newcomer)
+  /** Removes a batch and returns the updates about its members. */
+  #takeBatch({ members, queried }: Batch): MemberUpdate[] {
+    for (const newcomer of queried) this.#batches.delete(newcomer)
     return members.flatMap((member) => {
       const update = this.#waiting.get(member)
       this.#waiting.delete(member)

@@ -1,7 +1,7 @@
 /** The state machine's whole interface: the runtime feeds it inputs and executes the resulting effects in order. */
 import type { Arrival, ProtocolEvent } from './event.ts'
 import type { Address, MemberUpdate, Message } from './message.ts'
-import type { Told } from './roster.ts'
+import type { SyncedState } from './roster.ts'
 
 /**
  * `connected`: a kernel accepted the connection, which proves nothing about the process. `port-closed` can follow
@@ -26,13 +26,13 @@ export type Input =
   /** The message of a `send` effect with this `sendId` was sent at `atMs`. */
   | { readonly kind: 'sent'; readonly sendId: number; readonly atMs: number }
   /** A peer started a state sync. The protocol responds with an `exchange-reply` effect. */
-  | (Told & {
+  | (SyncedState & {
       readonly kind: 'exchange-request'
       readonly stream: number
       readonly from: Address
     })
   /** The stream this agent opened with an `exchange` effect was answered, or failed. */
-  | (Told & { readonly kind: 'exchange-answer'; readonly from: Address })
+  | (SyncedState & { readonly kind: 'exchange-answer'; readonly from: Address })
   | { readonly kind: 'exchange-failure'; readonly from: Address; readonly reason: string }
   /** Progress of a `tcp-ping` effect, and its authenticated answer. */
   | { readonly kind: 'tcp-ping-step'; readonly id: number; readonly step: TcpPingStep }
@@ -58,8 +58,8 @@ export type Effect =
       readonly sendId?: number
     }
   /** Start a state sync: send this member list to `to` over a stream and feed back the reply or the failure. */
-  | (Told & { readonly kind: 'exchange'; readonly to: Address })
-  | (Told & { readonly kind: 'exchange-reply'; readonly stream: number })
+  | (SyncedState & { readonly kind: 'exchange'; readonly to: Address })
+  | (SyncedState & { readonly kind: 'exchange-reply'; readonly stream: number })
   /** Like `exchange`, but feed back each step. The peer gets it as an `exchange-request`. */
   | {
       readonly kind: 'tcp-ping'

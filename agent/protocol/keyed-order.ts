@@ -1,11 +1,11 @@
 /**
- * The numbers below `size` in a new random order each round. The order is worked out from a key and not kept, so
- * that a hundred thousand members can each have one of a hundred thousand: a Feistel network puts the numbers below
- * the next power of four in order, and those that are too large are passed over.
+ * Yields the numbers below `size` in a new random order each round. The order is computed from a key instead of being
+ * stored, so that each of 100,000 simulated members can have its own order of 100,000. A Feistel network permutes the
+ * numbers below the next power of four, and results that are too large are permuted again (cycle walking).
  */
 import type { Random } from './chance.ts'
 
-/** With fewer, some members of small clusters would have the same place too often. */
+/** With fewer rounds, the permutations of small clusters are noticeably biased. */
 const FEISTEL_ROUNDS = 8
 
 export class KeyedOrder {
@@ -54,7 +54,7 @@ export class KeyedOrder {
   }
 }
 
-/** Spreads the bits of both (as MurmurHash3 does in the end). */
+/** Hashes a value with a key, in the manner of MurmurHash3's finalizer. */
 function mixed(value: number, key: number): number {
   let bits = Math.imul(value ^ key, 0x85ebca6b)
   bits = Math.imul(bits ^ (bits >>> 13), 0xc2b2ae35)

@@ -23,7 +23,7 @@ export const LIMITS = {
 
 export type Limit = keyof typeof LIMITS
 
-/** Fewer are no news: a member may crash while others introduce it. */
+/** Fewer refusals than this are normal and not reported: a member may crash while others are announcing it. */
 const REPORTED_MIN = 10
 
 export class Refusals {
@@ -45,7 +45,7 @@ export class Refusals {
     if (before < REPORTED_MIN && REPORTED_MIN <= before + refused) this.#unreported.push(limit)
   }
 
-  /** The bounds that are to be reported now. */
+  /** Returns the limits that have reached the reporting threshold since the last call. */
   takeNew(): readonly Limit[] {
     if (this.#unreported.length === 0) return this.#unreported
     const reached = this.#unreported

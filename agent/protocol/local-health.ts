@@ -1,6 +1,6 @@
 /**
- * Lifeguard's local health score (Dadgar, Phillips, Currey 2018, §IV.A): an agent that has signs of being
- * slow itself gives the others more time to answer. 0 is healthy.
+ * Lifeguard's local health score (Dadgar, Phillips, Currey 2018, §IV.A). An agent that shows signs of being slow
+ * itself gives other members more time to respond. 0 is healthy.
  */
 export class LocalHealth {
   readonly #max: number

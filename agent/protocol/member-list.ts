@@ -1,47 +1,47 @@
 /**
- * Every other member that this agent has heard of, with their number by status, their turns to be probed and
- * told news, and random choice among them. What news means is decided in `membership.ts`.
+ * Stores every other member that this agent knows. It counts them by status, keeps the round-robin orders for probes
+ * and gossip, and picks random members. `membership.ts` decides how updates change the list.
  */
 
 import { type Random, sample } from './chance.ts'
-import { asUpdate, isActive, isLost, type Member, newMember } from './member.ts'
+import { asUpdate, isActive, isVerifiedDead, type Member, newMember } from './member.ts'
 import type { Address, MemberUpdate, Status } from './message.ts'
-import { allOf, type Told } from './roster.ts'
+import { expandState, type SyncedState } from './roster.ts'
 import { RoundRobin } from './round-robin.ts'
 
-/** So many members are tried at random before all are looked at. Most that are looked for are common. */
+/** Random draws per wanted member before falling back to a full scan. Most filters match most members. */
 const TRIES = 8
-/** One of them is enough to find the others again. */
+/** The number of reaped addresses to keep. Reaching one of them is enough to rediscover the rest. */
 const FORMER_MAX = 64
 
 export class MemberList {
   readonly #byAddress = new Map<Address, Member>()
   readonly #counts: Record<Status, number>
-  /** The dead, and those who have left. */
+  /** Members that are dead or have left. */
   readonly #gone = new Set<Member>()
-  /** Those who were lost when they were forgotten, the last ones. */
+  /** The addresses of the most recently reaped members that were verified and dead. */
   readonly #former = new Set<Address>()
-  /** Whose turn it is to be probed, among the active members. */
+  /** The probe order of the active members. */
   protected readonly targets: RoundRobin
-  /** Whose turn it is to be told news, among those of them that have spoken, in another order. */
-  protected readonly listeners: RoundRobin
+  /** The gossip order of the active, verified members. It is independent of the probe order. */
+  protected readonly gossipTargets: RoundRobin
   protected readonly random: Random
 
-  /** `alive`: how many there are at first. */
+  /** `alive` is the initial count of alive members, for a subclass that stores them elsewhere. */
   constructor(random: Random, alive = 0) {
     this.random = random
     this.#counts = { alive, suspect: 0, dead: 0, left: 0 }
-    this.targets = new RoundRobin('probeTurn', random)
-    this.listeners = new RoundRobin('newsTurn', random)
+    this.targets = new RoundRobin('probeIndex', random)
+    this.gossipTargets = new RoundRobin('gossipIndex', random)
   }
 
   get(address: Address): Member | undefined {
     return this.#byAddress.get(address)
   }
 
-  /** Some member that has never sent anything. */
-  anySilent(): Member | undefined {
-    for (const member of this.#byAddress.values()) if (!member.hasSpoken) return member
+  /** Returns any member from which no message has been received. */
+  anyUnverified(): Member | undefined {
+    for (const member of this.#byAddress.values()) if (!member.isVerified) return member
     return undefined
   }
 
@@ -49,14 +49,14 @@ export class MemberList {
     return this.#former
   }
 
-  /** What an exchange tells of all of them. */
-  told(): Told {
+  /** The list as it is sent in a state sync. */
+  syncedState(): SyncedState {
     return { members: Array.from(this.#byAddress.values(), asUpdate) }
   }
 
-  /** What there is to hear in that when somebody else has told it. */
-  toHear(told: Told): readonly MemberUpdate[] {
-    return allOf(told)
+  /** The updates to apply from a list received in a state sync. */
+  updatesFrom(synced: SyncedState): readonly MemberUpdate[] {
+    return expandState(synced)
   }
 
   get size(): number {
@@ -73,24 +73,24 @@ export class MemberList {
     return this.#counts.alive + this.#counts.suspect + 1
   }
 
-  /** How many members can be told news. */
-  get listenerCount(): number {
-    return this.listeners.size
+  /** The number of members that can receive gossip. */
+  get gossipTargetCount(): number {
+    return this.gossipTargets.size
   }
 
   add(update: MemberUpdate): Member {
     const member = newMember(update)
     this.#counts.alive++
-    this.enlist(member)
+    this.insert(member)
     return member
   }
 
-  setSpoken(member: Member): void {
-    member.hasSpoken = true
-    if (isActive(member)) this.listeners.add(member)
+  setVerified(member: Member): void {
+    member.isVerified = true
+    if (isActive(member)) this.gossipTargets.add(member)
   }
 
-  /** What this agent thinks of a member from now on. Returns the member, which may be another object. */
+  /** Changes a member's status. Returns the member, which a subclass may have replaced with a copy. */
   setStatus(member: Member, status: Status, incarnation: number): Member {
     this.#counts[member.status]--
     this.#counts[status]++
@@ -99,10 +99,10 @@ export class MemberList {
     if (isActive(member)) {
       this.#gone.delete(member)
       this.targets.add(member)
-      if (member.hasSpoken) this.listeners.add(member)
+      if (member.isVerified) this.gossipTargets.add(member)
     } else {
       this.#gone.add(member)
-      this.#endTurns(member)
+      this.#removeFromOrders(member)
     }
     return member
   }
@@ -111,8 +111,8 @@ export class MemberList {
     this.#byAddress.delete(member.address)
     this.#counts[member.status]--
     this.#gone.delete(member)
-    this.#endTurns(member)
-    if (!isLost(member)) return
+    this.#removeFromOrders(member)
+    if (!isVerifiedDead(member)) return
     this.#former.add(member.address)
     const [oldest] = this.#former
     if (oldest !== undefined && FORMER_MAX < this.#former.size) this.#former.delete(oldest)
@@ -123,14 +123,14 @@ export class MemberList {
     return this.targets.next()
   }
 
-  /** Up to `count` different members to tell news, in turn. */
-  nextListeners(count: number): Member[] {
-    const listeners = new Array<Member>(Math.min(count, this.listenerCount))
-    for (let found = 0; found < listeners.length; ) {
-      const next = this.nextListener() as Member
-      if (!listeners.includes(next)) listeners[found++] = next
+  /** The next `count` distinct gossip targets, or fewer if there are not enough. */
+  nextGossipTargets(count: number): Member[] {
+    const gossipTargets = new Array<Member>(Math.min(count, this.gossipTargetCount))
+    for (let found = 0; found < gossipTargets.length; ) {
+      const next = this.nextGossipTarget() as Member
+      if (!gossipTargets.includes(next)) gossipTargets[found++] = next
     }
-    return listeners
+    return gossipTargets
   }
 
   /** Up to `count` random active members for which `passes` returns true. */
@@ -145,23 +145,23 @@ export class MemberList {
     return [...chosen, ...sample(others, count - chosen.size, this.random)]
   }
 
-  /** A random one of those who are dead or have left, for which `passes` returns true. */
+  /** A random dead or departed member for which `passes` returns true. */
   chooseGone(passes: (member: Member) => boolean): Member | undefined {
     return this.#gone.size === 0
       ? undefined
       : sample([...this.#gone].filter(passes), 1, this.random)[0]
   }
 
-  /** A member that is counted already takes its place among the others. */
-  protected enlist(member: Member): void {
+  /** Adds a member to the index and the round-robin orders. The caller has already counted it. */
+  protected insert(member: Member): void {
     this.#byAddress.set(member.address, member)
     this.#former.delete(member.address)
     this.targets.add(member)
-    if (member.hasSpoken) this.listeners.add(member)
+    if (member.isVerified) this.gossipTargets.add(member)
   }
 
-  protected nextListener(): Member | undefined {
-    return this.listeners.next()
+  protected nextGossipTarget(): Member | undefined {
+    return this.gossipTargets.next()
   }
 
   protected anyActive(): Member | undefined {
@@ -173,8 +173,8 @@ export class MemberList {
     return this.targets.members
   }
 
-  #endTurns(member: Member): void {
+  #removeFromOrders(member: Member): void {
     this.targets.remove(member)
-    this.listeners.remove(member)
+    this.gossipTargets.remove(member)
   }
 }

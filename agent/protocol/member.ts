@@ -1,4 +1,4 @@
-/** What an agent knows and thinks of another member. */
+/** An agent's record of another member. */
 import type { Deadline } from './deadline.ts'
 import type { Address, MemberUpdate, Status } from './message.ts'
 import type { Suspicion } from './suspicion.ts'
@@ -10,19 +10,19 @@ export type Member = {
   incarnation: number
   metadata: string | undefined
   /**
-   * It has sent something itself, so it is where others say. News is only sent to such members: whoever makes
-   * up addresses could have it sent anywhere.
+   * Whether a message has been received from this member, which proves that its address is real. Updates are sent only
+   * to verified members, because forged addresses could otherwise direct this agent's traffic anywhere.
    */
-  hasSpoken: boolean
-  /** What this agent has sent it before it ever spoke, beside probes. Bounded: see `LIMITS.unheard`. */
-  unheard: number
+  isVerified: boolean
+  /** Messages other than probes sent to it while it was unverified. Limited by `LIMITS.unheard`. */
+  unverifiedSends: number
   /** Present while suspect. */
   suspicion: Suspicion | undefined
   /** Present while dead or left. */
   reapTimer: Timer<Deadline> | undefined
-  /** Where it stands among those who take turns to be probed, and to be told news; −1 while it is not among them. */
-  probeTurn: number
-  newsTurn: number
+  /** Its index in the probe order and in the gossip order, or −1 while it is not in that order. */
+  probeIndex: number
+  gossipIndex: number
 }
 
 export function newMember({ member: address, incarnation, metadata }: MemberUpdate): Member {
@@ -31,12 +31,12 @@ export function newMember({ member: address, incarnation, metadata }: MemberUpda
     status: 'alive',
     incarnation,
     metadata,
-    hasSpoken: false,
-    unheard: 0,
+    isVerified: false,
+    unverifiedSends: 0,
     suspicion: undefined,
     reapTimer: undefined,
-    probeTurn: -1,
-    newsTurn: -1,
+    probeIndex: -1,
+    gossipIndex: -1,
   }
 }
 
@@ -45,9 +45,9 @@ export function isActive({ status }: Pick<Member, 'status'>): boolean {
   return status === 'alive' || status === 'suspect'
 }
 
-/** Whether a member that was there is taken for dead. It may have been cut off, and is asked now and then. */
-export function isLost({ status, hasSpoken }: Member): boolean {
-  return status === 'dead' && hasSpoken
+/** Whether a verified member is considered dead. It may only be partitioned, so it is queried from time to time. */
+export function isVerifiedDead({ status, isVerified }: Member): boolean {
+  return status === 'dead' && isVerified
 }
 
 export function asUpdate(member: Member): MemberUpdate {
@@ -56,7 +56,7 @@ export function asUpdate(member: Member): MemberUpdate {
     member: address,
     status,
     incarnation,
-    ...(suspicion !== undefined && { by: suspicion.accuser }),
+    ...(suspicion !== undefined && { by: suspicion.reporter }),
     ...(status === 'alive' && metadata !== undefined && { metadata }),
   }
 }

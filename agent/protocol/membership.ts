@@ -1,26 +1,26 @@
 /**
- * Decides what news about members means: who is alive, suspect, dead or has
- * left, and when a suspicion ends. What others say comes in through `hearsay.ts`.
+ * Applies membership updates: decides whether each member is alive, suspect, dead or has left, and when a suspicion
+ * ends. Updates from other members pass through `hearsay.ts` first.
  */
 import type { Core } from './core.ts'
-import type { Accusation, MemberReason, SuspicionEvent } from './event.ts'
+import type { MemberReason, SuspicionEvent, SuspicionReport } from './event.ts'
 import { asUpdate, isActive, type Member } from './member.ts'
 import { MemberList } from './member-list.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import { OwnStatus } from './own-status.ts'
 import { areFarApart, supersedes } from './precedence.ts'
-import type { Roster, Told } from './roster.ts'
+import type { Roster, SyncedState } from './roster.ts'
 import { RosterMemberList } from './roster-member-list.ts'
 import { type PortState, Suspicion } from './suspicion.ts'
 import { secondHandDelayMs, suspicionTimeoutMs } from './suspicion-timeout.ts'
 
 /**
- * How news reached this agent. `join` is the first answer of a seed, with which it has joined; `answer` is what
- * a member says of itself when this agent has asked it.
+ * How an update reached this agent. `exchange` is a state sync, `join` is the seed's reply that completed the join,
+ * and `answer` is a member's own status in its response to a request from this agent.
  */
-export type NewsSource = 'gossip' | 'exchange' | 'join' | 'answer'
+export type UpdateSource = 'gossip' | 'exchange' | 'join' | 'answer'
 
-/** One about the same life of a member. */
+/** Whether the update suspects a member that is already suspect at the same incarnation. */
 function isSameSuspicion(update: MemberUpdate, known: Member): boolean {
   return (
     update.status === 'suspect' &&
@@ -29,8 +29,8 @@ function isSameSuspicion(update: MemberUpdate, known: Member): boolean {
   )
 }
 
-/** Whether whoever accuses a member has missed something. */
-function isKnownBetter({ status }: Member): boolean {
+/** Whether a stale suspicion or death report about this member shows that its sender has missed an update. */
+function needsCorrection({ status }: Member): boolean {
   return status === 'alive' || status === 'left'
 }
 
@@ -48,69 +48,69 @@ export class Membership {
     this.own = new OwnStatus(core, metadata, roster !== undefined)
   }
 
-  /** Everything this agent knows, itself first: what an exchange tells. */
-  state(): Told {
-    const told = this.list.told()
-    return { ...told, members: [this.own.update, ...told.members] }
+  /** The full member list for a state sync, starting with this agent. */
+  state(): SyncedState {
+    const synced = this.list.syncedState()
+    return { ...synced, members: [this.own.update, ...synced.members] }
   }
 
-  /** True when `newsFor` returns nothing, whoever is asked for. */
-  get hasNothingToTell(): boolean {
+  /** True when `updateToRefute` returns undefined for every member. */
+  get hasNothingToRefute(): boolean {
     const { suspect, dead, left } = this.list.counts
     return dead === 0 && left === 0 && (suspect === 0 || !this.#core.config.buddy)
   }
 
-  /** What a message to a member tells it first: that it is suspect or dead, so that it can refute that. */
-  newsFor(member: Member | undefined): MemberUpdate | undefined {
+  /** The update that goes first in any message to this member: that it is suspect or gone, so that it can refute. */
+  updateToRefute(member: Member | undefined): MemberUpdate | undefined {
     if (member === undefined || member.status === 'alive') return undefined
     if (member.status === 'suspect' && !this.#core.config.buddy) return undefined
     return asUpdate(member)
   }
 
-  /** What `hearsay.ts` has let through. */
-  hear(update: MemberUpdate, source: NewsSource, from: Address, nowMs: number): void {
+  /** Applies an update that `hearsay.ts` has accepted. */
+  receive(update: MemberUpdate, source: UpdateSource, from: Address, nowMs: number): void {
     if (update.member === this.#core.self) {
-      this.own.hear(update, source === 'join', nowMs)
+      this.own.receive(update, source === 'join', nowMs)
       return
     }
     const member = this.list.get(update.member)
-    if (member === undefined) this.#meet(update, source, nowMs)
+    if (member === undefined) this.#addMember(update, source, nowMs)
     else if (source === 'answer' && areFarApart(update, member)) {
-      // Its own word ends the matter, whatever the numbers say.
+      // The member's own response is authoritative, regardless of incarnation numbers.
       if (update.status === 'alive') this.#revive(update, member, 'exchange', nowMs)
       else this.#declareGone(update, member, 'left', nowMs)
     }
-    // Another member's list may be out of date: whoever is dead there is only suspect here, and can refute.
+    // A synced list may be stale, so a member that is dead there only becomes suspect here, and can refute.
     else if (source !== 'gossip' && update.status === 'dead') {
       this.#apply({ ...update, status: 'suspect', by: from }, member, source, from, nowMs)
     } else this.#apply(update, member, source, from, nowMs)
   }
 
-  /** Whether to hear that once more changes nothing. */
+  /** Whether receiving this update would change nothing. */
   isOld(update: MemberUpdate, known: Member): boolean {
     if (supersedes(update, known)) return false
     if (update.status === 'alive' || update.status === 'left') return true
     return isSameSuspicion(update, known)
-      ? this.#isConfirmed(known, update.by)
-      : !isKnownBetter(known)
+      ? this.#isRedundantReport(known, update.by)
+      : !needsCorrection(known)
   }
 
-  /** Somebody has sent something. Returns whether it is a member of whom others had only talked. */
-  spoke(from: Address): boolean {
+  /** Records a message from `from`. Returns whether it is a known member that was unverified until now. */
+  markVerified(from: Address): boolean {
     const member = this.list.get(from)
-    if (member?.hasSpoken !== false) return false
-    this.list.setSpoken(member)
+    if (member?.isVerified !== false) return false
+    this.list.setVerified(member)
     return true
   }
 
   /**
-   * This agent's own probe cycle failed. `incarnation` is the one that the member had when it was pinged: if
-   * it has come back since, its silence then says nothing about it now.
+   * Suspects a member after this agent's own probe cycle has failed. `incarnation` is the member's incarnation when it
+   * was pinged. If that has changed since, the failure says nothing about its current state and is ignored.
    */
-  accuse(
+  probeFailed(
     member: Address,
     incarnation: number,
-    evidence: Omit<Accusation, 'by' | 'evidence'>,
+    evidence: Omit<SuspicionReport, 'by' | 'evidence'>,
     port?: PortState,
   ): void {
     const known = this.list.get(member)
@@ -122,16 +122,16 @@ export class Membership {
       incarnation,
       by: self,
     } as const
-    const accusation: Accusation = { ...evidence, by: self, evidence: 'probe' }
-    if (known.status === 'suspect') this.#confirm(known, update, accusation)
-    else this.#suspect(known, update, accusation, 'probe-failed')
+    const report: SuspicionReport = { ...evidence, by: self, evidence: 'probe' }
+    if (known.status === 'suspect') this.#confirm(known, update, report)
+    else this.#suspect(known, update, report, 'probe-failed')
     const suspect = this.list.get(member)
     if (suspect?.suspicion === undefined) return
     const { suspicion } = suspect
     suspicion.cycle ??= evidence.cycle
     suspicion.port = port ?? suspicion.port
-    const isWeighed = port !== undefined || 0 < secondHandDelayMs(this.#core.config)
-    if (isWeighed) this.#scheduleSuspicion(suspect, evidence.atMs)
+    const affectsTimeout = port !== undefined || 0 < secondHandDelayMs(this.#core.config)
+    if (affectsTimeout) this.#scheduleSuspicion(suspect, evidence.atMs)
   }
 
   /** A suspect's port has accepted a connection. */
@@ -159,10 +159,10 @@ export class Membership {
   reap(address: Address, incarnation: number, nowMs: number): void {
     const member = this.list.get(address)
     if (member?.reapTimer === undefined || member.incarnation !== incarnation) return
-    this.#forget(member, nowMs)
+    this.#remove(member, nowMs)
   }
 
-  #forget(member: Member, nowMs: number): void {
+  #remove(member: Member, nowMs: number): void {
     this.#endSuspicion(member, 'superseded', nowMs)
     this.#cancelReap(member)
     this.list.remove(member)
@@ -176,91 +176,91 @@ export class Membership {
     })
   }
 
-  /** Everybody is alive at first: an accusation is about somebody that one knows. */
-  #meet(update: MemberUpdate, source: NewsSource, nowMs: number): void {
+  /** Adds an unknown member. It always starts as alive, because only a known member can be suspected. */
+  #addMember(update: MemberUpdate, source: UpdateSource, nowMs: number): void {
     if (!isActive(update)) return
     if (
       this.#core.membersMax <= this.list.size &&
-      !(source === 'answer' && this.#makeRoom(nowMs))
+      !(source === 'answer' && this.#evictUnverified(nowMs))
     ) {
       this.#core.refusals.count('members')
       return
     }
     const member = this.list.add(update)
-    this.#changed(member, 'joined', undefined, nowMs)
-    // The list with which this agent joins is old news to all others. Passing it on doubled the news in a
-    // large cluster that forms.
+    this.#reportChange(member, 'joined', undefined, nowMs)
+    // The other members already have the list received at join time. Gossiping it doubled the updates sent while a
+    // large cluster forms.
     // To check: count the updates that 100 agents of a `VirtualCluster` (test/support) have sent.
-    if (source !== 'join') this.#core.news.add(asUpdate(member))
+    if (source !== 'join') this.#core.broadcasts.add(asUpdate(member))
   }
 
-  /** Only a member that has never spoken gives way, and only to one that has. */
-  #makeRoom(nowMs: number): boolean {
-    const silent = this.list.anySilent()
-    if (silent !== undefined) this.#forget(silent, nowMs)
-    return silent !== undefined
+  /** Frees a place in a full list by evicting an unverified member. Only called to admit a verified one. */
+  #evictUnverified(nowMs: number): boolean {
+    const unverified = this.list.anyUnverified()
+    if (unverified !== undefined) this.#remove(unverified, nowMs)
+    return unverified !== undefined
   }
 
   #apply(
     update: MemberUpdate,
     member: Member,
-    source: NewsSource,
+    source: UpdateSource,
     from: Address,
     nowMs: number,
   ): void {
     const why = source === 'gossip' ? 'gossip' : 'exchange'
     if (update.status === 'suspect') {
-      const accusation: Accusation = { by: update.by ?? from, atMs: nowMs, evidence: 'gossip' }
-      if (isSameSuspicion(update, member)) this.#confirm(member, update, accusation)
-      else if (supersedes(update, member)) this.#suspect(member, update, accusation, why)
-      else this.#contradict(member)
+      const report: SuspicionReport = { by: update.by ?? from, atMs: nowMs, evidence: 'gossip' }
+      if (isSameSuspicion(update, member)) this.#confirm(member, update, report)
+      else if (supersedes(update, member)) this.#suspect(member, update, report, why)
+      else this.#rebroadcast(member)
     } else if (supersedes(update, member)) {
       if (update.status === 'alive') this.#revive(update, member, why, nowMs)
       else this.#declareGone(update, member, update.status === 'left' ? 'left' : why, nowMs)
-    } else if (update.status === 'dead') this.#contradict(member)
+    } else if (update.status === 'dead') this.#rebroadcast(member)
   }
 
-  /** Somebody accuses a member that has refuted or left, and has missed the news of that: it is sent once more. */
-  #contradict(member: Member): void {
-    if (!isKnownBetter(member) || this.#core.news.has(member.address)) return
-    this.#core.news.add(asUpdate(member))
+  /** Gossips a member's status again, because a stale report shows that its refutation or leave was missed. */
+  #rebroadcast(member: Member): void {
+    if (!needsCorrection(member) || this.#core.broadcasts.has(member.address)) return
+    this.#core.broadcasts.add(asUpdate(member))
   }
 
-  #suspect(known: Member, update: MemberUpdate, accusation: Accusation, why: MemberReason): void {
-    this.#endSuspicion(known, 'superseded', accusation.atMs)
+  #suspect(known: Member, update: MemberUpdate, report: SuspicionReport, why: MemberReason): void {
+    this.#endSuspicion(known, 'superseded', report.atMs)
     this.#cancelReap(known)
     const member = this.list.setStatus(known, 'suspect', update.incarnation)
-    member.suspicion = new Suspicion(accusation)
-    this.#scheduleSuspicion(member, accusation.atMs)
+    member.suspicion = new Suspicion(report)
+    this.#scheduleSuspicion(member, report.atMs)
     this.#core.counters.suspicionsStarted++
-    this.#changed(member, why, accusation.by, accusation.atMs)
-    this.#core.news.add(update)
+    this.#reportChange(member, why, report.by, report.atMs)
+    this.#core.broadcasts.add(update)
   }
 
-  #confirm(member: Member, update: MemberUpdate, accusation: Accusation): void {
-    if (this.#isConfirmed(member, accusation.by)) return
-    member.suspicion?.confirm(accusation)
-    this.#scheduleSuspicion(member, accusation.atMs)
-    this.#core.news.add(update)
+  #confirm(member: Member, update: MemberUpdate, report: SuspicionReport): void {
+    if (this.#isRedundantReport(member, report.by)) return
+    member.suspicion?.confirm(report)
+    this.#scheduleSuspicion(member, report.atMs)
+    this.#core.broadcasts.add(update)
   }
 
-  /** Whether another word of that accuser would not shorten the suspicion. */
-  #isConfirmed({ address, suspicion }: Member, accuser: Address | undefined): boolean {
-    if (suspicion === undefined || accuser === address) return true
-    // So many bring the timeout down to its minimum.
+  /** Whether another report from this reporter would leave the suspicion timeout unchanged. */
+  #isRedundantReport({ address, suspicion }: Member, reporter: Address | undefined): boolean {
+    if (suspicion === undefined || reporter === address) return true
+    // This many confirmations already reduce the timeout to its minimum.
     const isEnough = this.#core.config.confirmationCount <= suspicion.confirmations
-    return isEnough || suspicion.isOf(accuser)
+    return isEnough || suspicion.hasReporter(reporter)
   }
 
-  #revive(update: MemberUpdate, known: Member, told: MemberReason, nowMs: number): void {
+  #revive(update: MemberUpdate, known: Member, sourceReason: MemberReason, nowMs: number): void {
     const before = known.status
     this.#endSuspicion(known, 'refuted', nowMs)
     this.#cancelReap(known)
     const member = this.list.setStatus(known, 'alive', update.incarnation)
     member.metadata = update.metadata
-    const why = before === 'suspect' ? 'refuted' : before === 'alive' ? told : 'joined'
-    this.#changed(member, why, undefined, nowMs)
-    this.#core.news.add(update)
+    const why = before === 'suspect' ? 'refuted' : before === 'alive' ? sourceReason : 'joined'
+    this.#reportChange(member, why, undefined, nowMs)
+    this.#core.broadcasts.add(update)
   }
 
   #declareGone(
@@ -278,8 +278,8 @@ export class Membership {
       member: member.address,
       incarnation: update.incarnation,
     })
-    this.#changed(member, why, update.by, nowMs)
-    if (scope !== 'locally') this.#core.news.add(update)
+    this.#reportChange(member, why, update.by, nowMs)
+    if (scope !== 'locally') this.#core.broadcasts.add(update)
   }
 
   #scheduleSuspicion(member: Member, nowMs: number): void {
@@ -321,7 +321,7 @@ export class Membership {
     member.reapTimer = undefined
   }
 
-  #changed(member: Member, why: MemberReason, by: Address | undefined, nowMs: number): void {
+  #reportChange(member: Member, why: MemberReason, by: Address | undefined, nowMs: number): void {
     this.#core.report({
       kind: 'member',
       atMs: nowMs,

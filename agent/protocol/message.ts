@@ -1,5 +1,5 @@
 /**
- * What members say to each other, as values. `agent/wire` turns them into bytes and back.
+ * The protocol's messages, as values. `agent/wire` encodes and decodes them.
  *
  *     prober              relay              target
  *       | ── ping(7) ───────────────────────▶ |
@@ -9,10 +9,10 @@
  *       |                          | ◀ ack(3) |
  *       | ◀──────── ack(7) ─────── |               or nack(7) if the target is silent
  *
- * A ping-req for the very member that it is sent to asks what that member says of itself: `questions.ts`.
+ * A ping-req whose target is its own recipient is a status query: see `questions.ts`.
  */
 
-/** Where a member listens: `127.0.0.1:9000` or `[::1]:9000`. It is the member's identity. */
+/** The address a member listens on, such as `127.0.0.1:9000` or `[::1]:9000`. It is the member's identity. */
 export type Address = string
 
 /** W3C trace context of the probe cycle a message belongs to (hex, as in `traceparent`). */

@@ -1,4 +1,4 @@
-/** Sends messages, each with as much news as fits. All `send` effects are made here. */
+/** Builds `send` effects, piggybacking as many membership updates on each message as fit. */
 import type { Core } from './core.ts'
 import type { Member } from './member.ts'
 import type { Membership } from './membership.ts'
@@ -9,8 +9,8 @@ import {
   type MemberUpdate,
 } from './message.ts'
 
-/** Three or four pieces about IPv4 members. */
-const ANSWER_NEWS_BYTES_MAX = 64
+/** Room for three or four updates about IPv4 members. */
+const ANSWER_UPDATE_BYTES_MAX = 64
 
 export class Messenger {
   readonly #core: Core
@@ -25,56 +25,56 @@ export class Messenger {
     this.#send(to, bare, sendId, Number.POSITIVE_INFINITY)
   }
 
-  /** Sends nothing but news. */
-  tell(listener: Member): void {
-    const updates = this.#newsFor(listener, Number.POSITIVE_INFINITY)
-    this.#core.effect({ kind: 'send', to: listener.address, message: { kind: 'gossip', updates } })
+  /** Sends a gossip message, which carries only updates. */
+  gossip(target: Member): void {
+    const updates = this.#updatesFor(target, Number.POSITIVE_INFINITY)
+    this.#core.effect({ kind: 'send', to: target.address, message: { kind: 'gossip', updates } })
   }
 
   /**
-   * Sends what somebody else has caused: with little news, so that nobody can have this agent send much more than they
-   * send themselves, nor have it spend its news on whom they choose.
+   * Sends a message that a peer has triggered. It carries few updates, so that a peer can neither use this agent to
+   * amplify traffic nor use up the updates' retransmissions on targets of its choice.
    */
   answer(to: Address, bare: BareMessage, sendId?: number): void {
-    this.#send(to, bare, sendId, ANSWER_NEWS_BYTES_MAX)
+    this.#send(to, bare, sendId, ANSWER_UPDATE_BYTES_MAX)
   }
 
-  /** Asks a member for itself, and tells it what it may have to refute. */
+  /** Sends a status query, with any update about the member that it may need to refute. */
   ask(member: Address, sequence: number): void {
-    const told = this.#membership.newsFor(this.#membership.list.get(member))
-    const updates = told === undefined ? [] : [told]
+    const toRefute = this.#membership.updateToRefute(this.#membership.list.get(member))
+    const updates = toRefute === undefined ? [] : [toRefute]
     const message = { kind: 'ping-req', sequence, target: member, updates } as const
     this.#core.effect({ kind: 'send', to: member, message })
   }
 
-  /** Tells only what this agent says of itself. Metadata that is too long for that comes with the news. */
+  /** Sends only this agent's own status. Metadata that does not fit is omitted, and spreads through gossip. */
   introduce(to: Address, bare: BareMessage): void {
     const { updateSizeBytes } = this.#core
     const own = this.#membership.own.update
     const { metadata: _, ...brief } = own
-    const updates = [updateSizeBytes(own) <= ANSWER_NEWS_BYTES_MAX ? own : brief]
+    const updates = [updateSizeBytes(own) <= ANSWER_UPDATE_BYTES_MAX ? own : brief]
     this.#core.effect({ kind: 'send', to, message: { ...bare, updates } })
   }
 
-  #send(to: Address, bare: BareMessage, sendId: number | undefined, newsBytesMax: number): void {
-    const updates = this.#newsFor(this.#membership.list.get(to), newsBytesMax)
+  #send(to: Address, bare: BareMessage, sendId: number | undefined, updateBytesMax: number): void {
+    const updates = this.#updatesFor(this.#membership.list.get(to), updateBytesMax)
     const message = { ...bare, updates }
     this.#core.effect({ kind: 'send', to, message, ...(sendId !== undefined && { sendId }) })
   }
 
-  #newsFor(to: Member | undefined, newsBytesMax: number): MemberUpdate[] {
-    const { config, news, updateSizeBytes } = this.#core
-    const first = this.#membership.newsFor(to)
-    // Who has never spoken may not exist, and somebody else may listen there.
-    const isTold = 0 < news.size && to?.hasSpoken === true
-    if (!isTold) return first === undefined ? [] : [first]
-    const budgetBytes = Math.min(newsBytesMax, config.datagramBytesMax - MESSAGE_BYTES_MAX_BARE)
+  #updatesFor(to: Member | undefined, updateBytesMax: number): MemberUpdate[] {
+    const { config, broadcasts, updateSizeBytes } = this.#core
+    const first = this.#membership.updateToRefute(to)
+    // An unverified member may not exist, and its address may belong to an unrelated service.
+    const piggybacks = 0 < broadcasts.size && to?.isVerified === true
+    if (!piggybacks) return first === undefined ? [] : [first]
+    const budgetBytes = Math.min(updateBytesMax, config.datagramBytesMax - MESSAGE_BYTES_MAX_BARE)
     const firstBytes = first === undefined ? 0 : updateSizeBytes(first)
-    const rest = news.take(budgetBytes - firstBytes, this.#transmitsMax())
+    const rest = broadcasts.take(budgetBytes - firstBytes, this.#transmitsMax())
     return first === undefined ? rest : [first, ...rest]
   }
 
-  /** How often a piece of news is sent: factor · ceil(log10(n + 1)), as in memberlist. */
+  /** The retransmit limit of an update: factor · ceil(log10(n + 1)), as in memberlist. */
   #transmitsMax(): number {
     const magnitude = Math.ceil(Math.log10(this.#membership.list.activeCount + 1))
     return Math.max(1, Math.ceil(this.#core.config.retransmitFactor * magnitude))

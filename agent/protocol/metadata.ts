@@ -1,12 +1,12 @@
-/** How long the text may be that a member says about itself. */
+/** The size limit on the metadata that a member publishes. */
 import { METADATA_BYTES_MAX } from './message.ts'
 
-/** Its length as UTF-8. */
+/** The length of the metadata in UTF-8. */
 export function metadataBytes(metadata: string): number {
   return new TextEncoder().encode(metadata).length
 }
 
-/** For metadata that callers have checked before: if it is too long, that is a bug. */
+/** Throws if the metadata is too long. Callers validate user input beforehand, so a failure here is a bug. */
 export function assertMetadata(metadata: string): void {
   const sizeBytes = metadataBytes(metadata)
   if (METADATA_BYTES_MAX < sizeBytes) {

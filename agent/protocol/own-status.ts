@@ -1,6 +1,6 @@
 /**
- * What this agent says of itself. Only the agent itself can correct what others say about it: it tells the
- * same once more, under a higher incarnation.
+ * This agent's own status, incarnation and metadata. Only the agent can refute an update about itself, which it does
+ * by announcing its status again with a higher incarnation.
  */
 import type { Core } from './core.ts'
 import type { MemberUpdate, Status } from './message.ts'
@@ -11,10 +11,10 @@ export class OwnStatus {
   #status: Status = 'alive'
   #incarnation = 0
   #metadata: string | undefined
-  /** Until then, news about this agent is about an earlier process with its address: its last life. */
+  /** Before the join completes, any update about this address refers to an earlier process. */
   joined: boolean
 
-  /** `joined`: it knows the others from the start. */
+  /** `joined` is true if the agent starts with a member list and need not join. */
   constructor(core: Core, metadata: string | undefined, joined: boolean) {
     this.#core = core
     this.joined = joined
@@ -35,7 +35,7 @@ export class OwnStatus {
   }
 
   announce(): void {
-    this.#core.news.add(this.update)
+    this.#core.broadcasts.add(this.update)
   }
 
   setMetadata(metadata: string): void {
@@ -49,13 +49,13 @@ export class OwnStatus {
     this.announce()
   }
 
-  /** `isJoining` is true for the answer with which this agent joins. */
-  hear(update: MemberUpdate, isJoining: boolean, nowMs: number): void {
+  /** Handles an update about this agent, and refutes it if needed. `isJoining` marks the seed's reply to the join. */
+  receive(update: MemberUpdate, isJoining: boolean, nowMs: number): void {
     if (this.#status === 'left') return
-    // Only that answer can tell of its last life, which a higher incarnation has to replace. From anywhere else,
-    // the same incarnation is what this agent itself has said.
-    const isLastLife = isJoining && this.#incarnation <= update.incarnation
-    if (!isLastLife && !supersedes(update, this.update)) {
+    // Only the join reply can describe an earlier process at this address, which a higher incarnation must replace.
+    // From any other source, an update with the current incarnation is an echo of this agent's own announcement.
+    const isEarlierProcess = isJoining && this.#incarnation <= update.incarnation
+    if (!isEarlierProcess && !supersedes(update, this.update)) {
       this.#ignore(update)
       return
     }
@@ -70,8 +70,8 @@ export class OwnStatus {
   #ignore(update: MemberUpdate): void {
     const isOld = update.incarnation < this.#incarnation
     if (!isOld && areFarApart(update, this.update)) this.#core.refusals.count('incarnations')
-    // This agent has refuted it before, and somebody has missed that.
+    // This agent has already refuted the update, but the sender missed the refutation.
     const isMissed = isOld && update.status !== 'alive'
-    if (isMissed && !this.#core.news.has(this.#core.self)) this.announce()
+    if (isMissed && !this.#core.broadcasts.has(this.#core.self)) this.announce()
   }
 }

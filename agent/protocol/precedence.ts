@@ -22,8 +22,8 @@ export function supersedes(update: Claim, known: Claim): boolean {
   if (areFarApart(update, known)) return false
   if (update.incarnation !== known.incarnation) return known.incarnation < update.incarnation
   if (update.status !== known.status) return severity(known.status) < severity(update.status)
-  // One of the two is no word of the member, or was left out to keep a message short. That all agree on one of
-  // them is enough: if it is the wrong one, the member hears of it, too.
+  // If only the metadata differs, one version is forged or was omitted to keep a message short. Any consistent
+  // tie-break will do: if the wrong version wins, it reaches the member, which then refutes it.
   return update.status === 'alive' && (known.metadata ?? '') < (update.metadata ?? '')
 }
 

@@ -120,15 +120,15 @@ export function reapMsMin(config: ProtocolConfig): number {
  */
 export function configFrom(
   preset: PresetName,
-  knobs: Partial<ProtocolConfig> = {},
+  overrides: Partial<ProtocolConfig> = {},
 ): ProtocolConfig {
   const base: ProtocolConfig = PRESETS[preset]
-  const turned = { ...base, ...knobs }
-  const { probeIntervalMs } = turned
+  const merged = { ...base, ...overrides }
+  const { probeIntervalMs } = merged
   return {
-    ...turned,
+    ...merged,
     probeTimeoutMs:
-      knobs.probeTimeoutMs ?? base.probeTimeoutMs * (probeIntervalMs / base.probeIntervalMs),
-    reapMs: knobs.reapMs ?? Math.max(base.reapMs, reapMsMin(turned)),
+      overrides.probeTimeoutMs ?? base.probeTimeoutMs * (probeIntervalMs / base.probeIntervalMs),
+    reapMs: overrides.reapMs ?? Math.max(base.reapMs, reapMsMin(merged)),
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Probe cycles: each protocol period, one member is pinged. Cycles are due at fixed intervals, however late
- * the ones before were; those that cannot start in time are skipped and counted. So a slow agent cannot hide
- * its delays by probing less often.
+ * Probe cycles: one member is pinged in each protocol period. Cycles are due on a fixed schedule, however late earlier
+ * ones were. A cycle that cannot start in time is skipped and counted, so a slow agent cannot hide its delays by
+ * probing less often.
  *
- * Each cycle has two deadlines of its own: after the probe timeout, relays are asked to ping the target; one
- * interval after the ping, the target is accused. A cycle with a direct ack is reported at once, and one that
- * has asked relays at its second deadline, when all of them had time to answer. A TCP ping goes out with the
- * requests to relays; if it finds the target's ports closed, the first nack ends the cycle.
+ * Each cycle has two deadlines. After the probe timeout, relays are asked to ping the target. One interval after the
+ * ping, the target is suspected. A cycle with a timely direct ack is reported at once. A cycle that used relays is
+ * reported at its second deadline, when all of them have had time to respond. A TCP ping goes out with the ping-reqs;
+ * if it finds the target's ports closed, the first nack ends the cycle.
  */
 
 import { randomHex } from './chance.ts'
@@ -17,7 +17,7 @@ import type { Member } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address, TraceContext } from './message.ts'
 import type { Messenger } from './messenger.ts'
-import type { Questions } from './questions.ts'
+import type { StatusQueries } from './questions.ts'
 import type { PortState } from './suspicion.ts'
 import type { TcpPings } from './tcp-pings.ts'
 import type { Timer } from './timers.ts'
@@ -33,7 +33,7 @@ type Ack = {
 type Probe = {
   readonly cycle: number
   readonly target: Address
-  /** The target's, when it was pinged. If it has another one by the time the cycle fails, it is not accused. */
+  /** The target's incarnation when it was pinged. If that has changed when the cycle fails, it is not suspected. */
   readonly incarnation: number
   readonly sequence: number
   readonly intendedMs: number
@@ -43,13 +43,13 @@ type Probe = {
   ack: Ack | undefined
   relays: RelayState[]
   tcp: TcpAttempt | undefined
-  /** When the target is accused. */
+  /** When the target becomes suspect if no ack has arrived. */
   readonly deadlineMs: number
-  /** For its probe timeout, then for its deadline. */
+  /** Set first for the probe timeout, then for the deadline. */
   timer: Timer<Deadline> | undefined
 }
 
-/** How many cycles are remembered after their end, to measure round trips of late acks. */
+/** The number of finished cycles that are kept in order to measure the RTT of late acks. */
 const CLOSED_MAX = 256
 
 const CYCLE: Deadline = { kind: 'probe-cycle' }
@@ -58,7 +58,7 @@ export class Probing {
   readonly #core: Core
   readonly #membership: Membership
   readonly #messenger: Messenger
-  readonly #questions: Questions
+  readonly #queries: StatusQueries
   readonly #tcpPings: TcpPings
   /** Cycles whose second deadline has not come, by sequence number. */
   readonly #open = new Map<number, Probe>()
@@ -75,17 +75,17 @@ export class Probing {
     core: Core,
     membership: Membership,
     messenger: Messenger,
-    questions: Questions,
+    queries: StatusQueries,
     tcpPings: TcpPings,
   ) {
     this.#core = core
     this.#membership = membership
     this.#messenger = messenger
-    this.#questions = questions
+    this.#queries = queries
     this.#tcpPings = tcpPings
   }
 
-  /** Whether every cycle has come to its end. */
+  /** Whether no probe cycle is open. */
   get isIdle(): boolean {
     return this.#open.size === 0
   }
@@ -124,12 +124,12 @@ export class Probing {
       this.#countSkipped(skipped, nowMs)
       this.#ping(target, intendedMs, nowMs)
     } else {
-      // That all others are gone is more often an error of this agent, or a lie, than true.
-      this.#questions.askGone(nowMs, ({ hasSpoken }) => hasSpoken)
+      // If all other members appear gone, an error in this agent or a false update is the more likely explanation.
+      this.#queries.askGone(nowMs, ({ isVerified }) => isVerified)
     }
   }
 
-  /** A ping was sent at `atMs`. Returns whether it was one of ours. */
+  /** Records a ping's actual send time. Returns whether the ping belongs to an open probe cycle. */
   sent(sequence: number, atMs: number): boolean {
     const probe = this.#open.get(sequence)
     if (probe === undefined) return false
@@ -151,7 +151,7 @@ export class Probing {
     // After a pause of this agent, the deadline may have passed already.
     if (target === undefined || probe.deadlineMs <= nowMs) return
     probe.tcp = this.#tcpPings.send(target, nowMs, probe.deadlineMs, (_, atMs) =>
-      this.#weighTcp(probe, atMs),
+      this.#applyTcpResult(probe, atMs),
     )
   }
 
@@ -183,7 +183,7 @@ export class Probing {
     if (probe.ack === undefined && this.#open.has(sequence)) {
       this.#succeed(probe, { atMs: nowMs, outcome: 'acked', arrival })
     } else if (probe.ack?.outcome === 'acked') return false
-    else this.#late(probe, nowMs)
+    else this.#reportLateAck(probe, nowMs)
     return true
   }
 
@@ -194,11 +194,11 @@ export class Probing {
     if (relay === undefined) return false
     relay.answer = 'nack'
     relay.answeredMs = nowMs
-    if (probe !== undefined) this.#weighTcp(probe, nowMs)
+    if (probe !== undefined) this.#applyTcpResult(probe, nowMs)
     return true
   }
 
-  #weighTcp(probe: Probe, nowMs: number): void {
+  #applyTcpResult(probe: Probe, nowMs: number): void {
     if (probe.ack !== undefined || !this.#open.has(probe.sequence)) return
     if (probe.tcp?.result === 'ack') {
       this.#succeed(probe, { atMs: nowMs, outcome: 'acked-indirect', arrival: undefined })
@@ -257,7 +257,7 @@ export class Probing {
       timer: undefined,
     }
     const timeoutMs = nowMs + config.probeTimeoutMs * health.multiplier
-    const ackMs = context === undefined ? this.#foresee(target, nowMs, timeoutMs) : undefined
+    const ackMs = context === undefined ? this.#predictAck(target, nowMs, timeoutMs) : undefined
     if (ackMs !== undefined) {
       this.#succeed(probe, { atMs: ackMs, outcome: 'acked', arrival: undefined })
       return
@@ -268,15 +268,15 @@ export class Probing {
     this.#messenger.send(target.address, message, sequence)
   }
 
-  /** When a ping that neither tells nor asks anything is answered, if that is certain already. */
-  #foresee(
-    { address, status, hasSpoken }: Member,
+  /** In a simulation, the time at which a ping without updates will be acked, if that is already certain. */
+  #predictAck(
+    { address, status, isVerified }: Member,
     nowMs: number,
     untilMs: number,
   ): number | undefined {
-    // While another one is open, this agent may come to think otherwise before the answer.
-    const isFree = this.#open.size === 0 && this.#core.news.size === 0
-    const isPlain = isFree && status === 'alive' && hasSpoken
+    // While another cycle is open, this agent's state could change before the ack arrives.
+    const isFree = this.#open.size === 0 && this.#core.broadcasts.size === 0
+    const isPlain = isFree && status === 'alive' && isVerified
     return isPlain ? this.#core.foresee?.(address, nowMs, untilMs) : undefined
   }
 
@@ -312,7 +312,7 @@ export class Probing {
     const port = this.#portOf(probe)
     // A closed port explains the failure, and the cycle did not wait for the other relays.
     if (port !== 'closed') this.#core.adjustHealth(1 + silent.length, nowMs)
-    this.#membership.accuse(
+    this.#membership.probeFailed(
       probe.target,
       probe.incarnation,
       {
@@ -324,7 +324,7 @@ export class Probing {
     )
   }
 
-  #late(probe: Probe, nowMs: number): void {
+  #reportLateAck(probe: Probe, nowMs: number): void {
     this.#core.counters.acksLate++
     this.#closed.delete(probe.sequence)
     this.#core.report({

@@ -1,9 +1,8 @@
 /**
- * Asks members for what they say of themselves. What a member answers to such a question is the truth about it,
- * whatever others have said: so every lie can be taken back, and who never answers is nobody.
+ * Status queries ask a member for its own status. The response overrides anything that other members have reported,
+ * so every false update can be corrected, and an invented member is exposed by never responding.
  *
- * A question is a ping-req for the very member that it is sent to. Questions are no probes: nobody is accused
- * for not answering one.
+ * A query is a ping-req whose target is its own recipient. It is not a probe: failing to respond raises no suspicion.
  */
 import type { Core } from './core.ts'
 import { LIMITS } from './limits.ts'
@@ -12,19 +11,19 @@ import type { Membership } from './membership.ts'
 import type { Address } from './message.ts'
 import type { Messenger } from './messenger.ts'
 
-/** How long an answer counts. Busy agents answer late, however short the probe interval is. */
+/** How long a response is accepted. This is independent of the probe interval, because busy agents respond late. */
 const OPEN_MS = 1000
-/** Nobody is asked again before. */
+/** The minimum time between two queries to the same member. */
 const REPEAT_MS = 200
 
-type Question = { readonly sequence: number; readonly askedMs: number }
+type Query = { readonly sequence: number; readonly askedMs: number }
 
-export class Questions {
+export class StatusQueries {
   readonly #core: Core
   readonly #membership: Membership
   readonly #messenger: Messenger
-  /** By whom was asked, the oldest first. Each member has one at a time. */
-  readonly #open = new Map<Address, Question>()
+  /** Open queries by member, the oldest first. A member has at most one. */
+  readonly #open = new Map<Address, Query>()
 
   constructor(core: Core, membership: Membership, messenger: Messenger) {
     this.#core = core
@@ -33,7 +32,7 @@ export class Questions {
   }
 
   ask(to: Address, nowMs: number): void {
-    this.#forget(nowMs)
+    this.#expire(nowMs)
     const open = this.#open.get(to)
     if (open !== undefined && nowMs < open.askedMs + REPEAT_MS) return
     if (LIMITS.questions <= this.#open.size) {
@@ -46,19 +45,19 @@ export class Questions {
     this.#messenger.send(to, { kind: 'ping-req', sequence, target: to })
   }
 
-  /** Asks one of those who are taken for gone and pass, if there are any. */
+  /** Queries a random dead or departed member for which `passes` returns true, if there is one. */
   askGone(nowMs: number, passes: (member: Member) => boolean): void {
     const member = this.#membership.list.chooseGone(passes)
     if (member !== undefined) this.ask(member.address, nowMs)
   }
 
-  /** Returns whether an ack answers a question of this agent. */
+  /** Returns whether an ack answers an open query, and closes that query. */
   answered(from: Address, sequence: number): boolean {
     if (this.#open.get(from)?.sequence !== sequence) return false
     return this.#open.delete(from)
   }
 
-  #forget(nowMs: number): void {
+  #expire(nowMs: number): void {
     for (const [member, { askedMs }] of this.#open) {
       if (nowMs < askedMs + OPEN_MS) return
       this.#open.delete(member)

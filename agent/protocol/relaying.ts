@@ -1,7 +1,7 @@
 /**
- * Pings members on behalf of others. The ping has a sequence number of this agent's
- * own; the ack is passed on under the requester's. If the target is silent, the
- * requester gets a nack (Lifeguard), so that it knows this relay works.
+ * Indirect probes: pings members on behalf of others. The ping uses one of this agent's sequence numbers, and the ack
+ * is forwarded with the requester's. If the target does not respond, the requester gets a nack (Lifeguard), which
+ * shows that the relay is reachable.
  */
 
 import { randomHex } from './chance.ts'
@@ -16,7 +16,7 @@ import type { Timer } from './timers.ts'
 
 type RelayedPing = {
   readonly requester: Address
-  /** The requester's. */
+  /** The requester's sequence number. */
   readonly sequence: number
   readonly target: Address
   readonly receivedMs: number
@@ -28,10 +28,10 @@ type RelayedPing = {
   deadline: Timer<Deadline> | undefined
 }
 
-/** The nack is sent after this share of the time that the requester still has when it asks. */
+/** The nack is sent after this fraction of the time that remains in the requester's probe cycle. */
 const NACK_SHARE = 0.8
 
-/** From a ping-req to its nack. */
+/** The delay between receiving a ping-req and sending its nack. */
 export function nackDelayMs({ probeIntervalMs, probeTimeoutMs }: ProtocolConfig): number {
   return NACK_SHARE * Math.min(probeTimeoutMs, probeIntervalMs - probeTimeoutMs)
 }
@@ -49,14 +49,14 @@ export class Relaying {
     this.#messenger = messenger
   }
 
-  /** Whether nobody waits for this agent's word about another. */
+  /** Whether no indirect probe is in flight. */
   get isIdle(): boolean {
     return this.#open.size === 0
   }
 
   /**
-   * Pings `target` for `requester`, but only if it is a member: otherwise anybody could use this agent to
-   * send datagrams wherever they like.
+   * Pings `target` for `requester`, but only if the target is a known member. Otherwise a peer could make this agent
+   * send datagrams to arbitrary addresses.
    */
   asked(
     requester: Address,
@@ -66,13 +66,13 @@ export class Relaying {
     nowMs: number,
   ): void {
     const { config, timers, random } = this.#core
-    if (!this.#isWilling(target)) {
+    if (!this.#mayPing(target)) {
       if (config.nack) this.#messenger.answer(requester, { kind: 'nack', sequence })
       return
     }
-    const own = this.#core.nextSequence()
+    const ownSequence = this.#core.nextSequence()
     const spanId = context && randomHex(16, random)
-    this.#open.set(own, {
+    this.#open.set(ownSequence, {
       requester,
       sequence,
       target,
@@ -83,65 +83,70 @@ export class Relaying {
       nackMs: undefined,
       timeout: timers.schedule(nowMs + nackDelayMs(config), {
         kind: 'relay-timeout',
-        sequence: own,
+        sequence: ownSequence,
       }),
       deadline: timers.schedule(nowMs + config.probeIntervalMs, {
         kind: 'relay-deadline',
-        sequence: own,
+        sequence: ownSequence,
       }),
     })
     this.#messenger.answer(
       target,
       {
         kind: 'ping',
-        sequence: own,
+        sequence: ownSequence,
         ...(context && spanId !== undefined && { context: { ...context, spanId } }),
       },
-      own,
+      ownSequence,
     )
   }
 
-  sent(own: number, atMs: number): boolean {
-    const relayed = this.#open.get(own)
+  sent(ownSequence: number, atMs: number): boolean {
+    const relayed = this.#open.get(ownSequence)
     if (relayed === undefined) return false
     relayed.sentMs = atMs
     return true
   }
 
   /** Returns whether the ack answers a relayed ping; it is then passed on. */
-  acked(from: Address, own: number, nowMs: number): boolean {
-    const relayed = this.#open.get(own)
+  acked(from: Address, ownSequence: number, nowMs: number): boolean {
+    const relayed = this.#open.get(ownSequence)
     if (relayed === undefined || relayed.target !== from) return false
     this.#messenger.answer(relayed.requester, { kind: 'ack', sequence: relayed.sequence })
-    this.#close(own, relayed, nowMs, nowMs)
+    this.#close(ownSequence, relayed, nowMs, nowMs)
     return true
   }
 
-  timedOut(own: number, nowMs: number): void {
-    const relayed = this.#open.get(own)
+  timedOut(ownSequence: number, nowMs: number): void {
+    const relayed = this.#open.get(ownSequence)
     if (relayed === undefined || !this.#core.config.nack) return
     relayed.nackMs = nowMs
     this.#messenger.answer(relayed.requester, { kind: 'nack', sequence: relayed.sequence })
   }
 
-  deadlineReached(own: number, nowMs: number): void {
-    const relayed = this.#open.get(own)
-    if (relayed !== undefined) this.#close(own, relayed, nowMs, undefined)
+  deadlineReached(ownSequence: number, nowMs: number): void {
+    const relayed = this.#open.get(ownSequence)
+    if (relayed !== undefined) this.#close(ownSequence, relayed, nowMs, undefined)
   }
 
-  #isWilling(target: Address): boolean {
+  #mayPing(target: Address): boolean {
     const member = this.#membership.list.get(target)
     if (member === undefined) return false
     const { refusals } = this.#core
     if (LIMITS.relays <= this.#open.size) refusals.count('relays')
-    else if (member.hasSpoken || member.unheard++ < LIMITS.unheard) return true
+    else if (member.isVerified || member.unverifiedSends++ < LIMITS.unheard) return true
     else refusals.count('unheard')
     return false
   }
 
-  #close(own: number, relayed: RelayedPing, nowMs: number, ackMs: number | undefined): void {
+  #close(
+    ownSequence: number,
+    relayed: RelayedPing,
+    nowMs: number,
+    ackMs: number | undefined,
+  ): void {
     const { requester, target, receivedMs, sentMs, nackMs, context, spanId } = relayed
-    this.#open.delete(own)
+    this.#open.delete(ownSequence)
     this.#core.timers.cancel(relayed.timeout)
     this.#core.timers.cancel(relayed.deadline)
     this.#core.report({

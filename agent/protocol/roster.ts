@@ -13,7 +13,7 @@ export class Roster {
     this.members = addresses.map((member) =>
       Object.freeze({
         ...newMember({ member, status: 'alive', incarnation: 0 }),
-        hasSpoken: true,
+        isVerified: true,
       }),
     )
     this.#byAddress = new Map(this.members.map((member) => [member.address, member]))
@@ -25,14 +25,14 @@ export class Roster {
 }
 
 /** The member list sent in a state sync. */
-export type Told = {
+export type SyncedState = {
   readonly members: readonly MemberUpdate[]
   /** All remaining members are as in the roster, except those in `apart`. */
   readonly others?: { readonly roster: Roster; readonly apart: ReadonlySet<Address> }
 }
 
 /** Expands a synced member list into one update per member. */
-export function allOf({ members, others }: Told): readonly MemberUpdate[] {
+export function expandState({ members, others }: SyncedState): readonly MemberUpdate[] {
   if (others === undefined) return members
   const { roster, apart } = others
   return [...members, ...roster.members.filter(({ address }) => !apart.has(address)).map(asUpdate)]

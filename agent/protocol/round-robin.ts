@@ -1,22 +1,21 @@
 /**
- * Whose turn it is: round robin in a new random order each round (SWIM paper, §4.3). Every member has one
- * turn per round, so between two of its turns there are at most 2n − 1. New members get a random place.
- * However many there are, each call takes the same few steps.
+ * Round-robin selection of members, in a new random order each round (SWIM paper, §4.3). Every member has one turn per
+ * round, so two of its turns are at most 2n − 1 apart. New members get a random position. All operations are O(1).
  */
 
 import type { Random } from './chance.ts'
 import type { Member } from './member.ts'
 
 export class RoundRobin {
-  /** Up to `#next` those who had their turn in this round, then the others in no order. */
+  /** Members before `#next` have had their turn in this round. The rest are unordered. */
   readonly #members: Member[] = []
-  /** Where members keep their place in this order. */
-  readonly #place: 'probeTurn' | 'newsTurn'
+  /** The field of `Member` that holds its index in this order. */
+  readonly #indexField: 'probeIndex' | 'gossipIndex'
   readonly #random: Random
   #next = 0
 
-  constructor(place: 'probeTurn' | 'newsTurn', random: Random) {
-    this.#place = place
+  constructor(indexField: 'probeIndex' | 'gossipIndex', random: Random) {
+    this.#indexField = indexField
     this.#random = random
   }
 
@@ -29,21 +28,21 @@ export class RoundRobin {
     return this.#members.length - this.#next
   }
 
-  /** In no order. */
+  /** The members, in no particular order. */
   get members(): readonly Member[] {
     return this.#members
   }
 
   add(member: Member): void {
-    if (0 <= member[this.#place]) return
-    const isLate = this.#random() * (this.#members.length + 1) < this.#next
-    member[this.#place] = this.#members.length
+    if (0 <= member[this.#indexField]) return
+    const waitsForNextRound = this.#random() * (this.#members.length + 1) < this.#next
+    member[this.#indexField] = this.#members.length
     this.#members.push(member)
-    if (isLate) this.#swap(this.#next++, this.#members.length - 1)
+    if (waitsForNextRound) this.#swap(this.#next++, this.#members.length - 1)
   }
 
   remove(member: Member): void {
-    let index = member[this.#place]
+    let index = member[this.#indexField]
     if (index < 0) return
     if (index < this.#next) {
       this.#next--
@@ -52,14 +51,14 @@ export class RoundRobin {
     }
     this.#swap(index, this.#members.length - 1)
     this.#members.pop()
-    member[this.#place] = -1
+    member[this.#indexField] = -1
   }
 
   begin(): void {
     this.#next = 0
   }
 
-  /** Whoever is next, or undefined when there is nobody. */
+  /** The next member, or undefined if there are none. */
   next(): Member | undefined {
     const { length } = this.#members
     if (length === 0) return undefined
@@ -73,7 +72,7 @@ export class RoundRobin {
     const second = this.#members[other] as Member
     this.#members[one] = second
     this.#members[other] = first
-    second[this.#place] = one
-    first[this.#place] = other
+    second[this.#indexField] = one
+    first[this.#indexField] = other
   }
 }

@@ -1,7 +1,7 @@
 /** How long a suspicion lasts: SWIM's timeout, stretched and shortened as Lifeguard does. */
 import type { ProtocolConfig } from './config.ts'
 
-type SuspicionKnobs = Pick<
+type SuspicionSettings = Pick<
   ProtocolConfig,
   'suspicionMs' | 'suspicionGrows' | 'suspicionStretch' | 'confirmationCount'
 >
@@ -12,22 +12,23 @@ type SuspicionKnobs = Pick<
  * max − (max − min)·ln(c + 1)/ln(k + 1), never below min (Lifeguard, §IV.B; memberlist `suspicion.go`).
  */
 export function suspicionTimeoutMs(
-  knobs: SuspicionKnobs,
+  settings: SuspicionSettings,
   members: number,
   confirmations: number,
 ): number {
-  const minMs = knobs.suspicionMs * (knobs.suspicionGrows ? Math.max(1, Math.log10(members)) : 1)
+  const minMs =
+    settings.suspicionMs * (settings.suspicionGrows ? Math.max(1, Math.log10(members)) : 1)
   // Neither the suspect nor the first reporter can confirm.
-  const expected = Math.min(knobs.confirmationCount, members - 2)
+  const expected = Math.min(settings.confirmationCount, members - 2)
   if (expected < 1) return minMs
-  const maxMs = minMs * knobs.suspicionStretch
+  const maxMs = minMs * settings.suspicionStretch
   const share = Math.log(confirmations + 1) / Math.log(expected + 1)
   return Math.max(minMs, maxMs - (maxMs - minMs) * share)
 }
 
 /**
- * Added to the timeout of a suspicion that this agent has only heard of. The members whose own probes failed gather the
- * evidence, so a suspect is contacted by a few members whatever the size of the cluster, and the rest wait for the result.
+ * Added to the timeout of a suspicion that this agent knows only through gossip. The members whose own probes failed
+ * gather the evidence, so only a few contact the suspect whatever the cluster's size, and the rest await the result.
  */
 export function secondHandDelayMs(config: ProtocolConfig): number {
   const { pauseGraceMs = 0, witnessCount = 0, probeIntervalMs } = config

@@ -1,6 +1,6 @@
-/** A suspicion that this agent holds: who accused the member, on what evidence, and until when it may refute. */
+/** The state of one suspicion: its reporters, their evidence, and the timer by which the suspect must refute it. */
 import type { Deadline } from './deadline.ts'
-import type { Accusation, SuspicionEvent, SuspicionStageEvent } from './event.ts'
+import type { SuspicionEvent, SuspicionReport, SuspicionStageEvent } from './event.ts'
 import type { Address } from './message.ts'
 import type { Timer } from './timers.ts'
 
@@ -11,17 +11,17 @@ export type PortState = 'open' | 'closed'
 export type WitnessCheck = {
   readonly startedMs: number
   rounds: number
-  /** Since the last ack. */
+  /** Nacks from witnesses since the last ack. */
   nacks: number
   /** The sum of the waits between rounds. Unlike the clock, it stands still while this agent is paused. */
   waitedMs: number
-  /** The last nack, or else the start. */
-  heardMs: number
+  /** The time of the last nack, or of the start if there has been none. */
+  lastNackMs: number
 }
 
 export class Suspicion {
   readonly startedMs: number
-  readonly #accusations: Accusation[]
+  readonly #reports: SuspicionReport[]
   /** Ends the suspicion: the member is then declared dead. */
   timer: Timer<Deadline> | undefined
   /** This agent's first failed probe cycle; undefined while it has only the reports of others. */
@@ -31,28 +31,28 @@ export class Suspicion {
   graceFromMs: number | undefined
   check: WitnessCheck | undefined
 
-  constructor(first: Accusation) {
+  constructor(first: SuspicionReport) {
     this.startedMs = first.atMs
-    this.#accusations = [first]
+    this.#reports = [first]
   }
 
-  /** The member that accused first. */
-  get accuser(): Address {
-    return (this.#accusations[0] as Accusation).by
+  /** The member that first reported the suspicion. */
+  get reporter(): Address {
+    return (this.#reports[0] as SuspicionReport).by
   }
 
-  /** How many members have accused besides the first. */
+  /** The number of reporters other than the first. */
   get confirmations(): number {
-    return this.#accusations.length - 1
+    return this.#reports.length - 1
   }
 
-  isOf(accuser: Address | undefined): boolean {
-    return this.#accusations.some(({ by }) => by === accuser)
+  hasReporter(reporter: Address | undefined): boolean {
+    return this.#reports.some(({ by }) => by === reporter)
   }
 
-  /** Adds the accusation of somebody who has not accused before. */
-  confirm(accusation: Accusation): void {
-    this.#accusations.push(accusation)
+  /** Adds a report from a member that has not reported this suspicion before. */
+  confirm(report: SuspicionReport): void {
+    this.#reports.push(report)
   }
 
   stages(
@@ -87,7 +87,7 @@ export class Suspicion {
       startedMs: this.startedMs,
       endedMs: nowMs,
       outcome,
-      accusers: this.#accusations,
+      accusers: this.#reports,
     }
   }
 }

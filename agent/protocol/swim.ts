@@ -3,17 +3,17 @@
  * Gupta, Motivala: "SWIM", DSN 2002; Dadgar, Phillips, Currey: "Lifeguard", DSN 2018). It does no I/O and
  * reads no clock.
  *
- * It keeps its own timers and only tells when the next one is due: the caller feeds `wake` at `deadlineMs()`.
- * So an agent needs one timer of the system, and an event loop can use that time as its time-out.
+ * It keeps its own timers and exposes only the next due time: the caller feeds `wake` at `deadlineMs()`. An agent
+ * therefore needs a single system timer, and an event loop can use that time as its timeout.
  */
 import { Answering } from './answering.ts'
 import { Core, type SwimOptions } from './core.ts'
 import type { Counters } from './counters.ts'
 import type { Deadline } from './deadline.ts'
 import type { Arrival } from './event.ts'
-import { Exchanging } from './exchanging.ts'
+import { StateSync } from './exchanging.ts'
 import { Gossiping } from './gossiping.ts'
-import { Hearsay } from './hearsay.ts'
+import { UpdateFilter } from './hearsay.ts'
 import type { Effect, Input } from './input.ts'
 import type { Limit } from './limits.ts'
 import { Membership } from './membership.ts'
@@ -21,9 +21,9 @@ import type { Address, MemberUpdate, Message, Status } from './message.ts'
 import { Messenger } from './messenger.ts'
 import { assertMetadata } from './metadata.ts'
 import { Probing } from './probing.ts'
-import { Questions } from './questions.ts'
+import { StatusQueries } from './questions.ts'
 import { Relaying } from './relaying.ts'
-import { allOf } from './roster.ts'
+import { expandState } from './roster.ts'
 import { TcpPings } from './tcp-pings.ts'
 import { Witnessing } from './witnessing.ts'
 
@@ -44,11 +44,11 @@ export class Swim {
   readonly #core: Core
   readonly #membership: Membership
   readonly #messenger: Messenger
-  readonly #questions: Questions
-  readonly #hearsay: Hearsay
+  readonly #queries: StatusQueries
+  readonly #updateFilter: UpdateFilter
   readonly #probing: Probing
   readonly #relaying: Relaying
-  readonly #exchanging: Exchanging
+  readonly #stateSync: StateSync
   readonly #gossiping: Gossiping
   readonly #answering: Answering
   readonly #tcpPings: TcpPings
@@ -60,16 +60,16 @@ export class Swim {
     this.#core = new Core(options)
     this.#membership = new Membership(this.#core, options.metadata, options.roster)
     const messenger = new Messenger(this.#core, this.#membership)
-    const questions = new Questions(this.#core, this.#membership, messenger)
+    const queries = new StatusQueries(this.#core, this.#membership, messenger)
     this.#messenger = messenger
-    this.#questions = questions
-    this.#hearsay = new Hearsay(this.#core, this.#membership, questions)
-    this.#tcpPings = new TcpPings(this.#core, this.#hearsay)
+    this.#queries = queries
+    this.#updateFilter = new UpdateFilter(this.#core, this.#membership, queries)
+    this.#tcpPings = new TcpPings(this.#core, this.#updateFilter)
     this.#witnessing = new Witnessing(this.#core, this.#membership, this.#tcpPings)
-    this.#probing = new Probing(this.#core, this.#membership, messenger, questions, this.#tcpPings)
+    this.#probing = new Probing(this.#core, this.#membership, messenger, queries, this.#tcpPings)
     this.#relaying = new Relaying(this.#core, this.#membership, messenger)
-    this.#exchanging = new Exchanging(this.#core, this.#membership, this.#hearsay)
-    this.#gossiping = new Gossiping(this.#core, this.#membership, messenger, questions)
+    this.#stateSync = new StateSync(this.#core, this.#membership, this.#updateFilter)
+    this.#gossiping = new Gossiping(this.#core, this.#membership, messenger, queries)
     this.#answering = new Answering(this.#core, messenger)
   }
 
@@ -94,13 +94,13 @@ export class Swim {
       incarnation: this.#membership.own.incarnation,
       localHealth: this.#core.health.score,
       probesInFlight: this.#probing.inFlight,
-      newsQueued: this.#core.news.size,
+      newsQueued: this.#core.broadcasts.size,
     }
   }
 
   /** This agent's member list, starting with itself. */
   members(): readonly MemberUpdate[] {
-    return allOf(this.#membership.state())
+    return expandState(this.#membership.state())
   }
 
   /**
@@ -109,7 +109,7 @@ export class Swim {
    */
   get answersPlainly(): boolean {
     const isUp = this.#phase === 'running' || this.#phase === 'leaving'
-    return isUp && this.#core.news.size === 0 && this.#membership.hasNothingToTell
+    return isUp && this.#core.broadcasts.size === 0 && this.#membership.hasNothingToRefute
   }
 
   /**
@@ -117,25 +117,25 @@ export class Swim {
    * changes no state.
    */
   get isQuiet(): boolean {
-    const hasNews = this.#phase !== 'running' || this.#core.news.size > 0
-    return !hasNews && this.#probing.isIdle && this.#relaying.isIdle
+    const isBusy = this.#phase !== 'running' || this.#core.broadcasts.size > 0
+    return !isBusy && this.#probing.isIdle && this.#relaying.isIdle
   }
 
   /** Whether this agent considers the member alive and has received a message from it. */
   knows(other: Address): boolean {
     const member = this.#membership.list.get(other)
-    return member?.status === 'alive' && member.hasSpoken
+    return member?.status === 'alive' && member.isVerified
   }
 
   /** Whether receiving this update would change nothing. */
   isOld(update: MemberUpdate): boolean {
-    return this.#hearsay.isOld(update)
+    return this.#updateFilter.isOld(update)
   }
 
   /** Advances the protocol by one input. Performs no I/O: the caller carries out the effects in order. */
   handle(input: Input, nowMs: number): readonly Effect[] {
     if (this.#phase === 'stopped') return []
-    this.#take(input, nowMs)
+    this.#dispatch(input, nowMs)
     this.#gossiping.arm(nowMs)
     for (const limit of this.#core.refusals.takeNew()) {
       this.#core.report({ kind: 'limit-reached', atMs: nowMs, limit })
@@ -150,11 +150,11 @@ export class Swim {
     this.#core.timers.clear()
   }
 
-  #take(input: Input, nowMs: number): void {
+  #dispatch(input: Input, nowMs: number): void {
     switch (input.kind) {
       case 'start':
         this.#phase = 'running'
-        this.#exchanging.start(nowMs)
+        this.#stateSync.start(nowMs)
         this.#probing.start(nowMs)
         return
       case 'wake':
@@ -167,13 +167,13 @@ export class Swim {
         this.#sent(input.sendId, input.atMs)
         return
       case 'exchange-request':
-        this.#exchanging.requested(input.stream, input.from, input, nowMs)
+        this.#stateSync.requested(input.stream, input.from, input, nowMs)
         return
       case 'exchange-answer':
-        this.#exchanging.answered(input.from, input, nowMs)
+        this.#stateSync.answered(input.from, input, nowMs)
         return
       case 'exchange-failure':
-        this.#exchanging.failed(input.from)
+        this.#stateSync.failed(input.from)
         return
       case 'tcp-ping-step':
         this.#tcpPings.progressed(input.id, input.step, nowMs)
@@ -204,11 +204,11 @@ export class Swim {
     for (;;) {
       const deadline = this.#core.timers.takeDue(nowMs)
       if (deadline === undefined) return
-      this.#reached(deadline, nowMs)
+      this.#fire(deadline, nowMs)
     }
   }
 
-  #reached(deadline: Deadline, nowMs: number): void {
+  #fire(deadline: Deadline, nowMs: number): void {
     switch (deadline.kind) {
       case 'probe-cycle':
         this.#probing.cycleDue(nowMs)
@@ -235,19 +235,19 @@ export class Swim {
         this.#membership.reap(deadline.member, deadline.incarnation, nowMs)
         return
       case 'newcomers':
-        this.#hearsay.gathered(nowMs)
+        this.#updateFilter.formBatch(nowMs)
         return
       case 'newcomer-silent':
-        this.#hearsay.waitedFor(deadline.newcomer, nowMs)
+        this.#updateFilter.newcomerTimedOut(deadline.newcomer, nowMs)
         return
       case 'gossip':
         this.#gossiping.tick(nowMs)
         return
       case 'anti-entropy':
-        this.#exchanging.antiEntropyDue(nowMs)
+        this.#stateSync.antiEntropyDue(nowMs)
         return
       case 'join-attempt':
-        this.#exchanging.attemptJoin(nowMs)
+        this.#stateSync.attemptJoin(nowMs)
         return
       case 'leave-end':
         this.#core.effect({ kind: 'stop', why: 'left' })
@@ -256,19 +256,19 @@ export class Swim {
   }
 
   #receive({ from, message, arrival, isAnswered }: Received, nowMs: number): void {
-    const isFirstWord = this.#membership.spoke(from)
-    for (const update of message.updates) this.#hearsay.hear(update, 'gossip', from, nowMs)
+    const isFirstMessage = this.#membership.markVerified(from)
+    for (const update of message.updates) this.#updateFilter.receive(update, 'gossip', from, nowMs)
     switch (message.kind) {
       case 'ping':
-        this.#hearsay.spokenTo(from, nowMs)
+        this.#updateFilter.pingedBy(from, nowMs)
         if (isAnswered !== true) this.#answering.pinged(from, message, arrival, nowMs)
         return
       case 'ack':
       case 'nack':
         if (this.#isAnswer(from, message, arrival, nowMs)) {
-          const wasMissed = this.#hearsay.answered(from, message.updates, nowMs)
-          if (wasMissed) this.#exchanging.catchUp(from, nowMs)
-          if (isFirstWord) this.#gossiping.followUp(from)
+          const wasMissed = this.#updateFilter.answered(from, message.updates, nowMs)
+          if (wasMissed) this.#stateSync.catchUp(from, nowMs)
+          if (isFirstMessage) this.#gossiping.followUp(from)
         } else this.#core.counters.acksStray++
         return
       case 'ping-req': {
@@ -295,7 +295,7 @@ export class Swim {
         ? this.#probing.nacked(from, sequence, nowMs)
         : this.#probing.acked(from, sequence, arrival, nowMs) ||
           this.#relaying.acked(from, sequence, nowMs) ||
-          this.#questions.answered(from, sequence)
+          this.#queries.answered(from, sequence)
     return isAnswer || this.#witnessing.answered(from, kind, sequence, nowMs)
   }
 }

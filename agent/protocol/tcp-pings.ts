@@ -8,13 +8,13 @@
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import type { TcpAttempt } from './event.ts'
-import type { Hearsay } from './hearsay.ts'
+import type { UpdateFilter } from './hearsay.ts'
 import type { TcpPingStep } from './input.ts'
 import { asUpdate, type Member } from './member.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import type { Timer } from './timers.ts'
 
-/** Connections at a time. A probe cycle that finds them all in use goes without. */
+/** The limit on concurrent connections. A probe cycle that finds them all in use skips its TCP ping. */
 export const TCP_PINGS_MAX = 64
 
 type Pending = {
@@ -26,12 +26,12 @@ type Pending = {
 
 export class TcpPings {
   readonly #core: Core
-  readonly #hearsay: Hearsay
+  readonly #updateFilter: UpdateFilter
   readonly #pending = new Map<number, Pending>()
 
-  constructor(core: Core, hearsay: Hearsay) {
+  constructor(core: Core, updateFilter: UpdateFilter) {
     this.#core = core
-    this.#hearsay = hearsay
+    this.#updateFilter = updateFilter
   }
 
   /** Returns the attempt, which is updated until `untilMs`; undefined if TCP pings are off or at their limit. */
@@ -79,7 +79,7 @@ export class TcpPings {
     pending.attempt.result = isTarget ? 'ack' : 'failed'
     pending.attempt.endedMs = nowMs
     this.end(id)
-    if (isTarget) this.#hearsay.answered(from, members, nowMs)
+    if (isTarget) this.#updateFilter.answered(from, members, nowMs)
     pending.changed(pending.attempt, nowMs)
   }
 

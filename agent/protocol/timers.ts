@@ -9,8 +9,8 @@ export type Timer<Value> = {
   live: boolean
 }
 
-/** Fewer cancelled timers than this are never worth the sweeping. */
-const SWEPT_MIN = 256
+/** Sweeping is not worthwhile for fewer cancelled timers than this. */
+const SWEEP_THRESHOLD = 256
 
 export class Timers<Value> {
   #heap: Timer<Value>[] = []
@@ -29,7 +29,7 @@ export class Timers<Value> {
     if (!timer?.live) return
     timer.live = false
     this.#cancelled++
-    if (SWEPT_MIN <= this.#cancelled && this.#heap.length < 2 * this.#cancelled) this.#sweep()
+    if (SWEEP_THRESHOLD <= this.#cancelled && this.#heap.length < 2 * this.#cancelled) this.#sweep()
   }
 
   /** When the next timer is due; Infinity when there is none. */
@@ -60,7 +60,7 @@ export class Timers<Value> {
     }
   }
 
-  /** What is sorted is a heap. */
+  /** Removes the cancelled timers. A sorted array is a valid heap. */
   #sweep(): void {
     this.#heap = this.#heap
       .filter(({ live }) => live)

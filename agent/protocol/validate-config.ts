@@ -1,9 +1,11 @@
-/** The bounds of every setting, and the rules that settings must keep together. */
+/** Validates protocol settings: the range of each, and the constraints between them. */
 import type { ProtocolConfig } from './config.ts'
 import { reapMsMin } from './presets.ts'
 
-type NumericKnob = {
-  [Knob in keyof ProtocolConfig]-?: Required<ProtocolConfig>[Knob] extends number ? Knob : never
+type NumericSetting = {
+  [Setting in keyof ProtocolConfig]-?: Required<ProtocolConfig>[Setting] extends number
+    ? Setting
+    : never
 }[keyof ProtocolConfig]
 
 type Bounds = {
@@ -18,7 +20,7 @@ const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
 
 /** `zero`: 0 is allowed, too, and switches that part of the protocol off. */
-const BOUNDS: Record<NumericKnob, Bounds> = {
+const BOUNDS: Record<NumericSetting, Bounds> = {
   probeIntervalMs: { min: 1, max: HOUR_MS },
   probeTimeoutMs: { min: 0.1, max: HOUR_MS },
   relayCount: { min: 0, max: 16, whole: true },
@@ -43,22 +45,22 @@ const BOUNDS: Record<NumericKnob, Bounds> = {
 /** Validates a configuration. Returns one message per problem, or an empty array. */
 export function configProblems(config: ProtocolConfig): readonly string[] {
   const problems: string[] = []
-  for (const [knob, bounds] of Object.entries(BOUNDS) as [NumericKnob, Bounds][]) {
-    const value = config[knob]
+  for (const [setting, bounds] of Object.entries(BOUNDS) as [NumericSetting, Bounds][]) {
+    const value = config[setting]
     if (value === undefined && bounds.optional) continue
-    const problem = boundsProblem(knob, value as number, bounds)
+    const problem = boundsProblem(setting, value as number, bounds)
     if (problem !== undefined) problems.push(problem)
   }
   return 0 < problems.length ? problems : [...jointProblems(config), ...evidenceProblems(config)]
 }
 
-function boundsProblem(knob: string, value: number, bounds: Bounds): string | undefined {
+function boundsProblem(setting: string, value: number, bounds: Bounds): string | undefined {
   const { min, max, whole = false, zero = false } = bounds
   const fits = Number.isFinite(value) && min <= value && value <= max
   const isWhole = !whole || Number.isInteger(value)
   if ((fits && isWhole) || (zero && value === 0)) return undefined
   const kind = whole ? 'a whole number' : 'a number'
-  return `${knob} is ${value}: expected ${kind} from ${min} to ${max}${zero ? ', or 0 for off' : ''}`
+  return `${setting} is ${value}: expected ${kind} from ${min} to ${max}${zero ? ', or 0 for off' : ''}`
 }
 
 function jointProblems(config: ProtocolConfig): readonly string[] {

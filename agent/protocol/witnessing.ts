@@ -1,6 +1,6 @@
 /**
- * The witness check, between a suspicion's timeout and a death. Most false deaths are declared by a member that cannot
- * hear the refutation, so the agent first proves that it can hear others.
+ * The witness check runs after a suspicion times out and before the suspect is declared dead. Most false positives come
+ * from a member that cannot receive the refutation, so the agent first proves that it can receive from others.
  *
  * In quick rounds it queries the suspect, and asks a third member, the witness, to ping it. An answer from the suspect
  * refutes the suspicion. Enough prompt nacks from witnesses confirm it. An agent that gets neither may be isolated
@@ -23,7 +23,7 @@ type Round = {
   readonly witness: Address | undefined
   readonly check: WitnessCheck
   readonly sentMs: number
-  isWitnessed: boolean
+  isAnswered: boolean
 }
 
 export class Witnessing {
@@ -50,16 +50,16 @@ export class Witnessing {
       this.#membership.suspicionExpired(address, incarnation, nowMs)
       return
     }
-    suspicion.check ??= { startedMs: nowMs, rounds: 0, nacks: 0, waitedMs: 0, heardMs: nowMs }
+    suspicion.check ??= { startedMs: nowMs, rounds: 0, nacks: 0, waitedMs: 0, lastNackMs: nowMs }
     const { check } = suspicion
     const witness = this.#witnessFor(member)
     if ((witness === undefined ? probeIntervalMs : isolationMs) <= check.waitedMs) {
       this.#membership.suspicionExpired(address, incarnation, nowMs, 'locally')
       return
     }
-    const isHearing = nowMs - check.heardMs < probeIntervalMs
-    const waitMs = isHearing ? probeIntervalMs / ROUNDS_PER_INTERVAL : probeIntervalMs
-    this.#forget(nowMs)
+    const isReceiving = nowMs - check.lastNackMs < probeIntervalMs
+    const waitMs = isReceiving ? probeIntervalMs / ROUNDS_PER_INTERVAL : probeIntervalMs
+    this.#expireRounds(nowMs)
     if (this.#rounds.size < ROUNDS_MAX) {
       this.#ask(member, witness, check, nowMs)
       check.waitedMs += waitMs
@@ -73,16 +73,16 @@ export class Witnessing {
 
   /** Returns whether an ack or nack answers a recent round. */
   answered(from: Address, kind: 'ack' | 'nack', sequence: number, nowMs: number): boolean {
-    this.#forget(nowMs)
+    this.#expireRounds(nowMs)
     const round = this.#rounds.get(sequence)
     if (round === undefined || (from !== round.suspect && from !== round.witness)) return false
     const { check } = round
     if (kind === 'ack') check.nacks = 0
-    else if (from === round.witness && !round.isWitnessed) {
+    else if (from === round.witness && !round.isAnswered) {
       check.nacks++
-      check.heardMs = nowMs
+      check.lastNackMs = nowMs
     }
-    round.isWitnessed = true
+    round.isAnswered = true
     const member = this.#membership.list.get(round.suspect)
     const isConfirmed = (this.#core.config.witnessCount ?? 0) <= check.nacks
     if (isConfirmed && member?.suspicion?.check === check) {
@@ -107,14 +107,14 @@ export class Witnessing {
       witness,
       check,
       sentMs: nowMs,
-      isWitnessed: false,
+      isAnswered: false,
     })
     const updates = [asUpdate(member)]
     const message = { kind: 'ping-req', sequence, target: address, updates } as const
     if (witness !== undefined) this.#core.effect({ kind: 'send', to: witness, message })
     const round = check.rounds++
-    // A member that has never spoken may be a forged address.
-    if (!member.hasSpoken) return
+    // An unverified member's address may be forged.
+    if (!member.isVerified) return
     this.#core.effect({ kind: 'send', to: address, message })
     // While nothing is known about the port, packet loss may be the reason.
     const isPortUnknown = suspicion?.port === undefined
@@ -125,7 +125,7 @@ export class Witnessing {
     })
   }
 
-  #forget(nowMs: number): void {
+  #expireRounds(nowMs: number): void {
     for (const [sequence, { sentMs }] of this.#rounds) {
       if (nowMs < sentMs + this.#core.config.probeIntervalMs) return
       this.#rounds.delete(sequence)

@@ -11,7 +11,7 @@ describe('a ping', () => {
     assert.equal(ack?.message.kind === 'ack' && ack.message.sequence, 7)
   })
 
-  test('that carries a context is reported by its answerer, and another is not', () => {
+  test('is reported as answered only if it carries trace context', () => {
     const bench = new Bench({}, [B])
     bench.receive(B, { kind: 'ping', sequence: 7, ...bare })
     assert.deepEqual(bench.events('answered'), [])
@@ -22,7 +22,7 @@ describe('a ping', () => {
     ])
   })
 
-  test('says how it came in where that is known and where it has a context', () => {
+  test('with trace context is reported with its arrival times, if they are known', () => {
     const bench = new Bench({}, [B])
     const arrival = { kernelMs: 1, awakeMs: 2 }
     const context = { traceId: 'a'.repeat(32), spanId: 'b'.repeat(16), sampled: true }
@@ -34,19 +34,19 @@ describe('a ping', () => {
     ])
   })
 
-  test('that is answered already is not answered again', () => {
+  test('that the runtime has already answered is not answered again', () => {
     const bench = new Bench({}, [B])
     const ping = { kind: 'ping', sequence: 8, ...bare } as const
     bench.feed({ kind: 'datagram', from: STRANGER, message: ping, isAnswered: true })
     assert.deepEqual(bench.sends('ack'), [])
-    // Everything else happens all the same.
+    // The rest of the ping is still processed.
     assert.deepEqual(
       bench.effects.map((effect) => effect.kind === 'send' && effect.message.kind),
       ['ping-req'],
     )
   })
 
-  test('from somebody unknown draws a bare answer and one question, however often it comes', () => {
+  test('from an unknown member gets an ack without updates and one status query, however often it is sent', () => {
     const bench = new Bench({}, [B])
     for (let sequence = 0; sequence < 3; sequence++) {
       bench.receive(STRANGER, { kind: 'ping', sequence, ...bare })
@@ -60,7 +60,7 @@ describe('a ping', () => {
     assert.ok(bench.sends('ack').every(({ message }) => message.updates.length === 0))
   })
 
-  test('is answered with little news, however much waits', () => {
+  test('is answered with few updates, however many are queued', () => {
     const bench = new Bench({}, [B])
     const updates = Array.from({ length: 50 }, (_, index) => {
       return { member: `10.0.1.${index}:9000`, status: 'alive', incarnation: 0 } as const
@@ -74,7 +74,7 @@ describe('a ping', () => {
   })
 })
 
-test('who is asked for itself says so, and nothing else', () => {
+test('a status query is answered with the agent’s own status only', () => {
   const bench = new Bench({}, [B, C])
   bench.feed({ kind: 'set-metadata', metadata: 'zone=a' })
   bench.receive(B, { kind: 'ping-req', sequence: 7, target: SELF, ...bare })

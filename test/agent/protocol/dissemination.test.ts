@@ -18,7 +18,7 @@ const suspect = (member: string, by: string): MemberUpdate => ({
 })
 
 describe('the dissemination queue', () => {
-  test('sends the least-transmitted news first', () => {
+  test('sends the least-transmitted update first', () => {
     const queue = new Dissemination(() => 10, new Refusals())
     queue.add(alive('a'))
     queue.take(10, 5)
@@ -26,7 +26,7 @@ describe('the dissemination queue', () => {
     assert.deepEqual(queue.take(10, 5), [alive('b')])
   })
 
-  test('sends each piece of news a bounded number of times and then forgets it', () => {
+  test('sends each update a limited number of times and then drops it', () => {
     fc.assert(
       fc.property(
         fc.uniqueArray(fc.string(), { maxLength: 30 }),
@@ -49,7 +49,7 @@ describe('the dissemination queue', () => {
     )
   })
 
-  test('replaces news about a member by what supersedes it', () => {
+  test('replaces an update with one that supersedes it', () => {
     const queue = new Dissemination(() => 10, new Refusals())
     queue.add(alive('a', 1))
     queue.add(alive('a', 2))
@@ -57,7 +57,7 @@ describe('the dissemination queue', () => {
     assert.equal(queue.size, 1)
   })
 
-  test('keeps accusations by different members side by side', () => {
+  test('keeps suspicions from different reporters', () => {
     const queue = new Dissemination(() => 10, new Refusals())
     queue.add(suspect('a', 'x'))
     queue.add(suspect('a', 'y'))
@@ -66,7 +66,7 @@ describe('the dissemination queue', () => {
     assert.equal(queue.size, 1)
   })
 
-  test('passes over what does not fit, and keeps it for a roomier message', () => {
+  test('skips an update that does not fit, and keeps it for a message with more room', () => {
     const queue = new Dissemination(
       (update) => (update.member === 'large' ? 90 : 10),
       new Refusals(),
@@ -77,7 +77,7 @@ describe('the dissemination queue', () => {
     assert.deepEqual(queue.take(95, 3), [alive('large')])
   })
 
-  test('holds no more than its bound, and gives up what was sent most', () => {
+  test('evicts the most-transmitted update when it is full', () => {
     const refusals = new Refusals()
     const queue = new Dissemination(() => 10, refusals)
     queue.add(alive('sent'))

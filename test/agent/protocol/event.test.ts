@@ -3,6 +3,6 @@ import { test } from 'node:test'
 import { PROBE_OUTCOMES as TOLD } from '../../../agent/protocol/event.ts'
 import { PROBE_OUTCOMES as RECORDED } from '../../../analysis/records/probe-table.ts'
 
-test('probe cycles end for agents in the same ways as in records', () => {
+test('the agent and the record format list the same probe outcomes', () => {
   assert.deepEqual(TOLD, RECORDED)
 })

@@ -6,8 +6,8 @@ import { Swim } from '../../../agent/protocol/swim.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { B, Bench, C, D, SELF } from '../../support/bench.ts'
 
-describe('an exchange', () => {
-  test('brings news of the dead as a suspicion, which they can still refute', () => {
+describe('a state sync', () => {
+  test('turns a reported death into a suspicion, which the member can refute', () => {
     const bench = new Bench({}, [B, C])
     const members = [{ member: C, status: 'dead', incarnation: 0, by: D } as const]
     bench.feed({ kind: 'exchange-request', stream: 3, from: B, members })
@@ -17,7 +17,7 @@ describe('an exchange', () => {
     assert.equal(reply?.members.length, 3)
   })
 
-  test('does not bring back the dead of others as members', () => {
+  test('does not add unknown dead members', () => {
     const bench = new Bench({}, [B])
     const members = [{ member: D, status: 'dead', incarnation: 0 } as const]
     bench.feed({ kind: 'exchange-answer', from: B, members })
@@ -25,15 +25,15 @@ describe('an exchange', () => {
   })
 })
 
-test('who answers an exchange cannot speak for somebody else', () => {
+test('the reply to a state sync is not authoritative about other members', () => {
   const bench = new Bench({}, [B, C])
   const lie = { member: C, status: 'alive', incarnation: 1000 } as const
   bench.feed({ kind: 'exchange-answer', from: C, members: [lie] })
   assert.equal(bench.swim.members().find(({ member }) => member === C)?.incarnation, 0)
 })
 
-describe('the list of members', () => {
-  test('is only handed to who has spoken', () => {
+describe('the synced member list', () => {
+  test('is sent only to verified members', () => {
     const seeds = [B]
     const bench = new Bench({ antiEntropyMs: 1000 }, [], seeds)
     bench.feed({
@@ -49,7 +49,7 @@ describe('the list of members', () => {
     assert.ok(told.every(([to, members]) => to === B && members === 4))
   })
 
-  test('is read as far as so many newcomers are possible', () => {
+  test('is truncated at the limit on newcomers', () => {
     const bench = new Bench({}, [B])
     const members = Array.from({ length: LIMITS.exchange + 100 }, (_, index) => {
       const member = `10.1.${index >> 8}.${index & 255}:9000`
@@ -61,7 +61,7 @@ describe('the list of members', () => {
 })
 
 describe('joining', () => {
-  test('again before anybody noticed the crash still raises the incarnation', () => {
+  test('again before the crash was detected still raises the incarnation', () => {
     const bench = new Bench({}, [], [B])
     const alive = { member: SELF, status: 'alive' } as const
     bench.feed({ kind: 'exchange-answer', from: B, members: [{ ...alive, incarnation: 0 }] })
@@ -70,7 +70,7 @@ describe('joining', () => {
     assert.equal(bench.swim.totals().incarnation, 1, 'the echo of this life changes nothing')
   })
 
-  test('asks every seed but itself', () => {
+  test('contacts every seed except the agent itself', () => {
     const bench = new Bench({}, [], [B, SELF, C])
     assert.equal(bench.swim.totals().members.alive, 1)
     const fresh = new Swim({
@@ -87,7 +87,7 @@ describe('joining', () => {
     )
   })
 
-  test('retries with growing pauses, then gives up and stops', () => {
+  test('retries with exponential backoff, then gives up and stops', () => {
     const bench = new Bench({ joinBackoffMs: 100, joinTimeoutMs: 2000 }, [], [B])
     const attempts: number[] = []
     for (let atMs = 0; atMs <= 2000; atMs += 10) {
@@ -107,7 +107,7 @@ describe('joining', () => {
     assert.ok(bench.nowMs <= 2010)
   })
 
-  test('without seeds founds a cluster at once', () => {
+  test('without seeds starts a new cluster at once', () => {
     const swim = new Swim({
       self: SELF,
       seeds: [SELF],

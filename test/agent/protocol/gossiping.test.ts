@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { B, Bench, C, SELF } from '../../support/bench.ts'
 
 describe('leaving', () => {
-  test('says goodbye at once, and stops when its time is up', () => {
+  test('is announced at once, and stops the agent after leaveMs', () => {
     const bench = new Bench({ leaveMs: 300 }, [B, C])
     bench.feed({ kind: 'leave' })
     const goodbye = bench.sends('gossip')
@@ -23,7 +23,7 @@ describe('leaving', () => {
     assert.deepEqual(bench.swim.handle({ kind: 'wake' }, 10_000), [])
   })
 
-  test('is not undone by whoever says otherwise', () => {
+  test('is not undone by updates about the leaving agent', () => {
     const bench = new Bench({}, [B])
     bench.feed({ kind: 'leave' })
     bench.hear({ member: SELF, status: 'suspect', incarnation: 0, by: B })
@@ -32,7 +32,7 @@ describe('leaving', () => {
   })
 })
 
-test('of a hundred members, eight or so ask a lost one at each tick', () => {
+test('about eight of a hundred members query a dead member at each tick', () => {
   const members = Array.from({ length: 99 }, (_, at) => `10.0.1.${at}:9000`)
   const [lost = '', ...others] = members
   const knobs = { gossipIntervalMs: 200, probeIntervalMs: 600_000, reapMs: 600_000 }
@@ -40,7 +40,7 @@ test('of a hundred members, eight or so ask a lost one at each tick', () => {
   bench.hear({ member: lost, status: 'dead', incarnation: 0 })
   let ticks = 0
   while (ticks < 2000) {
-    // There is always news to tell.
+    // Keep an update queued, so that every tick runs.
     const member = others[ticks % others.length] as string
     bench.hear({ member, status: 'alive', incarnation: 1 + Math.floor(ticks / others.length) })
     bench.pass(200)
@@ -50,7 +50,7 @@ test('of a hundred members, eight or so ask a lost one at each tick', () => {
   assert.ok(0.05 < asked / ticks && asked / ticks < 0.11, `${asked} of ${ticks}`)
 })
 
-test('news is passed on at once, and what comes soon after it with the next tick', () => {
+test('an update is gossiped at once, and one that closely follows waits for the next tick', () => {
   const bench = new Bench({ gossipIntervalMs: 200, probeIntervalMs: 600_000 }, [B, C])
   bench.pass(10_000)
   bench.take()

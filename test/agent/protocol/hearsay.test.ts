@@ -13,8 +13,8 @@ const alive = (member: string, incarnation = 0): MemberUpdate => ({
 const many = (count: number): MemberUpdate[] =>
   Array.from({ length: count }, (_, index) => alive(`10.1.${index >> 8}.${index & 255}:9000`))
 
-describe('members that nobody here has heard of', () => {
-  test('are let in at once when they are few', () => {
+describe('unknown members', () => {
+  test('are admitted at once when they are few', () => {
     const bench = new Bench({}, [B])
     bench.hear(alive(C))
     assert.equal(bench.status(C), 'alive')
@@ -24,7 +24,7 @@ describe('members that nobody here has heard of', () => {
     )
   })
 
-  test('wait until one of them has answered when they are many', () => {
+  test('wait until one of them has responded when they are many', () => {
     const bench = new Bench({}, [B])
     bench.receive(B, { kind: 'gossip', updates: many(500) })
     bench.pass(1)
@@ -35,7 +35,7 @@ describe('members that nobody here has heard of', () => {
     assert.equal(bench.swim.members().length, 502)
   })
 
-  test('are forgotten when several of them are silent', () => {
+  test('are discarded when several of them do not respond', () => {
     const bench = new Bench({}, [B])
     bench.receive(B, { kind: 'gossip', updates: many(5900) })
     bench.pass(10_000)
@@ -49,7 +49,7 @@ describe('members that nobody here has heard of', () => {
     )
   })
 
-  test('are asked one by one when they speak for themselves', () => {
+  test('are queried individually when they announce themselves', () => {
     const bench = new Bench({}, [B])
     bench.receive(STRANGER, { kind: 'ping', sequence: 1, ...bare })
     assert.equal(bench.status(STRANGER), undefined)
@@ -57,7 +57,7 @@ describe('members that nobody here has heard of', () => {
     assert.equal(bench.status(STRANGER), 'alive')
   })
 
-  test('hear nothing but what is said about themselves before they have answered', () => {
+  test('receive only updates about themselves until they have responded', () => {
     const bench = new Bench({}, [B, C])
     bench.hear({ member: C, status: 'suspect', incarnation: 0, by: B })
     bench.take()
@@ -70,10 +70,10 @@ describe('members that nobody here has heard of', () => {
   })
 })
 
-describe('a claim that is far from what is known', () => {
+describe('an update whose incarnation is far from the known one', () => {
   const far = LIMITS.incarnations + 1
 
-  test('is not believed, and the member is asked', () => {
+  test('is rejected, and the member is queried', () => {
     const bench = new Bench({}, [B, C])
     bench.hear({ member: C, status: 'dead', incarnation: far, by: B })
     assert.equal(bench.status(C), 'alive')
@@ -81,14 +81,14 @@ describe('a claim that is far from what is known', () => {
     assert.equal(bench.swim.refused.incarnations, 1)
   })
 
-  test('is true when the member itself says so', () => {
+  test('is accepted when the member itself confirms it', () => {
     const bench = new Bench({}, [B, C])
     bench.hear(alive(C, far))
     bench.answer(C, [alive(C, far)])
     assert.equal(bench.swim.members().find(({ member }) => member === C)?.incarnation, far)
   })
 
-  test('is not true because the member answers for somebody else', () => {
+  test('is not accepted from a response by a different member', () => {
     const bench = new Bench({}, [B, C, D])
     bench.hear(alive(C, far))
     bench.answer(C, [alive(D, far)])
@@ -96,7 +96,7 @@ describe('a claim that is far from what is known', () => {
   })
 })
 
-test('what is old news changes nothing when it is heard again', () => {
+test('an update for which isOld is true changes nothing when it is received', () => {
   const about = fc.constantFrom(SELF, C, D, STRANGER)
   const claim = fc.record({
     member: about,

@@ -11,7 +11,7 @@ describe('a suspicion', () => {
     by,
   })
 
-  test('becomes a death when nobody refutes it in time', () => {
+  test('ends with the member declared dead if it is not refuted in time', () => {
     const bench = new Bench({ suspicionMs: 2000 }, [B, C])
     bench.hear(accusation(B))
     bench.pass(1999)
@@ -21,7 +21,7 @@ describe('a suspicion', () => {
     assert.equal(bench.events('suspicion')[0]?.outcome, 'confirmed')
   })
 
-  test('is lifted by the accused under a higher incarnation', () => {
+  test('is refuted by the suspect with a higher incarnation', () => {
     const bench = new Bench({}, [B, C])
     bench.hear(accusation(B))
     bench.hear({ member: C, status: 'alive', incarnation: 1 })
@@ -30,8 +30,8 @@ describe('a suspicion', () => {
     assert.equal(bench.events('member').at(-1)?.why, 'refuted')
   })
 
-  test('is shortened by independent confirmations, not by one accuser repeating itself', () => {
-    // Too rare a probe for the agent to become an accuser itself.
+  test('is shortened by independent confirmations, not by repeats from one reporter', () => {
+    // Probes are so rare that the agent does not become a reporter itself.
     const knobs = {
       suspicionStretch: 6,
       confirmationCount: 2,
@@ -49,7 +49,7 @@ describe('a suspicion', () => {
     assert.equal(confirmed.events('suspicion')[0]?.accusers.length, 3)
   })
 
-  test('is not raised on a ping that a former life of the member left unanswered', () => {
+  test('is not raised for a ping that an earlier incarnation left unanswered', () => {
     const bench = new Bench({}, [B])
     bench.nextPing()
     bench.pass(500)
@@ -59,12 +59,12 @@ describe('a suspicion', () => {
     assert.equal(bench.status(B), 'alive')
   })
 
-  test('is told to its suspect before all other news, and not without the buddy system', () => {
+  test('is sent to the suspect before any other update, but only with the buddy system', () => {
     for (const buddy of [true, false]) {
       const bench = new Bench({ buddy, datagramBytesMax: 64 + 16 }, [B, C, D])
       bench.hear(accusation(B))
       bench.take()
-      // Room for one piece of news, and others are fresher.
+      // There is room for one update, and others are newer.
       for (const update of ['a', 'b', 'c']) {
         bench.hear({
           member: `10.0.1.${update.charCodeAt(0)}:9000`,
@@ -79,7 +79,7 @@ describe('a suspicion', () => {
   })
 })
 
-describe('news about the agent itself', () => {
+describe('an update about the agent itself', () => {
   test('is refuted by a higher incarnation, and costs local health', () => {
     const bench = new Bench({}, [B])
     bench.hear({ member: SELF, status: 'suspect', incarnation: 0, by: B })
@@ -90,7 +90,7 @@ describe('news about the agent itself', () => {
     assert.deepEqual(refutation, { member: SELF, status: 'alive', incarnation: 1 })
   })
 
-  test('from a former life is outlived without costing local health', () => {
+  test('that refers to an earlier process is superseded without costing local health', () => {
     const bench = new Bench({}, [], [B])
     bench.feed({
       kind: 'exchange-answer',

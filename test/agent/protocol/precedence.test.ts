@@ -29,7 +29,7 @@ describe('a member update', () => {
     fc.assert(fc.property(claim, (one) => !supersedes(one, one)))
   })
 
-  test('of two different ones exactly one replaces the other', () => {
+  test('either replaces a different update or is replaced by it, never both', () => {
     fc.assert(
       fc.property(claim, claim, (one, other) => {
         const isSame = one.status === other.status && one.incarnation === other.incarnation
@@ -38,7 +38,7 @@ describe('a member update', () => {
     )
   })
 
-  test('is ordered: what replaces the replacement replaces the first', () => {
+  test('has transitive precedence', () => {
     fc.assert(
       fc.property(claim, claim, claim, (a, b, c) => {
         return !(supersedes(b, a) && supersedes(c, b)) || supersedes(c, a)
@@ -66,7 +66,7 @@ describe('a member update', () => {
   })
 })
 
-describe('no claim about a member is the last word:', () => {
+describe('no claim about a member is final:', () => {
   const anyClaim = fc.record({
     status: fc.constantFrom<Status>('alive', 'suspect', 'dead', 'left'),
     incarnation: fc.oneof(
@@ -83,14 +83,14 @@ describe('no claim about a member is the last word:', () => {
           status: 'alive',
           incarnation: incarnationAfter(claim.incarnation),
         } as const
-        // Whoever is far away from it asks the member, and then has its word.
+        // A member whose known incarnation is far from the claim queries the subject, and accepts its response.
         assert.ok(supersedes(refutation, claim) || areFarApart(refutation, claim))
         assert.equal(supersedes(claim, refutation), false)
       }),
     )
   })
 
-  test('and yet no chain of them leads back to where it began', () => {
+  test('precedence nevertheless has no cycles', () => {
     fc.assert(
       fc.property(fc.array(anyClaim, { minLength: 2, maxLength: 200 }), (claims) => {
         const [first, ...others] = claims as [(typeof claims)[0], ...typeof claims]

@@ -16,7 +16,7 @@ describe('a probe cycle', () => {
     assert.equal(cycle?.ackMs, sentMs + 0.125)
   })
 
-  test('keeps how its direct ack came in, and says nothing of a forwarded one', () => {
+  test('records arrival times for a direct ack, but not for a forwarded one', () => {
     const arrival = { kernelMs: 1, awakeMs: 2 }
     const direct = new Bench({}, [B])
     const { sequence } = direct.nextPing()
@@ -97,7 +97,7 @@ describe('a probe cycle', () => {
     assert.equal(cycle?.ackMs, undefined)
   })
 
-  test('that was given up keeps the true RTT of an ack that comes late', () => {
+  test('that has timed out still reports the RTT of a late ack', () => {
     const bench = new Bench({}, [B])
     const { sequence } = bench.nextPing()
     const sentMs = bench.nowMs
@@ -125,7 +125,7 @@ describe('a probe cycle', () => {
     assert.equal(bench.swim.counters.acksStray, 4, 'a second ack of the same ping is one too many')
   })
 
-  test('begins on the grid: cycles that came too late are skipped and counted', () => {
+  test('starts on a fixed schedule, and overdue cycles are skipped and counted', () => {
     const bench = new Bench({}, [B])
     const { sequence } = bench.nextPing()
     bench.receive(B, { kind: 'ack', sequence, ...bare })

@@ -15,7 +15,7 @@ describe('a relay', () => {
     assert.equal(bench.events('relayed').length, 1)
   })
 
-  test('says so when the target is silent to it too', () => {
+  test('sends a nack when the target does not respond', () => {
     const bench = new Bench({}, [B, C])
     bench.receive(B, { kind: 'ping-req', sequence: 77, target: C, ...bare })
     bench.pass(400)
@@ -23,20 +23,20 @@ describe('a relay', () => {
     assert.ok(nack?.to === B && nack.message.kind === 'nack' && nack.message.sequence === 77)
   })
 
-  test('says nothing in plain SWIM', () => {
+  test('sends no nack in plain SWIM', () => {
     const bench = new Bench({ nack: false }, [B, C])
     bench.receive(B, { kind: 'ping-req', sequence: 77, target: C, ...bare })
     bench.pass(3000)
     assert.deepEqual(bench.sends('nack'), [])
   })
 
-  test('is not talked into pinging strangers', () => {
+  test('refuses to ping unknown addresses', () => {
     const bench = new Bench({}, [B])
     bench.receive(B, { kind: 'ping-req', sequence: 77, target: STRANGER, ...bare })
     assert.deepEqual(bench.sends('ping'), [])
   })
 
-  test('pings somebody who has never spoken a few times at most', () => {
+  test('pings an unverified member only a few times', () => {
     const bench = new Bench({}, [B])
     bench.hear({ member: C, status: 'alive', incarnation: 0 })
     for (let sequence = 0; sequence < 100; sequence++) {
@@ -47,7 +47,7 @@ describe('a relay', () => {
     assert.equal(bench.swim.refused.unheard, 100 - LIMITS.unheard)
   })
 
-  test('has so many pings under way at most', () => {
+  test('limits its pings in flight', () => {
     const bench = new Bench({}, [B, C])
     for (let sequence = 0; sequence < LIMITS.relays + 10; sequence++) {
       bench.receive(B, { kind: 'ping-req', sequence, target: C, ...bare })

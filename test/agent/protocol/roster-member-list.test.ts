@@ -1,11 +1,11 @@
-/** An agent with a roster has the same member list as one that has met everybody; it only keeps less of it. */
+/** A list backed by a roster must behave like an ordinary list with the same members, while storing less. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import type { Member } from '../../../agent/protocol/member.ts'
 import { MemberList } from '../../../agent/protocol/member-list.ts'
 import type { MemberUpdate, Status } from '../../../agent/protocol/message.ts'
-import { allOf, Roster } from '../../../agent/protocol/roster.ts'
+import { expandState, Roster } from '../../../agent/protocol/roster.ts'
 import { RosterMemberList } from '../../../agent/protocol/roster-member-list.ts'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 
@@ -24,7 +24,7 @@ type Change = typeof anyChange extends fc.Arbitrary<infer T> ? T : never
 function apply(list: MemberList, { member, to, incarnation }: Change): void {
   const known = list.get(member)
   if (known === undefined) {
-    if (to === 'alive') list.setSpoken(list.add({ member, status: to, incarnation }))
+    if (to === 'alive') list.setVerified(list.add({ member, status: to, incarnation }))
   } else if (to !== 'forgotten') list.setStatus(known, to, incarnation)
   else if (known.status === 'dead' || known.status === 'left') list.remove(known)
 }
@@ -32,7 +32,7 @@ function apply(list: MemberList, { member, to, incarnation }: Change): void {
 function lists(changes: readonly Change[]): [MemberList, MemberList] {
   const met = new MemberList(seededRandom(1, 0))
   for (const member of OTHERS) {
-    met.setSpoken(met.add({ member, status: 'alive', incarnation: 0 }))
+    met.setVerified(met.add({ member, status: 'alive', incarnation: 0 }))
   }
   const given = new RosterMemberList(new Roster(ADDRESSES), SELF, seededRandom(1, 1))
   for (const change of changes) for (const list of [met, given]) apply(list, change)
@@ -43,17 +43,17 @@ const byMember = (one: MemberUpdate, other: MemberUpdate) => (one.member < other
 const anyChanges = fc.array(anyChange, { maxLength: 40 })
 
 describe('a member list with a roster', () => {
-  test('knows, counts and tells the same as one without', () => {
+  test('has the same members, counts and synced state as an ordinary list', () => {
     fc.assert(
       fc.property(anyChanges, (changes) => {
         const [met, given] = lists(changes)
         assert.deepEqual(given.counts, met.counts)
         assert.equal(given.size, met.size)
         assert.equal(given.activeCount, met.activeCount)
-        assert.equal(given.listenerCount, met.listenerCount)
+        assert.equal(given.gossipTargetCount, met.gossipTargetCount)
         assert.deepEqual(
-          allOf(given.told()).toSorted(byMember),
-          allOf(met.told()).toSorted(byMember),
+          expandState(given.syncedState()).toSorted(byMember),
+          expandState(met.syncedState()).toSorted(byMember),
         )
         const isAlive = ({ status }: Member) => status === 'alive'
         const alive = (list: MemberList) => new Set(list.choose(99, isAlive).map((m) => m.address))
@@ -62,7 +62,7 @@ describe('a member list with a roster', () => {
     )
   })
 
-  test('gives everybody who is active a turn in time, and nobody else', () => {
+  test('gives every active member a turn in time, and no other member', () => {
     fc.assert(
       fc.property(anyChanges, (changes) => {
         const [, given] = lists(changes)
@@ -74,13 +74,13 @@ describe('a member list with a roster', () => {
           last.set(member, at)
         }
         assert.equal(last.size, Math.max(1, active))
-        const listeners = given.nextListeners(active)
-        assert.equal(new Set(listeners).size, given.listenerCount)
+        const gossipTargets = given.nextGossipTargets(active)
+        assert.equal(new Set(gossipTargets).size, given.gossipTargetCount)
       }),
     )
   })
 
-  test('hears from another with the same roster what it would hear in full', () => {
+  test('gets the same updates from a sync of differences as from a full list', () => {
     fc.assert(
       fc.property(anyChanges, anyChanges, (own, others) => {
         const roster = new Roster(ADDRESSES)
@@ -91,8 +91,10 @@ describe('a member list with a roster', () => {
           }
           return list
         }) as [RosterMemberList, RosterMemberList]
-        const heard = new Map(listener.toHear(teller.told()).map((one) => [one.member, one]))
-        for (const update of allOf(teller.told())) {
+        const heard = new Map(
+          listener.updatesFrom(teller.syncedState()).map((one) => [one.member, one]),
+        )
+        for (const update of expandState(teller.syncedState())) {
           const known = listener.get(update.member)
           const isSame = known?.status === update.status && known.incarnation === update.incarnation
           const isOlder =

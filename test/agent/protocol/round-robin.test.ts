@@ -14,7 +14,7 @@ function membersOf(size: number): Member[] {
 test('every member is probed exactly once a round', () => {
   fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 30 }), (seed, size) => {
-      const order = new RoundRobin('probeTurn', seededRandom(seed, 0))
+      const order = new RoundRobin('probeIndex', seededRandom(seed, 0))
       const members = membersOf(size)
       for (const member of members) order.add(member)
       for (let round = 0; round < 3; round++) {
@@ -26,7 +26,7 @@ test('every member is probed exactly once a round', () => {
 })
 
 test('two probes of a target are never more than 2n − 1 apart', () => {
-  const order = new RoundRobin('probeTurn', seededRandom(4, 0))
+  const order = new RoundRobin('probeIndex', seededRandom(4, 0))
   const size = 10
   for (const member of membersOf(size)) order.add(member)
   const last = new Map<Member | undefined, number>()
@@ -39,7 +39,7 @@ test('two probes of a target are never more than 2n − 1 apart', () => {
 })
 
 test('a newcomer is probed within the round that it came into, or the next', () => {
-  const order = new RoundRobin('probeTurn', seededRandom(9, 0))
+  const order = new RoundRobin('probeIndex', seededRandom(9, 0))
   const [newcomer, ...members] = membersOf(7) as [Member, ...Member[]]
   for (const member of members) order.add(member)
   order.next()
@@ -48,8 +48,8 @@ test('a newcomer is probed within the round that it came into, or the next', () 
   assert.ok(probed.includes(newcomer))
 })
 
-test('whoever is removed is not probed again, and nobody loses a turn by it', () => {
-  const order = new RoundRobin('probeTurn', seededRandom(2, 0))
+test('a removed member is not probed again, and no other member loses its turn', () => {
+  const order = new RoundRobin('probeIndex', seededRandom(2, 0))
   const members = membersOf(5)
   for (const member of members) order.add(member)
   const first = [order.next(), order.next()]
@@ -59,12 +59,12 @@ test('whoever is removed is not probed again, and nobody loses a turn by it', ()
 })
 
 test('an empty order has no next target', () => {
-  assert.equal(new RoundRobin('probeTurn', Math.random).next(), undefined)
+  assert.equal(new RoundRobin('probeIndex', Math.random).next(), undefined)
 })
 
-test('coming and going take as long in a large order as in a small one', () => {
+test('adding and removing take as long in a large order as in a small one', () => {
   const durationMs = (size: number): number => {
-    const order = new RoundRobin('probeTurn', seededRandom(3, 0))
+    const order = new RoundRobin('probeIndex', seededRandom(3, 0))
     const members = membersOf(size)
     const startedMs = performance.now()
     for (const member of members) order.add(member)
@@ -75,7 +75,7 @@ test('coming and going take as long in a large order as in a small one', () => {
   const shortest = (size: number): number =>
     Math.min(...Array.from({ length: 5 }, () => durationMs(size)))
   shortest(1000)
-  // When each step looked at all members, this was four thousand; a busy machine makes a few hundred of 32.
+  // With O(n) operations this ratio was about 4,000. A busy machine can raise the ideal 32 to a few hundred.
   const growth = shortest(32_000) / shortest(1000)
   assert.ok(growth < 1500, `${growth}`)
 })

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 
-test('an unstretched suspicion lasts as configured, whoever confirms', () => {
+test('an unstretched suspicion lasts as configured, regardless of confirmations', () => {
   for (const confirmations of [0, 1, 5]) {
     assert.equal(suspicionTimeoutMs(PRESETS.default, 100, confirmations), 2000)
   }
@@ -27,12 +27,12 @@ test('memberlist’s own examples of its formula hold (k = 3, 2 s to 30 s)', () 
   assert.deepEqual([0, 1, 2, 3].map(secondsAfter), [30, 16, 7, 2])
 })
 
-test('it grows with the logarithm of the cluster when told to', () => {
+test('the timeout grows with the logarithm of the cluster size if suspicionGrows is set', () => {
   assert.equal(suspicionTimeoutMs({ ...PRESETS.swim }, 5, 0), 3000)
   assert.equal(suspicionTimeoutMs({ ...PRESETS.swim }, 1000, 0), 9000)
 })
 
-test('where nobody could confirm, the minimum applies at once', () => {
+test('the minimum applies at once if the cluster is too small for confirmations', () => {
   assert.equal(suspicionTimeoutMs(PRESETS.lan, 2, 0), 4000)
 })
 

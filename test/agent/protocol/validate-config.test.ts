@@ -4,7 +4,7 @@ import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/pr
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 
 describe('a config', () => {
-  test('of every preset can be run', () => {
+  test('is valid for every preset', () => {
     for (const preset of Object.keys(PRESETS) as PresetName[]) {
       assert.deepEqual(configProblems(configFrom(preset)), [], preset)
     }
@@ -35,13 +35,13 @@ describe('a config', () => {
     })
   }
 
-  test('with a longer suspicion remembers the dead for longer', () => {
+  test('with a longer suspicion timeout retains dead members for longer', () => {
     const config = configFrom('default', { suspicionMs: 100_000 })
     assert.equal(config.reapMs, 200_000)
     assert.deepEqual(configProblems(config), [])
   })
 
-  test('with the gossip tick and anti-entropy switched off can be run', () => {
+  test('is valid with gossip and anti-entropy disabled', () => {
     assert.deepEqual(
       configProblems(configFrom('lan', { gossipIntervalMs: 0, antiEntropyMs: 0 })),
       [],
