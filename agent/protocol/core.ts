@@ -3,7 +3,6 @@
  * queue, and the effects of the current input. It makes no protocol decisions.
  */
 
-import type { Random } from './chance.ts'
 import type { ProtocolConfig } from './config.ts'
 import { type Counters, zeroCounters } from './counters.ts'
 import type { Deadline } from './deadline.ts'
@@ -13,6 +12,7 @@ import type { Effect } from './input.ts'
 import { LIMITS, Refusals } from './limits.ts'
 import { LocalHealth } from './local-health.ts'
 import type { Address, MemberUpdate } from './message.ts'
+import type { Random } from './random-choice.ts'
 import type { Roster } from './roster.ts'
 import { Timers } from './timers.ts'
 

@@ -13,7 +13,7 @@ import { isVerifiedDead, type Member } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address } from './message.ts'
 import type { Messenger } from './messenger.ts'
-import type { StatusQueries } from './questions.ts'
+import type { StatusQueries } from './status-queries.ts'
 import type { Timer } from './timers.ts'
 
 const TICK: Deadline = { kind: 'gossip' }

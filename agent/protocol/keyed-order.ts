@@ -3,7 +3,7 @@
  * stored, so that each of 100,000 simulated members can have its own order of 100,000. A Feistel network permutes the
  * numbers below the next power of four, and results that are too large are permuted again (cycle walking).
  */
-import type { Random } from './chance.ts'
+import type { Random } from './random-choice.ts'
 
 /** With fewer rounds, the permutations of small clusters are noticeably biased. */
 const FEISTEL_ROUNDS = 8

@@ -4,7 +4,7 @@ export const LIMITS = {
   members: 16_384,
   /** Members in one state sync beyond the number already known. The sync at join time may hold up to `members`. */
   exchange: 4096,
-  /** Announced members that may fail to respond before the rest of their batch is discarded (see `hearsay.ts`). */
+  /** Announced members that may fail to respond before the rest of their batch is discarded (see `update-filter.ts`). */
   strangers: 4,
   /** Queued membership updates: at most one per member. */
   news: 16_384,
@@ -12,7 +12,7 @@ export const LIMITS = {
   relays: 1024,
   /** Messages other than probes sent to a member that has never responded, whose address may be forged. */
   unheard: 8,
-  /** Unanswered status queries (see `questions.ts`), which peers can trigger. */
+  /** Unanswered status queries (see `status-queries.ts`), which peers can trigger. */
   questions: 256,
   /**
    * The largest accepted gap between two incarnations of one member (see `precedence.ts`). Beyond it the member is

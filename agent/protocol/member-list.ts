@@ -3,9 +3,9 @@
  * and gossip, and picks random members. `membership.ts` decides how updates change the list.
  */
 
-import { type Random, sample } from './chance.ts'
 import { asUpdate, isActive, isVerifiedDead, type Member, newMember } from './member.ts'
 import type { Address, MemberUpdate, Status } from './message.ts'
+import { type Random, sample } from './random-choice.ts'
 import { expandState, type SyncedState } from './roster.ts'
 import { RoundRobin } from './round-robin.ts'
 

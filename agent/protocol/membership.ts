@@ -1,6 +1,6 @@
 /**
  * Applies membership updates: decides whether each member is alive, suspect, dead or has left, and when a suspicion
- * ends. Updates from other members pass through `hearsay.ts` first.
+ * ends. Updates from other members pass through `update-filter.ts` first.
  */
 import type { Core } from './core.ts'
 import type { MemberReason, SuspicionEvent, SuspicionReport } from './event.ts'
@@ -67,7 +67,7 @@ export class Membership {
     return asUpdate(member)
   }
 
-  /** Applies an update that `hearsay.ts` has accepted. */
+  /** Applies an update that `update-filter.ts` has accepted. */
   receive(update: MemberUpdate, source: UpdateSource, from: Address, nowMs: number): void {
     if (update.member === this.#core.self) {
       this.own.receive(update, source === 'join', nowMs)

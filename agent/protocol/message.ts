@@ -9,7 +9,7 @@
  *       |                          | ◀ ack(3) |
  *       | ◀──────── ack(7) ─────── |               or nack(7) if the target is silent
  *
- * A ping-req whose target is its own recipient is a status query: see `questions.ts`.
+ * A ping-req whose target is its own recipient is a status query: see `status-queries.ts`.
  */
 
 /** The address a member listens on, such as `127.0.0.1:9000` or `[::1]:9000`. It is the member's identity. */

@@ -9,7 +9,6 @@
  * if it finds the target's ports closed, the first nack ends the cycle.
  */
 
-import { randomHex } from './chance.ts'
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import type { Arrival, ProbeCycleEvent, ProbeOutcome, RelayAttempt, TcpAttempt } from './event.ts'
@@ -17,7 +16,8 @@ import type { Member } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address, TraceContext } from './message.ts'
 import type { Messenger } from './messenger.ts'
-import type { StatusQueries } from './questions.ts'
+import { randomHex } from './random-choice.ts'
+import type { StatusQueries } from './status-queries.ts'
 import type { PortState } from './suspicion.ts'
 import type { TcpPings } from './tcp-pings.ts'
 import type { Timer } from './timers.ts'

@@ -4,7 +4,6 @@
  * shows that the relay is reachable.
  */
 
-import { randomHex } from './chance.ts'
 import type { ProtocolConfig } from './config.ts'
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
@@ -12,6 +11,7 @@ import { LIMITS } from './limits.ts'
 import type { Membership } from './membership.ts'
 import type { Address, TraceContext } from './message.ts'
 import type { Messenger } from './messenger.ts'
+import { randomHex } from './random-choice.ts'
 import type { Timer } from './timers.ts'
 
 type RelayedPing = {

@@ -2,11 +2,12 @@
  * The member list of a simulated agent, which stores only its differences from the shared roster. Unchanged members
  * are probed and gossiped to in a computed order. When a member's status changes, it is copied into the ordinary list.
  */
-import type { Random } from './chance.ts'
+
 import { KeyedOrder } from './keyed-order.ts'
 import { asUpdate, type Member, newMember } from './member.ts'
 import { MemberList } from './member-list.ts'
 import type { Address, MemberUpdate, Status } from './message.ts'
+import type { Random } from './random-choice.ts'
 import type { Roster, SyncedState } from './roster.ts'
 import type { RoundRobin } from './round-robin.ts'
 

@@ -3,8 +3,8 @@
  * round, so two of its turns are at most 2n − 1 apart. New members get a random position. All operations are O(1).
  */
 
-import type { Random } from './chance.ts'
 import type { Member } from './member.ts'
+import type { Random } from './random-choice.ts'
 
 export class RoundRobin {
   /** Members before `#next` have had their turn in this round. The rest are unordered. */

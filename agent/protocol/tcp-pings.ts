@@ -8,11 +8,11 @@
 import type { Core } from './core.ts'
 import type { Deadline } from './deadline.ts'
 import type { TcpAttempt } from './event.ts'
-import type { UpdateFilter } from './hearsay.ts'
 import type { TcpPingStep } from './input.ts'
 import { asUpdate, type Member } from './member.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import type { Timer } from './timers.ts'
+import type { UpdateFilter } from './update-filter.ts'
 
 /** The limit on concurrent connections. A probe cycle that finds them all in use skips its TCP ping. */
 export const TCP_PINGS_MAX = 64

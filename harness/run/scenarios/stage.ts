@@ -3,8 +3,8 @@
  * members' verdicts are judged by.
  */
 
-import { sample } from '../../../agent/protocol/chance.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { sample } from '../../../agent/protocol/random-choice.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { faultText } from '../../../analysis/formatting/fault-text.ts'
 import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts'

@@ -4,14 +4,14 @@
  * (anti-entropy), which repairs updates that gossip has lost.
  */
 
-import { sample } from './chance.ts'
 import type { Core } from './core.ts'
-import type { UpdateFilter } from './hearsay.ts'
 import { LIMITS } from './limits.ts'
 import { isVerifiedDead } from './member.ts'
 import type { Membership } from './membership.ts'
 import type { Address } from './message.ts'
+import { sample } from './random-choice.ts'
 import type { SyncedState } from './roster.ts'
+import type { UpdateFilter } from './update-filter.ts'
 
 const BACKOFF_GROWTH_MAX = 16
 /** The largest random fraction added to a backoff. */

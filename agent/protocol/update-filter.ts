@@ -15,7 +15,7 @@ import { isActive } from './member.ts'
 import type { Membership, UpdateSource } from './membership.ts'
 import type { Address, MemberUpdate } from './message.ts'
 import { areFarApart, supersedes } from './precedence.ts'
-import type { StatusQueries } from './questions.ts'
+import type { StatusQueries } from './status-queries.ts'
 import type { Timer } from './timers.ts'
 
 /** Newcomers announced within this window form one batch. */
