@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { keyPaths } from './surface.ts'
 
-export const RELEASES = ['d7fabc1', 'adf5e96', '37d17c4'] as const
+export const RELEASES = ['d7fabc1', 'adf5e96', '37d17c4', 'a3ca451'] as const
 export type Release = (typeof RELEASES)[number]
 
 export function releasedFile(release: Release, name: string): string {
@@ -30,8 +30,11 @@ export function missingFrom(current: readonly string[], released: readonly strin
  * an empty list are not required, because those depend on the measurement.
  */
 export function assertReleasedKeys(command: string, printed: unknown): void {
-  const released = readSnapshot<Record<string, string[]>>('37d17c4', 'measured-keys')[command]
-  assert.ok(released, `there is no snapshot of ${command}`)
+  const released = RELEASES.slice(RELEASES.indexOf('37d17c4')).flatMap(
+    (release) =>
+      readSnapshot<Record<string, string[]>>(release, 'measured-keys')[command] ??
+      assert.fail(`${release} has no snapshot of ${command}`),
+  )
   const current = keyPaths(printed)
   const parentOf = (path: string) => path.slice(0, path.lastIndexOf('.'))
   const objects = new Set(['', ...current.map(parentOf)])
