@@ -6,10 +6,12 @@
  * New fields need a default so that older records stay readable. The version increases only when an existing
  * field changes its name or meaning.
  */
+
 import { z } from 'zod'
 import { cpuDelay } from './cpu-delay.ts'
 import { commit, environment } from './environment.ts'
 import { fault } from './fault.ts'
+import { memberExit } from './member-exit.ts'
 import { parseStored } from './parse-stored.ts'
 import { PROBE_OUTCOMES } from './probe-table.ts'
 import { fromFormat1 } from './record-format-1.ts'
@@ -291,7 +293,9 @@ const runRecord = z.object({
   runtime: runtime.nullable(),
   lag: distribution.nullable(),
   probes: probeCounts,
-  /** One entry per crash. */
+  /** Processes that exited although nothing had told them to, earliest first. Absent if there were none. */
+  exits: z.array(memberExit).exactOptional(),
+  /** One entry per injected crash. */
   detection: z.array(detection),
   /** Members that were paused, or cut off from the largest part of the cluster. */
   interruptions: z.array(interruption).default([]),

@@ -30,6 +30,8 @@ export type Verdict = {
   readonly text: string
   /** The text continues the word, after a mark and a colon. */
   readonly isLabelled?: boolean
+  /** A program's output that supports the verdict, shown below it. */
+  readonly quote?: readonly string[]
 }
 
 /** Text with a look of its own. What is quiet steps back; code can be copied as it stands. */

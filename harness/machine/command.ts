@@ -49,7 +49,7 @@ export type CommandResult = {
   readonly cutShort: boolean
 }
 
-const STDERR_TAIL_CHARS = 8 * 1024
+const STDERR_TAIL_CHARS = 64 * 1024
 const LAST_WORDS_MS_MAX = 500
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 

@@ -119,6 +119,8 @@ function spansIn(text: string): Span[] {
   NAME.lastIndex = 0
   for (let match = NAME.exec(text); match !== null; match = NAME.exec(text)) {
     const [, name = '', separator = ''] = match
+    // C and Rust quote a failed assertion in backticks. That is source code, not a SAML assertion.
+    if (/^assertion$/i.test(name) && separator === ' ' && text[NAME.lastIndex] === '`') continue
     const span = isSecretName(name) ? valueAt(text, NAME.lastIndex, name, separator) : undefined
     if (span === undefined) continue
     spans.push(span)

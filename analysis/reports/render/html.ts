@@ -19,6 +19,7 @@ export function documentHtml(document: Document): Html {
 <p class="kicker">swimbench ${command}</p>
 <h1>${unbroken(title)}</h1>
 ${verdict === undefined ? undefined : html`<p class="verdict ${verdict.tone}"><span>${verdict.word === undefined ? undefined : html`<strong>${verdict.word}.</strong> `}${unbroken(verdict.text)}</span></p>`}
+${verdict?.quote?.length ? codeHtml(verdict.quote) : undefined}
 <p class="muted about">${unbroken(about.join(' · '))}</p>
 ${parts.length < 2 ? undefined : html`<nav aria-label="Sections"><ul>${parts.map(({ id, title: name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>`}
 </header>
@@ -26,6 +27,10 @@ ${parts.length < 2 ? undefined : html`<nav aria-label="Sections"><ul>${parts.map
 ${framesOf(blocks).map(frame)}
 </main>
 ${note === undefined ? undefined : html`<footer><p>${note}</p></footer>`}`
+}
+
+function codeHtml(lines: readonly string[]): Html {
+  return html`<pre class="copy" tabindex="0"><code>${lines.map((line) => html`${line}\n`)}</code></pre>`
 }
 
 /** Parts, warnings and graphs have frames of their own; what else follows each other shares one. */
@@ -66,7 +71,7 @@ function blockHtml(block: Block): Html {
     case 'text':
       return html`<p>${textHtml(block.text)}</p>`
     case 'code':
-      return html`<pre class="copy" tabindex="0"><code>${block.lines.map((line) => html`${line}\n`)}</code></pre>`
+      return codeHtml(block.lines)
     case 'numbers':
       return html`<dl class="numbers">${block.numbers.map(numberHtml)}</dl>`
     case 'facts':

@@ -22,6 +22,7 @@ export function renderMarkdown({ title, verdict, about, blocks }: Document): str
   const parts = [
     `## swimbench: ${markdownText(title)}`,
     verdict === undefined ? '' : `${MARKS[verdict.tone]} ${word}${markdownText(verdict.text)}`,
+    verdict?.quote?.length ? blockText({ kind: 'code', lines: verdict.quote }, 3) : '',
     ...blocks.map((block) => blockText(block, 3)),
     about.map(markdownText).join(' · '),
   ]

@@ -10,6 +10,7 @@ import {
 import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
 import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
+import { describeExits, exitsOf, lastLinesOf } from '../../metrics/member-exits.ts'
 import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
@@ -17,8 +18,12 @@ import { healingSentence, interruptionSentences } from './interruption-words.ts'
 import { recoveryOf } from './recovery.ts'
 
 export function verdictOf(record: RunRecord): Verdict {
+  const exits = exitsOf(record)
+  const bad = exits.length === 0 ? [] : [describeExits(exits, record.config.nodes)]
+  const quote = exits.length > 0 && { quote: lastLinesOf(exits) }
   if (record.warnings.some(({ code }) => code === NOT_FORMED)) {
-    return { tone: 'bad', text: 'The cluster did not form, so nothing was measured.' }
+    bad.push('the cluster did not form, so nothing was measured')
+    return { tone: 'bad', text: `${asSentence(bad.join('; '))}.`, ...quote }
   }
   const { outcome, detection } = record
   const reported = reportedStates(record)
@@ -27,13 +32,12 @@ export function verdictOf(record: RunRecord): Verdict {
   const ofDisturbed = disturbedSuspicions(record)
   const died = record.perAgent.filter((agent) => agent.outcome === 'died').length
   const missed = detection.filter((crash) => crash.allDeadS === null).length
-  const bad: string[] = []
   if (outcome === 'failed') bad.push('the run failed')
   if (outcome === 'interrupted') {
     const wasKilled = record.warnings.some(({ code }) => code === 'run-recovered')
     bad.push(wasKilled ? 'the run was killed: results are incomplete' : 'the run was interrupted')
   }
-  if (died > 0) bad.push(`${plural(died, 'agent')} exited unexpectedly`)
+  if (died > 0 && exits.length === 0) bad.push(`${plural(died, 'agent')} exited unexpectedly`)
   if (sent !== null && skipped !== null && skipped > sent) {
     bad.push('most probes could not be sent in time')
   }
@@ -99,7 +103,7 @@ export function verdictOf(record: RunRecord): Verdict {
 
   const tone = bad.length > 0 ? 'bad' : care.length > 0 ? 'attention' : 'good'
   const said = [...story, ...bad, ...care, ...(tone === 'bad' ? [] : fine)]
-  return { tone, text: `${asSentence(said.join('; ') || 'nothing was measured')}.` }
+  return { tone, text: `${asSentence(said.join('; ') || 'nothing was measured')}.`, ...quote }
 }
 
 /** `4 agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */

@@ -56,10 +56,11 @@ export function renderDocument(document: Document, layout: Layout): string {
 
 function verdictLines({ verdict }: Document, { columns, paint }: Layout): string[] {
   if (verdict === undefined) return []
-  const { tone, word, text, isLabelled } = verdict
+  const { tone, word, text, isLabelled, quote = [] } = verdict
   const head = isLabelled ? `${MARKS[tone]} ${word}:` : `${word}.`
   const mark = paint(FORMATS[tone], word === undefined ? MARKS[tone] : printable(head))
-  return wrap(printable(text), columns, `${mark} `, INDENT)
+  const quoted = quote.map((line) => INDENT + printable(line))
+  return [...wrap(printable(text), columns, `${mark} `, INDENT), ...quoted]
 }
 
 function blockLines(block: Block, layout: Layout): string[] {

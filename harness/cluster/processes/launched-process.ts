@@ -3,7 +3,10 @@
  * write, passes commands on, and makes sure that the process ends. Lines that are no events are counted,
  * and the first few are kept.
  */
+
 import type { AgentCommand, AgentEvent, MemberLine } from '../../../agent/contract.ts'
+import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
@@ -58,6 +61,8 @@ export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | '
 
 const PROBLEMS_KEPT_MAX = 5
 const LAST_LINES = 5
+/** Enough for a crash report with the stacks of many threads. */
+const LOG_LINES_KEPT = 1000
 /** A program may log for a long time before its first event, so plain logs get a notice and are not yet an error. */
 const PLAIN_LOG_NOTICE_MS = 4000
 /** How long an agent may take to send its last telemetry when it ends, after it has said goodbye. */
@@ -83,7 +88,7 @@ export class LaunchedProcess {
   readonly #lives = new PeerLives((peer, id) => this.#directory.ids.wasAnnounced(peer, id))
   readonly #ids: ObserverIds
   /** The end of the log of a program that does not speak the contract. */
-  #lastLines: readonly string[] = []
+  readonly #lastLines: string[] = []
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
@@ -91,9 +96,7 @@ export class LaunchedProcess {
   #ending: 'stopped' | 'killed' | undefined
   #ready = new Set<string>()
   #left = new Set<string>()
-  #lastError:
-    | { readonly agent: string; readonly code: string; readonly message: string }
-    | undefined
+  #lastError: Extract<AgentEvent, { event: 'error' }> | undefined
   /** The first lines on stdout, until one of them is an event. */
   #plainLines: string[] | undefined = []
   #becameReady = Promise.withResolvers<void>()
@@ -166,6 +169,21 @@ export class LaunchedProcess {
 
   get stderrTail(): string {
     return this.#redact([...this.#lastLines, this.#command.stderrTail].join('\n'))
+  }
+
+  /** Undefined unless the process has ended without being told to. */
+  get unexpectedExit(): MemberExit | undefined {
+    const { exit, adapterFailure } = this
+    if (this.#condition !== 'died' || exit === undefined) return undefined
+    const fatal = this.#lastError?.fatal ? this.#redact(this.#lastError.message) : undefined
+    return {
+      members: [...this.addresses],
+      code: exit.code ?? null,
+      // After an adapter's failure the signal is our own.
+      signal: adapterFailure === undefined ? (exit.signal ?? null) : null,
+      afterS: Math.max(0, exit.atNs - this.startedAtNs) / 1e9,
+      lastLines: lastLinesIn(fatal ?? this.stderrTail),
+    }
   }
 
   get adapterFailure(): string | undefined {
@@ -273,7 +291,7 @@ export class LaunchedProcess {
       const text = this.#redact(heard.text)
       if (!this.#speaksContract) {
         await this.#observer.line(this, text, false)
-        this.#lastLines = [...this.#lastLines, plainLine(text)].slice(-LAST_LINES)
+        if (this.#lastLines.push(plainLine(text)) > LOG_LINES_KEPT) this.#lastLines.shift()
         this.#adapted?.read(plainLine(heard.text), heard.atNs)
         continue
       }
@@ -357,7 +375,7 @@ export class LaunchedProcess {
     const speaker = this.addresses.length === 1 ? '' : `${error?.agent}: `
     const words = error
       ? this.#redact(`${speaker}${error.message}`)
-      : this.stderrTail.trim().split('\n').slice(-LAST_LINES).join('\n')
+      : lastLinesIn(this.stderrTail).join('\n')
     const how = describeExit(this.exit)
     return this.adapterFailure ?? (words === '' ? how : `${how}: ${words}`)
   }

@@ -12,7 +12,8 @@ type Ready = Extract<AgentEvent, { event: 'ready' }>
 export type MeasuredProcess = Pick<
   LaunchedProcess,
   'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
->
+> &
+  Partial<Pick<LaunchedProcess, 'unexpectedExit'>>
 
 export class AgentLife {
   readonly agent: string

@@ -4,6 +4,7 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { METHOD_VERSION } from '../../../analysis/metrics/comparison/measurement-methods.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
+import { isInjected } from '../../../analysis/metrics/member-exits.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Environment } from '../../../analysis/records/environment.ts'
 import {
@@ -129,8 +130,11 @@ export function buildRecord(
     bareRtt: facts.bareRtt,
     runtime: runtimeUseOf(measurement.lives),
     lag: lag ? figures.lag : null,
+    ...(measurement.exits.length > 0 && { exits: [...measurement.exits] }),
     // If all members crash at once, no survivor can detect it.
-    detection: detection.filter((crash) => isMeasured(crash) && crash.survivors > 0),
+    detection: detection.filter(
+      (crash) => isMeasured(crash) && crash.survivors > 0 && isInjected(crash, faults),
+    ),
     interruptions: interruptions.filter(isMeasured),
     falsePositives: members
       ? { ...falsePositives, ...(omitsSuspicions && { suspicions: null }) }

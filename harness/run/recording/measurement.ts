@@ -2,7 +2,9 @@
  * Aggregates member events into a run's measurements as they arrive, without keeping the events. Every probe cycle
  * that was sent counts as acked, timed out or in flight.
  */
+
 import type { AgentEvent } from '../../../agent/contract.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
 import type { HeardProbes } from '../../cluster/members/member-rows.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
@@ -37,6 +39,8 @@ export class Measurement {
   readonly lives: AgentLife[] = []
   /** Non-fatal errors from the whole run: the first message of each code. */
   readonly agentErrors = new Map<string, string>()
+  /** Includes exits before the measurement window, and those of processes that never became ready. */
+  readonly exits: MemberExit[] = []
   readonly cycles = new CycleLog()
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)

@@ -107,12 +107,12 @@ describe('a running command', () => {
 
   test('keeps the end of what it wrote to stderr, not all of it', async () => {
     const running = await startCommand(
-      ...node('process.stderr.write("a".repeat(100000) + "the end")'),
+      ...node('process.stderr.write("a".repeat(800000) + "the end")'),
     )
     running.stdout.resume()
     await running.exited
     while (!running.stderrTail.endsWith('the end')) await sleep(5)
-    assert.ok(running.stderrTail.length < 10_000)
+    assert.ok(running.stderrTail.length <= 64 * 1024)
   })
 
   test('tells when and how it ended', async () => {

@@ -120,7 +120,7 @@ describe('the verdict', () => {
     assert.equal(tone, 'bad')
     assert.equal(
       text,
-      'The run was interrupted; 1 agent exited unexpectedly; 1 crash not detected by every survivor; ' +
+      '1 of 8 members exited (code 0); the run was interrupted; 1 crash not detected by every survivor; ' +
         'healthy members declared dead 1 time; healthy members suspected 1 time.',
     )
   })

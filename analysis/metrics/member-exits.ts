@@ -1,0 +1,60 @@
+/** Finds and describes the members that exited although nothing had told them to. */
+import { formatDurationShort, plural } from '../formatting/format.ts'
+import type { MemberExit } from '../records/member-exit.ts'
+import type { Detection, RunRecord } from '../records/run-record.ts'
+
+type Run = Pick<RunRecord, 'exits' | 'perAgent' | 'hosts' | 'faults'>
+
+/**
+ * The unexpected exits of a run, earliest first. Members that went down with their host are left out, and so are those
+ * that a scenario had misconfigured, because exiting is a correct response to that.
+ */
+export function exitsOf({ exits, perAgent, hosts, faults }: Run): MemberExit[] {
+  const lost = (hosts ?? []).flatMap(({ lostAtS, members }) => (lostAtS === null ? [] : members))
+  const misconfigured = faults.flatMap(({ kind, to }) => (kind.startsWith('wrong-') && to) || [])
+  const excused = new Set([...lost, ...misconfigured])
+  // Older and recovered records have only each member's outcome.
+  const all =
+    exits ??
+    perAgent
+      .filter(({ outcome }) => outcome === 'died')
+      .map(({ agent, exit }) => ({
+        members: [agent],
+        code: exit?.code ?? null,
+        signal: exit?.signal ?? null,
+        afterS: null,
+        lastLines: [],
+      }))
+  return all.filter(({ members }) => !members.every((member) => excused.has(member)))
+}
+
+/** False if the member had exited by itself. Older records list such exits in `detection`. */
+export function isInjected({ member, goneAtS }: Detection, faults: Run['faults']): boolean {
+  return !faults.some(
+    ({ kind, to, startedAtS }) => kind === 'died' && startedAtS === goneAtS && to?.includes(member),
+  )
+}
+
+/** `3 of 4 members of the candidate exited (code 2) after 1.2 s`. `owner` is `the candidate` here. */
+export function describeExits(exits: readonly MemberExit[], nodes: number, owner?: string): string {
+  const count = new Set(exits.flatMap(({ members }) => members)).size
+  const causes = new Set(exits.flatMap(causeOf))
+  const afterS = exits[0]?.afterS ?? null
+  return [
+    `${count} of ${plural(Math.max(count, nodes), 'member')}`,
+    ...(owner === undefined ? [] : [`of ${owner}`]),
+    'exited',
+    ...(causes.size === 0 ? [] : [`(${[...causes].join(', ')})`]),
+    ...(afterS === null ? [] : [`after ${formatDurationShort(Number(afterS.toPrecision(2)))}`]),
+  ].join(' ')
+}
+
+/** The output of the earliest exit that left any. Later exits are often its consequence. */
+export function lastLinesOf(exits: readonly MemberExit[]): string[] {
+  return exits.find(({ lastLines }) => lastLines.length > 0)?.lastLines ?? []
+}
+
+function causeOf({ code, signal }: MemberExit): string[] {
+  if (signal !== null) return [`signal ${signal}`]
+  return code === null ? [] : [`code ${code}`]
+}

@@ -1,0 +1,28 @@
+/** Picks the lines that say why a program ended. A stack trace is often long, and its last lines say the least. */
+import { quotable } from './logs/redact.ts'
+
+const LINES_MAX = 5
+/** The first line of a crash report: Go, Rust, the JVM, C and C++, and the innermost frame of a Python traceback. */
+const REPORT_START =
+  /^(?:panic: |fatal error: |SIG[A-Z]+: |Exception in thread |terminate called |FATAL ERROR: |\s+File ".+", line \d)|\bpanicked at |: Assertion .+ failed|ERROR: \w+Sanitizer/
+/** Programs also log errors that they survive, so these start a report only above a stack frame. */
+const ERROR = /^[\w.$]*(?:Error|Exception)\b/
+const STACK_FRAME = /^\s+at /
+/** What else a report holds, besides indented lines. Any other output after it shows that the program went on. */
+const REPORT_LINE =
+  /^(?:\s|goroutine |created by |runtime stack|Caused by|Node\.js v|note: |stack backtrace|exit status|[[\]{}#=]|\S+\(.*\)$|\w+ +0x|[\w.$]*(?:Error|Exception)\b)/
+const OTHER_LINES_MAX = 20
+/** The carets under a source line mean nothing once the indentation is gone. */
+const NO_TEXT = /^[\s^~]*$/
+
+export function lastLinesIn(output: string): string[] {
+  const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))
+  const start = lines.findLastIndex(
+    (line, index) =>
+      REPORT_START.test(line) || (ERROR.test(line) && STACK_FRAME.test(lines[index + 1] ?? '')),
+  )
+  const others = lines.slice(start + 1).filter((line) => !REPORT_LINE.test(line))
+  const isReport = start >= 0 && others.length <= OTHER_LINES_MAX
+  const shown = isReport ? lines.slice(start, start + LINES_MAX) : lines.slice(-LINES_MAX)
+  return shown.map((line) => quotable(line.trim()))
+}
