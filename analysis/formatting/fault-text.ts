@@ -1,11 +1,11 @@
-/** What was done to a cluster, in words. */
+/** Formats an injected fault as text. */
 import type { Fault, FaultKind, UntimedFault } from '../records/fault.ts'
 import { affectsAllPackets } from '../records/fault-scope.ts'
 import { formatBytes, formatDuration, formatPercent, plural } from './format.ts'
 
 const NAMED_MEMBERS_MAX = 2
-/** Faults of a member; the others affect packets in transit. */
-const OF_MEMBERS: ReadonlySet<FaultKind> = new Set([
+/** Faults that affect a member. All other kinds affect packets in transit. */
+const MEMBER_FAULTS: ReadonlySet<FaultKind> = new Set([
   'crash',
   'died',
   'leave',
@@ -17,9 +17,9 @@ const OF_MEMBERS: ReadonlySet<FaultKind> = new Set([
   'wrong-name',
   'wrong-address',
 ])
-const SHARES: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', 'reordering'])
+const FRACTION_FAULTS: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', 'reordering'])
 
-/** `:9002`, or `:9000 → :9002` where it was about packets between them. */
+/** The affected members: `:9002`, or `:9000 → :9002` for a fault on the packets between them. */
 export function whomText(
   { kind, from, to }: Pick<Fault, 'kind' | 'from' | 'to'>,
   short = (address: string) => address,
@@ -29,8 +29,8 @@ export function whomText(
     if (members.length > NAMED_MEMBERS_MAX) return plural(members.length, 'member')
     return members.map(short).join(', ')
   }
-  const isOfPackets = !OF_MEMBERS.has(kind) && (from !== null || to !== null)
-  return isOfPackets ? `${names(from)} → ${names(to)}` : names(to)
+  const isPacketFault = !MEMBER_FAULTS.has(kind) && (from !== null || to !== null)
+  return isPacketFault ? `${names(from)} → ${names(to)}` : names(to)
 }
 
 /** `loss 5.00 %: all`, `cut (UDP packets): 4 members → 4 members`. */
@@ -51,5 +51,5 @@ export function filterText(fault: UntimedFault): string {
 
 function amountText(kind: FaultKind, amount: number): string {
   if (kind === 'rate') return `${formatBytes(amount)}/s`
-  return SHARES.has(kind) ? formatPercent(amount) : formatDuration(amount)
+  return FRACTION_FAULTS.has(kind) ? formatPercent(amount) : formatDuration(amount)
 }

@@ -1,4 +1,4 @@
-/** Numbers as a person would write them. */
+/** Formats numbers, durations and sizes for display. */
 
 /** Placeholder for a value that was not measured. */
 export const ABSENT = '–'

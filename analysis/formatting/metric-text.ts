@@ -1,4 +1,4 @@
-/** Values of metrics and changes of them, as a person reads them. Shared by everything that shows metrics. */
+/** Formats metric values and their changes for display. Every report that shows metrics uses these functions. */
 import type { MetricComparison, Spread } from '../records/comparison.ts'
 import type { Quantity } from '../records/quantity.ts'
 import {
@@ -85,16 +85,16 @@ export function changeIntervalText(
   if (interval === null) return ABSENT
   if (metric.scale === 'ratio' && isTooWide(interval)) return TOO_FEW_RUNS
   const [low, high] = interval.map((end) => changeText(metric, end))
-  // One percent sign is enough, since these stand in wide tables.
+  // The percent sign is printed once, because these intervals appear in wide tables.
   return metric.scale === 'ratio' ? `${low?.replace(/ %$/, '')} … ${high}` : `${low} … ${high}`
 }
 
-/** A relative change that has no sign because words around it say which way: `12.3 %`. */
+/** A relative change without its sign, for sentences that state the direction in words: `12.3 %`. */
 export function sizeText(change: number): string {
   return relativeText(change).replace(/^[+−]/, '')
 }
 
-/** One decimal, so that small changes stay apart; none from 100 % on, and `× 12.0` instead of 1,100 %. */
+/** Uses one decimal so that small changes can be told apart, and none from 100 % up. +1,100 % becomes `× 12.0`. */
 function relativeText(change: number): string {
   if (change >= 9) return `× ${formatNumber(1 + change)}`
   const percent = Math.abs(change) * 100

@@ -1,6 +1,6 @@
-/** Makes text that others wrote safe to print: it can neither control a terminal nor look like another text. */
+/** Makes untrusted text safe to print, so that it can neither control a terminal nor pass for different text. */
 
-/** Control characters and those that turn the direction of writing, which can make a text show as another. */
+/** Control characters, and the bidirectional formatting characters that can make text display as different text. */
 const DECEPTIVE = /[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\ufeff]/gu
 
 /** Escapes control characters so that the text is safe for a terminal. Line breaks become spaces. */

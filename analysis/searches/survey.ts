@@ -1,6 +1,6 @@
 /**
- * A survey: several implementations or settings, each measured by some runs. What it says of the best is what holds for
- * all its runs, because whoever turns one knob is sooner and wrong more often, or neither.
+ * The results of a sweep, in which several implementations or settings are each measured by some runs. The fastest is
+ * called better only if it also has no more false positives, because settings usually trade one for the other.
  */
 
 import { type RunsFigure, type RunsFigureName, runsFigures } from '../metrics/repeated-runs.ts'
@@ -38,13 +38,13 @@ export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] 
     .filter(({ records }) => records.length > 0)
     .map((point) => {
       const { side, settings, records } = point
-      const turned = Object.entries(settings).filter(([, value]) => value !== DEFAULT_SETTING)
-      const words = turned.map(([flag, value]) => settingText(flag, value))
+      const changed = Object.entries(settings).filter(([, value]) => value !== DEFAULT_SETTING)
+      const words = changed.map(([flag, value]) => settingText(flag, value))
       const crashes = records.flatMap(({ detection }) => detection)
       return {
         ...point,
         name: [...(sides.size > 1 || words.length === 0 ? [side] : []), ...words].join(', '),
-        isAtDefaults: turned.length === 0,
+        isAtDefaults: changed.length === 0,
         figures: runsFigures(records),
         crashes: crashes.length,
         missed: crashes.filter(({ allDeadS }) => allDeadS === null).length,
@@ -52,7 +52,7 @@ export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] 
     })
 }
 
-/** `loss 5%`; of what is on or off, `no lifeguard` and `with lifeguard`. */
+/** Formats a setting as `loss 5%`, or a switch as `no lifeguard` or `with lifeguard`. */
 function settingText(flag: string, value: string): string {
   const [, what = flag] = /^no-(.*)/.exec(flag) ?? []
   if (value !== 'yes' && value !== 'no') return `${flag} ${value}`
@@ -60,8 +60,8 @@ function settingText(flag: string, value: string): string {
 }
 
 /**
- * Who knows of crashes soonest, and whether that is worth anything; undefined where no two can be held against each
- * other. Only who is not wrong more often is `better`.
+ * Describes the configuration with the shortest full detection time. `isBetter` requires that it is significantly
+ * fastest, missed no crash and has no more false positives than the others. Undefined if fewer than two can be compared.
  */
 export function soonest(
   points: readonly MeasuredPoint[],
@@ -79,7 +79,7 @@ export function soonest(
   const { name, figures, missed } = first.point
   const sooner = `${name} has the shortest full detection time`
   if (missed > 0) return { isBetter: false, text: `${sooner}, and missed ${missed}` }
-  const rarer = others.filter(({ point }) => isWrongMoreOften(figures, point.figures))
+  const rarer = others.filter(({ point }) => hasMoreFalseDeaths(figures, point.figures))
   if (rarer.length === 0) {
     return { isBetter: true, text: `${sooner}, and no more false positives than the others` }
   }
@@ -94,8 +94,11 @@ function isBelow({ interval }: RunsFigure, other: RunsFigure): boolean {
   return interval !== undefined && other.interval !== undefined && interval[1] < other.interval[0]
 }
 
-/** By what was counted, however little that is: who is called better must have nothing against it. */
-function isWrongMoreOften(one: MeasuredPoint['figures'], other: MeasuredPoint['figures']): boolean {
+/** Compares the observed rates without a significance test: any excess disqualifies a configuration from being better. */
+function hasMoreFalseDeaths(
+  one: MeasuredPoint['figures'],
+  other: MeasuredPoint['figures'],
+): boolean {
   const [its, theirs] = [one.falseDeaths, other.falseDeaths]
   return its === undefined || theirs === undefined || its.mean > theirs.mean
 }

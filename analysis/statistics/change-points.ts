@@ -1,15 +1,15 @@
 /**
- * Where a series changes its level: E-divisive, as Apache Otava (formerly Hunter) does it.
+ * Finds the points at which a series changes level, with E-divisive as used by Apache Otava (formerly Hunter).
  *
- * 1. A window moves over the series. Within it, the series is cut where its two parts differ most, then each
- *    part again, as long as Student's t test finds the two sides of a cut different. The test is lenient
- *    here: these points are weak.
- * 2. Points that do not hold at the level asked for are taken out, the weakest first. Without it, its
- *    neighbours have longer stretches of values behind them and may hold.
- * 3. Each point moves to where the step between its neighbours most likely is. This step is ours.
+ * 1. A window moves over the series. The window is split where its two parts differ most, and each part is split again
+ *    for as long as Student's t test finds the two sides different. The test is lenient at this stage, so these are
+ *    called weak points.
+ * 2. Points that are not significant at the requested level are removed, the weakest first. Each removal gives the
+ *    neighbouring points longer segments, which may make them significant.
+ * 3. Each point moves to the most likely position of a step between its neighbours. This stage is our own addition.
  *
- * The values should be independent of each other: where a series drifts slowly, change points are found that
- * nobody made. Wild values hide steps and move them: `strayValues` finds them, and they are left out beforehand.
+ * The values should be independent, because a slow drift produces spurious change points. Outliers hide and displace
+ * steps, so callers first remove the values that `strayValues` finds.
  * Sources: D. Matteson, N. James, *A Nonparametric Approach for Multiple Change Point Analysis
  * of Multivariate Data*, JASA 109 (2014); M. Fleming et al., *Hunter: Using Change Point Detection to Hunt
  * for Performance Regressions*, ICPE 2023.
@@ -36,26 +36,31 @@ export type ChangePointOptions = {
 
 const P_MAX = 0.001
 const WINDOW_LENGTH = 50
-/** Weak points may have a p that is so many times larger. */
-const WEAKER = 10
-/** Of fewer values nobody can say whether they are a new level or chance. */
+/** The factor by which the significance threshold is relaxed for weak points. */
+const WEAK_P_FACTOR = 10
+/** The shortest segment. Fewer values cannot distinguish a new level from chance. */
 const LEVEL_LENGTH = 3
 
 export function changePoints(
   values: readonly number[],
   { pMax = P_MAX, windowLength = WINDOW_LENGTH }: ChangePointOptions = {},
 ): ChangePoint[] {
-  const weak = weakPoints(values, Math.min(0.5, pMax * WEAKER), windowLength)
-  const strong = merged(values, weak, pMax)
-  return judged(values, merged(values, settled(values, strong), pMax))
+  const weak = weakPoints(values, Math.min(0.5, pMax * WEAK_P_FACTOR), windowLength)
+  const strong = pruneWeakPoints(values, weak, pMax)
+  return describePoints(values, pruneWeakPoints(values, refinePositions(values, strong), pMax))
 }
 
-/** Each window begins at the last point of the one before, or half a window after its beginning. */
+/** Each window starts at the previous window's last change point, or half a window after its start if that is later. */
 function weakPoints(values: readonly number[], pMax: number, windowLength: number): number[] {
   const found = new Set<number>()
   const step = Math.max(1, Math.floor(windowLength / 2))
   for (let start = 0; start < values.length; ) {
-    const points = divided(values, start, Math.min(start + windowLength, values.length), pMax)
+    const points = splitRecursively(
+      values,
+      start,
+      Math.min(start + windowLength, values.length),
+      pMax,
+    )
     for (const point of points) found.add(point)
     start = Math.max(points.at(-1) ?? 0, start + step)
   }
@@ -63,18 +68,26 @@ function weakPoints(values: readonly number[], pMax: number, windowLength: numbe
 }
 
 /** Change points within [start, end), in order. */
-function divided(values: readonly number[], start: number, end: number, pMax: number): number[] {
+function splitRecursively(
+  values: readonly number[],
+  start: number,
+  end: number,
+  pMax: number,
+): number[] {
   const split = mostDivergentSplit(values, start, end, LEVEL_LENGTH)
   if (split === undefined || sameMeanP(values, start, split, end) >= pMax) return []
-  return [...divided(values, start, split, pMax), split, ...divided(values, split, end, pMax)]
+  return [
+    ...splitRecursively(values, start, split, pMax),
+    split,
+    ...splitRecursively(values, split, end, pMax),
+  ]
 }
 
 /**
- * Where to cut [start, end) so that the two parts differ most. The second part may end before `end`, so that
- * a change that was taken back is found, too. Parts differ by their energy distance: how far values of one
- * part lie from values of the other, less how far values of the same part lie from each other. The sums are
- * kept up to date from cut to cut; computing them anew each time would take the cube of the length instead of
- * its square. Neither part is shorter than `lengthMin`.
+ * Finds the split of [start, end) at which the two parts differ most. The second part may end before `end`, so that a
+ * reverted change is also found. The difference is the energy distance: the distances between values of different parts,
+ * minus the distances between values of the same part. The sums are updated from one split to the next, which takes
+ * quadratic instead of cubic time. Neither part is shorter than `lengthMin`.
  */
 export function mostDivergentSplit(
   values: readonly number[],
@@ -85,17 +98,19 @@ export function mostDivergentSplit(
   let best: number | undefined
   let greatest = Number.NEGATIVE_INFINITY
   const at = (index: number) => values[index] ?? 0
-  /** Sums of distances of values[index] to those of [start, stop), by index and stop. */
-  const reach = (index: number): Float64Array => {
+  /** The sum of the distances from values[index] to the values of [start, stop), for each stop. */
+  const distanceSums = (index: number): Float64Array => {
     const sums = new Float64Array(end - start + 1)
     for (let other = start; other < end; other += 1) {
       sums[other - start + 1] = (sums[other - start] ?? 0) + Math.abs(at(index) - at(other))
     }
     return sums
   }
-  const reaches = Array.from({ length: end - start }, (_, offset) => reach(start + offset))
+  const sumsByIndex = Array.from({ length: end - start }, (_, offset) =>
+    distanceSums(start + offset),
+  )
   const between = (index: number, from: number, to: number) => {
-    const sums = reaches[index - start]
+    const sums = sumsByIndex[index - start]
     return (sums?.[to - start] ?? 0) - (sums?.[from - start] ?? 0)
   }
   let firstRight = 0
@@ -121,8 +136,12 @@ export function mostDivergentSplit(
   return best
 }
 
-/** Without the points that do not hold, taken out one by one. */
-function merged(values: readonly number[], weak: readonly number[], pMax: number): number[] {
+/** Removes the least significant point until all remaining points are significant. */
+function pruneWeakPoints(
+  values: readonly number[],
+  weak: readonly number[],
+  pMax: number,
+): number[] {
   let points = [...weak]
   for (;;) {
     const ps = points.map((_, order) => pOf(values, points, order))
@@ -132,8 +151,8 @@ function merged(values: readonly number[], weak: readonly number[], pMax: number
   }
 }
 
-/** Moves each point, from the left, to where the step between its neighbours most likely is. */
-function settled(values: readonly number[], points: readonly number[]): number[] {
+/** Moves each point, from left to right, to the most likely position of a step between its neighbours. */
+function refinePositions(values: readonly number[], points: readonly number[]): number[] {
   const places: number[] = []
   for (const order of points.keys()) {
     const next = points[order + 1] ?? values.length
@@ -142,7 +161,7 @@ function settled(values: readonly number[], points: readonly number[]): number[]
   return places
 }
 
-function judged(values: readonly number[], points: readonly number[]): ChangePoint[] {
+function describePoints(values: readonly number[], points: readonly number[]): ChangePoint[] {
   return points.map((index, order) => {
     const [start, end] = neighbours(values, points, order)
     return { index, range: placeOfStep(values, start, end).range, p: pOf(values, points, order) }
@@ -162,7 +181,7 @@ function neighbours(
   return [points[order - 1] ?? 0, points[order + 1] ?? values.length]
 }
 
-/** Student's two-sided t test of [start, split) against [split, end), of one variance; 1 for too few values. */
+/** Student's two-sided t test of [start, split) against [split, end) with pooled variance. Returns 1 for too few values. */
 function sameMeanP(values: readonly number[], start: number, split: number, end: number): number {
   const [n, m] = [split - start, end - split]
   if (n < LEVEL_LENGTH || m < LEVEL_LENGTH) return 1

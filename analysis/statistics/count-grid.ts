@@ -1,7 +1,7 @@
 /**
- * Histograms of many runs, counted anew on one logarithmic grid and cumulated. A bootstrap asks a thousand
- * mixtures of runs for their quantiles, and on a common grid that is a search instead of a merge. Cells are
- * 0.2 % wide; within a cell, values are taken to lie evenly.
+ * Re-bins the histograms of many runs as cumulative counts on one logarithmic grid. A bootstrap needs the quantiles of a
+ * thousand mixtures of runs, and on a common grid each quantile is a binary search instead of a merge. Cells are 0.2 %
+ * wide, and values are assumed to be uniformly distributed within a cell.
  */
 import { decodeFromCompressedBase64, JsHistogram } from 'hdr-histogram-js'
 import { firstWhere } from './first-where.ts'
@@ -9,18 +9,18 @@ import { firstWhere } from './first-where.ts'
 const CELLS_PER_E = 500
 const NANOSECOND = 1e-9
 
-/** Of one run: how many values lie below the start of each cell; the last number counts them all. */
+/** For one run, the number of values below the start of each cell. The last element is the total count. */
 export type Cumulated = Float64Array
 
 export type Decoded = {
-  /** One for each encoded histogram; undefined where that is broken. */
+  /** One entry for each encoded histogram; undefined if that histogram is corrupt. */
   readonly runs: readonly (Cumulated | undefined)[]
-  /** The number of the first cell, as the logarithm of its values gives it. */
+  /** The index of the first cell on the logarithmic scale. */
   readonly firstCell: number
   readonly problems: readonly { readonly index: number; readonly reason: string }[]
 }
 
-/** HDR histograms of nanoseconds, V2 base64. A broken one is a problem, not an exception. */
+/** Decodes HDR histograms of nanoseconds (V2, base64). A corrupt histogram is listed in `problems` and does not throw. */
 export function decodeToGrid(encodings: readonly string[]): Decoded {
   const problems: { index: number; reason: string }[] = []
   const histograms = encodings.map((encoding, index) => {
@@ -69,7 +69,7 @@ export function totalOf(runs: readonly Cumulated[]): number {
   return belowAll(runs, (runs[0]?.length ?? 1) - 1)
 }
 
-/** Quantiles, in seconds, of all values of `runs` together; `quantiles` ascending. */
+/** Quantiles, in seconds, of the pooled values of `runs`. `quantiles` must be in ascending order. */
 export function quantilesOf(
   runs: readonly Cumulated[],
   firstCell: number,

@@ -1,10 +1,10 @@
 /**
- * How far the candidate lies from the base, with an interval. Values come in on the scale on which they are
- * compared (mostly as logarithms), one for each run.
+ * Estimates the difference between candidate and base, with a confidence interval. The input is one value per run, on
+ * the scale used for the comparison (usually logarithmic).
  *
- * Runs of the same block are paired: the interval is Student's t over their differences, and p comes from
- * flipping their signs, which assumes nothing about how the noise is distributed. Runs that are not paired
- * are compared by Welch's t test, which allows either side a noise of its own. Sources: Student, *The
+ * Runs of the same block are paired. Their interval is Student's t over the differences, and p comes from the sign-flip
+ * test, which assumes nothing about the distribution of the noise. Unpaired runs are compared with Welch's t test,
+ * which allows the sides to have different variances. Sources: Student, *The
  * probable error of a mean*, Biometrika 6 (1908); B. L. Welch, *The generalization of “Student's” problem*,
  * Biometrika 34 (1947).
  */
@@ -14,24 +14,21 @@ import { studentTQuantile, studentTWithin } from './student-t.ts'
 import { weightedMean } from './weighted-mean.ts'
 
 export type Effect = {
-  /** Pairs, or runs of the side that has fewer. */
+  /** The number of pairs, or of runs on the smaller side. */
   readonly count: number
   readonly estimate: number
-  /** Null where there is a single value. */
+  /** Null if there is only one value. */
   readonly interval: readonly [number, number] | null
   readonly p: number | null
   readonly test: 'sign-flip' | 'sign-flip-sampled' | 'welch'
-  /**
-   * How far from the true change the interval would reach with so many blocks, at most, in four of five
-   * measurements.
-   */
+  /** The largest distance between the true change and the interval's end that this many blocks give 80 % of the time. */
   readonly reachOf: (blocks: number) => number
 }
 
-/** Standard normal quantile of 80 %: how often the advice on the number of blocks should be enough. */
+/** The standard normal quantile for 80 % power: the advised number of blocks should suffice that often. */
 const POWER_Z = 0.8416
 
-/** Undefined where there is no pair. Weights must not depend on the sign of their difference. */
+/** Returns undefined if there are no pairs. A weight must not depend on the sign of its difference. */
 export function pairedEffect(
   differences: readonly number[],
   alpha: number,
@@ -51,14 +48,14 @@ export function pairedEffect(
     p: flips.p,
     test: flips.sampled ? 'sign-flip-sampled' : 'sign-flip',
     reachOf(blocks) {
-      // Further blocks are taken to be as uneven in weight as these.
+      // Assumes that further blocks have weights as uneven as these.
       const later = Math.max(1, Math.floor((blocks * (degrees + 1)) / Math.max(2, count)) - 1)
       return (deviation * (studentTQuantile(1 - alpha, later) + POWER_Z)) / Math.sqrt(blocks)
     },
   }
 }
 
-/** Undefined where a side has no value. */
+/** Returns undefined if either side has no values. */
 export function welchEffect(
   base: readonly number[],
   candidate: readonly number[],
@@ -83,10 +80,10 @@ export function welchEffect(
 }
 
 /**
- * The interval for an event that was never seen on either side. All differences are zero then, and the usual
- * interval would have no width, as if it were certain that the event never happens. What is known is that its
- * rate lies below −ln(α/2) ÷ n after n chances to see it. For α = 10 % this is the rule of three: below 3 ÷
- * n. `exposurePerBlock` is how many chances a block has.
+ * The interval for an event that never occurred on either side. All differences are then zero, and the usual interval
+ * would have no width, as if the event were known to be impossible. In fact, n opportunities without an event only bound
+ * its rate below −ln(α/2) ÷ n. For α = 10 % this is the rule of three, 3 ÷ n. `exposurePerBlock` is the number of
+ * opportunities in one block.
  */
 export function unseenEffect(
   effect: Effect,
@@ -99,7 +96,7 @@ export function unseenEffect(
   return { ...effect, interval: [-half, half], reachOf }
 }
 
-/** Satterthwaite's degrees of freedom, rounded down to whole ones: that can only make intervals wider. */
+/** Satterthwaite's degrees of freedom, rounded down to an integer, which can only widen the interval. */
 function welchDegrees(errorA: number, countA: number, errorB: number, countB: number): number {
   if (errorA + errorB === 0) return countA + countB - 2
   const degrees = (errorA + errorB) ** 2 / (errorA ** 2 / (countA - 1) + errorB ** 2 / (countB - 1))
@@ -107,8 +104,8 @@ function welchDegrees(errorA: number, countA: number, errorB: number, countB: nu
 }
 
 /**
- * Where all runs of a side have the same value there is no noise to divide by. Then p is that of a
- * permutation test: how likely it is that chance deals all runs out into two such groups.
+ * If all runs of each side have the same value, the standard error is zero. The p-value is then that of a permutation
+ * test: the probability that a random assignment of the runs separates them into exactly these two groups.
  */
 function welchP(
   estimate: number,
@@ -119,9 +116,9 @@ function welchP(
 ): number {
   if (estimate === 0) return 1
   if (error > 0) return 1 - studentTWithin(Math.abs(estimate) / error, degrees)
-  let piles = 1
-  for (let each = 1; each <= countA; each += 1) piles *= (countB + each) / each
-  return Math.min(1, 2 / piles)
+  let assignments = 1
+  for (let each = 1; each <= countA; each += 1) assignments *= (countB + each) / each
+  return Math.min(1, 2 / assignments)
 }
 
 function around(

@@ -1,11 +1,10 @@
-/** How often something happens, from how often it did in several runs. */
+/** Estimates the rate of an event from its counts in several runs. */
 import { studentTQuantile } from './student-t.ts'
 
 export type RateEstimate = {
   readonly events: number
-  /** Events an hour. */
   readonly perHour: number
-  /** 95 %. Begins at zero where nothing happened: then its end is all that is known. */
+  /** The 95 % interval. If no event occurred, it starts at zero and only its upper bound is informative. */
   readonly interval: readonly [number, number]
 }
 
@@ -13,8 +12,8 @@ const CONFIDENCE = 0.95
 const TAIL = (1 - CONFIDENCE) / 2
 
 /**
- * Undefined without any time. Events of one run may come in crowds, so the interval is at least as wide as runs differ
- * from each other: it holds in 93 to 100 of 100 cases for three runs or more, crowds or not.
+ * Returns undefined if the runs have no duration. Events within a run may come in bursts, so the interval is widened by
+ * the overdispersion between runs. With three or more runs its coverage is 93 to 100 %, with or without bursts.
  * To check: `test/analysis/statistics/event-rate.test.ts`.
  */
 export function estimateRate(
@@ -24,15 +23,18 @@ export function estimateRate(
   const hours = runs.reduce((sum, run) => sum + run.hours, 0)
   if (!(hours > 0)) return undefined
   const perHour = events / hours
-  const [low, high] = expectedWith(events).map((expected) => expected / hours) as [number, number]
+  const [low, high] = garwoodInterval(events).map((expected) => expected / hours) as [
+    number,
+    number,
+  ]
   if (events === 0 || runs.length < 2) return { events, perHour, interval: [low, high] }
-  const misfit = runs.reduce((sum, run) => {
+  const chiSquared = runs.reduce((sum, run) => {
     const expected = perHour * run.hours
     return expected === 0 ? sum : sum + (run.events - expected) ** 2 / expected
   }, 0)
-  const crowding = Math.max(1, misfit / (runs.length - 1))
+  const dispersion = Math.max(1, chiSquared / (runs.length - 1))
   const factor = Math.exp(
-    studentTQuantile(CONFIDENCE, runs.length - 1) * Math.sqrt(crowding / events),
+    studentTQuantile(CONFIDENCE, runs.length - 1) * Math.sqrt(dispersion / events),
   )
   return {
     events,
@@ -41,13 +43,13 @@ export function estimateRate(
   }
 }
 
-/** What may have been expected where so many came that do not depend on each other (Garwood 1936). */
-function expectedWith(events: number): [number, number] {
-  const least = events === 0 ? 0 : solve((mean) => 1 - within(events - 1, mean) < TAIL, events)
-  return [least, solve((mean) => within(events, mean) > TAIL, events)]
+/** The exact confidence interval for the mean of a Poisson count (Garwood 1936). */
+function garwoodInterval(events: number): [number, number] {
+  const least = events === 0 ? 0 : solve((mean) => 1 - poissonCdf(events - 1, mean) < TAIL, events)
+  return [least, solve((mean) => poissonCdf(events, mean) > TAIL, events)]
 }
 
-/** Where `isBelow` ends to hold. */
+/** Finds, by bisection, the mean at which `isBelow` becomes false. */
 function solve(isBelow: (mean: number) => boolean, events: number): number {
   let [low, high] = [0, events + 10 * Math.sqrt(events + 1) + 10]
   for (let step = 0; step < 60; step++) {
@@ -58,9 +60,9 @@ function solve(isBelow: (mean: number) => boolean, events: number): number {
   return low
 }
 
-/** The probability of at most `events` where `mean` are expected. */
-function within(events: number, mean: number): number {
-  // In logarithms, because many events make the first terms vanish.
+/** The Poisson probability of at most `events` for the given mean. */
+function poissonCdf(events: number, mean: number): number {
+  // Terms are computed as logarithms, because the first ones underflow for a large mean.
   let logTerm = -mean
   let sum = Math.exp(logTerm)
   for (let count = 1; count <= events; count++) {

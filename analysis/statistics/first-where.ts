@@ -1,4 +1,4 @@
-/** The first whole number from `from` at which `holds` is true, having been false before; `to` if it is at none below. */
+/** Binary search for the first integer in [from, to) at which the monotonic `holds` is true. Returns `to` if there is none. */
 export function firstWhere(from: number, to: number, holds: (index: number) => boolean): number {
   let [low, high] = [from, to]
   while (low < high) {

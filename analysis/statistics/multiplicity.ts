@@ -1,10 +1,10 @@
 /**
- * Whoever makes many tests finds something by chance: here p values are adjusted for that. Both functions
- * return, in the order given, the least level at which each test would be called significant.
+ * Adjusts p-values for multiple testing, because some of many tests are significant by chance. Both functions return,
+ * in the input order, the lowest level at which each test would be significant.
  */
 
 /**
- * Holm's adjustment: the chance of even one false claim stays below the level. For the metrics that decide.
+ * Holm's adjustment keeps the family-wise error rate below the level. It is used for metrics that decide a verdict.
  * Source: S. Holm, *A simple sequentially rejective multiple test procedure*, Scand. J. Statist. 6 (1979).
  */
 export function holm(ps: readonly number[]): number[] {
@@ -16,7 +16,7 @@ export function holm(ps: readonly number[]): number[] {
 }
 
 /**
- * Q values: among all claims, the expected share of false ones stays below the level. For exploring. Source:
+ * Q-values, which keep the false discovery rate below the level. They are used for exploratory metrics. Source:
  * Y. Benjamini, Y. Hochberg, *Controlling the False Discovery Rate*, J. R. Statist. Soc. B 57 (1995).
  */
 export function benjaminiHochberg(ps: readonly number[]): number[] {

@@ -1,18 +1,18 @@
 /**
- * Values far from all others of their kind. Whoever uses them names them: deleting in silence what one does
- * not like is how differences are made. By the modified z score of Iglewicz and Hoaglin (*How to Detect and
- * Handle Outliers*, 1993), which rests on the median and is not moved by what it looks for.
+ * Finds outliers with the modified z-score of Iglewicz and Hoaglin (*How to Detect and Handle Outliers*, 1993), which is
+ * based on the median and therefore not distorted by the outliers themselves. Callers must report the outliers that they
+ * exclude, because dropping values silently can create a difference that is not there.
  */
 import { mean, median, medianAbsoluteDeviation } from 'simple-statistics'
 
-/** The bound that they advise. */
+/** The limit that the authors recommend. */
 const Z_MAX = 3.5
-/** Makes the median absolute deviation of normal values their standard deviation. */
+/** Converts the median absolute deviation of normally distributed values to their standard deviation. */
 const TO_DEVIATION = 1.4826
-/** Of fewer values, any may look odd. */
+/** With fewer values, any of them may look like an outlier. */
 const COUNT_MIN = 6
 
-/** Places of the outliers. */
+/** Returns the indices of the outliers. */
 export function outliersOf(values: readonly number[]): number[] {
   if (values.length < COUNT_MIN) return []
   const middle = median([...values])
@@ -23,14 +23,14 @@ export function outliersOf(values: readonly number[]): number[] {
   )
 }
 
-/** Of how many neighbours, itself among them, a value has to be far: two wild ones in a row are outvoted. */
+/** The size of the window around a value, including the value. Its median is unaffected by two outliers in a row. */
 const NEIGHBOURS = 5
-/** Makes the mean absolute deviation of normal values their standard deviation. */
+/** Converts the mean absolute deviation of normally distributed values to their standard deviation. */
 const MEAN_TO_DEVIATION = Math.sqrt(Math.PI / 2)
 
 /**
- * Places of the outliers of a series in order, held against their neighbours and not against all: a series may
- * change its level. One or two in a row are strays, three are a level.
+ * Returns the indices of the outliers in an ordered series. Each value is compared with its neighbours only, because the
+ * series may change level. One or two deviating values in a row are outliers; three are a new level.
  */
 export function strayValues(values: readonly number[]): number[] {
   if (values.length < COUNT_MIN) return []
@@ -43,13 +43,13 @@ export function strayValues(values: readonly number[]): number[] {
 }
 
 /**
- * The standard deviation of a series about its level, whatever steps and strays it has: from the differences
- * between neighbours, most of which are nothing but noise.
+ * Estimates the standard deviation of a series around its level from the differences between neighbours. Most of those
+ * are pure noise, so steps and outliers do not affect the estimate.
  */
 export function noiseAlong(values: readonly number[]): number {
   const steps = values.slice(1).map((value, before) => Math.abs(value - (values[before] ?? value)))
   if (steps.length === 0) return 0
   const usual = TO_DEVIATION * median(steps)
-  // Where most neighbours are the same, the others still tell how much it moves.
+  // If most neighbours are equal, the median is zero, and the mean still reflects the remaining variation.
   return (usual > 0 ? usual : MEAN_TO_DEVIATION * mean(steps)) / Math.SQRT2
 }

@@ -1,11 +1,11 @@
-/** Counts of rare events that do not depend on each other. */
+/** The Poisson distribution, for counts of rare independent events. */
 import { poissonDistribution } from 'simple-statistics'
 
 const TAIL = 0.025
-/** Beyond this the normal distribution is as good, and needs no table. */
+/** Above this mean, the normal approximation is as accurate and needs no table. */
 const TABLE_MEAN_MAX = 1000
 
-/** Between which counts 95 of 100 lie when `mean` are expected. */
+/** The range that contains 95 % of the counts for the given mean. */
 export function poissonInterval(mean: number): [number, number] {
   if (mean <= 0) return [0, 0]
   if (mean > TABLE_MEAN_MAX) {

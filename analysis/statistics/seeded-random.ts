@@ -1,4 +1,4 @@
-/** Chance that repeats: the same seed gives the same numbers on every machine (mulberry32, Tommy Ettinger). */
+/** A seeded random number generator that gives the same sequence on every machine (mulberry32, Tommy Ettinger). */
 export function seededRandom(seed: number): () => number {
   let state = seed | 0
   return () => {

@@ -1,26 +1,25 @@
 /**
- * Fisher's randomization test for paired differences: had the two builds been the same, each difference
- * might as well have had the other sign. P is the share of all ways to choose the signs whose sum is at
- * least as far from zero as the one observed. Needs no distribution. Source: R. A. Fisher, *The Design of
- * Experiments* (1935), §21.
+ * Fisher's randomization test for paired differences. If the two builds are the same, each difference is equally likely
+ * to have either sign. The p-value is the fraction of all sign assignments whose sum is at least as far from zero as the
+ * observed sum. The test assumes no distribution. Source: R. A. Fisher, *The Design of Experiments* (1935), §21.
  */
 import { seededRandom } from './seeded-random.ts'
 
-/** Up to here all 2^n ways are tried. */
+/** Up to this many differences, all 2^n assignments are enumerated. */
 const EXACT_MAX = 16
 const SAMPLES = 20_000
 /** How many signs are taken from one random number. */
-const SIGNS_A_DRAW = 30
-/** Sums that differ by less are the same but for rounding. */
+const SIGNS_PER_DRAW = 30
+/** The relative tolerance within which sums are treated as equal, to allow for rounding. */
 const ROUNDING = 1e-12
 
 export type SignFlip = {
   readonly p: number
-  /** Whether only some ways were tried, drawn from the seed. */
+  /** Whether p comes from a seeded random sample of the assignments instead of all of them. */
   readonly sampled: boolean
 }
 
-/** Undefined where there is no difference to flip. */
+/** Returns undefined if there are no differences. */
 export function signFlipTest(differences: readonly number[], seed: number): SignFlip | undefined {
   if (differences.length === 0) return undefined
   const observed = Math.abs(sumOf(differences))
@@ -31,32 +30,32 @@ export function signFlipTest(differences: readonly number[], seed: number): Sign
     : { p: sampledShare(differences, isExtreme, seed), sampled: true }
 }
 
-/** The least p that so many differences can have: all of one sign, and its mirror image. */
+/** The smallest possible p for this many differences, which is reached when they all have the same sign. */
 export function leastSignFlipP(count: number): number {
   return Math.min(1, 2 ** (1 - count))
 }
 
 /**
- * All ways to choose the signs, in Gray-code order: each differs from the one before by a single sign, so
- * that the sum changes by one value. The last sign is never flipped: those ways mirror the others and are
- * exactly as extreme.
+ * Enumerates the sign assignments in Gray-code order: each differs from the previous one in a single sign, so the sum
+ * changes by one value. The last sign is never flipped, because those assignments mirror the others and are equally
+ * extreme.
  */
 function exactShare(differences: readonly number[], isExtreme: (sum: number) => boolean): number {
-  const ways = 2 ** (differences.length - 1)
+  const assignments = 2 ** (differences.length - 1)
   const signed = [...differences]
   let sum = sumOf(signed)
   let extreme = 0
-  for (let way = 1; ; way += 1) {
+  for (let assignment = 1; ; assignment += 1) {
     if (isExtreme(sum)) extreme += 1
-    if (way === ways) return extreme / ways
-    const flipped = 31 - Math.clz32(way & -way)
+    if (assignment === assignments) return extreme / assignments
+    const flipped = 31 - Math.clz32(assignment & -assignment)
     const value = signed[flipped] ?? 0
     signed[flipped] = -value
     sum -= 2 * value
   }
 }
 
-/** The observed way counts as one of those tried, without which p could be zero (Phipson & Smyth 2010). */
+/** The observed assignment counts as one of the samples, so that p is never zero (Phipson & Smyth 2010). */
 function sampledShare(
   differences: readonly number[],
   isExtreme: (sum: number) => boolean,
@@ -68,7 +67,7 @@ function sampledShare(
     let sum = 0
     let signs = 0
     differences.forEach((difference, index) => {
-      if (index % SIGNS_A_DRAW === 0) signs = Math.floor(random() * 2 ** SIGNS_A_DRAW)
+      if (index % SIGNS_PER_DRAW === 0) signs = Math.floor(random() * 2 ** SIGNS_PER_DRAW)
       sum += (signs & 1) === 0 ? difference : -difference
       signs >>= 1
     })

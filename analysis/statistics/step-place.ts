@@ -1,38 +1,38 @@
 /**
- * Where the step is in a series that has one. For each place, two levels are fitted to the values before and
- * after it; the less noise is left over, the likelier the place. The likeliest single place is often off by a
- * few; the median of the likeliest five in a row is nearly as often exact and less often far off.
+ * Locates the step in a series that is known to have one. For each position, one level is fitted to the values before it
+ * and one to those after it; a smaller residual makes the position more likely. The single most likely position is often
+ * off by a few. The median of the five most likely consecutive positions is exact nearly as often, and less often far off.
  */
 import { mean } from 'simple-statistics'
 
 export type StepPlace = {
-  /** Where the first value after the step stands. */
+  /** The index of the first value after the step. */
   readonly index: number
-  /** The first and the last place where it may be, with 90 % probability. */
+  /** The 90 % interval for the index. */
   readonly range: readonly [number, number]
 }
 
 const TAIL = 0.05
-/** Places on either side of the middle one of five. */
-const ASIDE = 2
+/** The number of positions on each side of the centre of the window of five. */
+const HALF_WINDOW = 2
 
-/** Of the values in [start, end), at least two of them. */
+/** Locates the step within [start, end), which must contain at least two values. */
 export function placeOfStep(values: readonly number[], start: number, end: number): StepPlace {
   const likelihoods = likelihoodsOf(values.slice(start, end))
   const place = (offset: number) => start + 1 + offset
   const likeliest = argmax(
     likelihoods.map((_, middle) =>
-      sumOf(likelihoods.slice(Math.max(0, middle - ASIDE), middle + ASIDE + 1)),
+      sumOf(likelihoods.slice(Math.max(0, middle - HALF_WINDOW), middle + HALF_WINDOW + 1)),
     ),
   )
-  const from = Math.max(0, likeliest - ASIDE)
+  const from = Math.max(0, likeliest - HALF_WINDOW)
   return {
-    index: place(from + quantileOf(likelihoods.slice(from, likeliest + ASIDE + 1), 0.5)),
+    index: place(from + quantileOf(likelihoods.slice(from, likeliest + HALF_WINDOW + 1), 0.5)),
     range: [place(quantileOf(likelihoods, TAIL)), place(quantileOf(likelihoods, 1 - TAIL))],
   }
 }
 
-/** The first place at which that share of the sum is reached. */
+/** The first position at which the cumulative likelihood reaches `share` of the total. */
 function quantileOf(likelihoods: readonly number[], share: number): number {
   const rank = share * sumOf(likelihoods)
   let below = 0
@@ -51,19 +51,19 @@ function sumOf(values: readonly number[]): number {
 }
 
 /**
- * How likely a step before the second value is, before the third, … before the last; the greatest is 1. For
- * normal noise that is (left-over squares)^(−n/2).
+ * The likelihood of a step before each value but the first, scaled so that the greatest is 1. For normal noise, it is
+ * (residual sum of squares)^(−n/2).
  */
 function likelihoodsOf(values: readonly number[]): number[] {
-  const squares = squaresLeft(values)
+  const squares = residualSquares(values)
   const least = Math.min(...squares)
   return squares.map((each) =>
     each === least ? 1 : Math.exp((-values.length / 2) * Math.log(each / least)),
   )
 }
 
-/** What is left of the noise for each place: squared distances to the mean of the part that a value is in. */
-function squaresLeft(values: readonly number[]): number[] {
+/** The residual sum of squares for each position, with each value measured from the mean of its side of the step. */
+function residualSquares(values: readonly number[]): number[] {
   const middle = mean([...values])
   const all = values.reduce((sum, value) => sum + (value - middle) ** 2, 0)
   let left = 0

@@ -1,4 +1,4 @@
-/** Student's t distribution for whole degrees of freedom, and the interval of a mean that rests on it. */
+/** Student's t distribution for integer degrees of freedom, and confidence intervals for a mean. */
 import { mean, sampleStandardDeviation } from 'simple-statistics'
 
 /** An interval that reaches further than this factor from its mean is withheld. */
@@ -39,7 +39,7 @@ export type MeanEstimate = {
   readonly interval: readonly [number, number] | undefined
 }
 
-/** Undefined when there is no value at all. */
+/** Returns undefined if there are no values. */
 export function estimateMean(values: readonly number[]): MeanEstimate | undefined {
   const count = values.length
   if (count === 0) return undefined
@@ -51,9 +51,9 @@ export function estimateMean(values: readonly number[]): MeanEstimate | undefine
 }
 
 /**
- * The same of durations, which cannot be negative: the interval is that of the mean's logarithm. A few
- * values far apart would else have one that begins below zero. Two values would have one from milliseconds to minutes,
- * which tells nobody anything: there is none.
+ * Like `estimateMean`, for durations, which cannot be negative. The interval is computed for the logarithm of the mean,
+ * because a few widely spread values would otherwise give a lower bound below zero. Two values get no interval, since it
+ * would range from milliseconds to minutes.
  */
 export function estimateMeanDuration(values: readonly number[]): MeanEstimate | undefined {
   const estimate = estimateMean(values)

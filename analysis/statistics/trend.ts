@@ -1,21 +1,21 @@
 /**
- * Whether values rise or fall over time: the Mann–Kendall test. It counts the pairs of values of which the
- * later one is higher, less those of which it is lower; that is S. Source: H. B. Mann, *Nonparametric tests
+ * The Mann–Kendall test for a rising or falling trend. Its statistic S is the number of pairs in which the later value
+ * is higher, minus the number in which it is lower. Source: H. B. Mann, *Nonparametric tests
  * against trend*, Econometrica 13 (1945); M. G. Kendall, *Rank Correlation Methods* (1948).
  */
 import { errorFunction } from 'simple-statistics'
 
-/** Up to here p is exact, beyond it the normal approximation is good to three digits. */
+/** Up to this many values, p is exact. Beyond it, the normal approximation is accurate to three digits. */
 const EXACT_MAX = 60
 
 export type Trend = {
-  /** Kendall's: from −1, always falling, to 1, always rising. */
+  /** Kendall's tau, from −1 (always falling) to 1 (always rising). */
   readonly tau: number
-  /** Two-sided, that there is no trend. Ties make it too large rather than too small. */
+  /** The two-sided p-value for the hypothesis of no trend. Ties make it conservative. */
   readonly p: number
 }
 
-/** Undefined for fewer than three values, of which nothing can be said. */
+/** Returns undefined for fewer than three values. */
 export function trendOf(values: readonly number[]): Trend | undefined {
   const count = values.length
   if (count < 3) return undefined
@@ -27,7 +27,7 @@ export function trendOf(values: readonly number[]): Trend | undefined {
   return { tau: s / pairs, p: count <= EXACT_MAX ? exactP(s, count) : normalP(s, count) }
 }
 
-/** P(|S| ≥ |s|) when all orders are as likely: S = pairs − 2 · inversions of a random permutation. */
+/** P(|S| ≥ |s|) when all orders are equally likely: S = pairs − 2 · inversions of a random permutation. */
 function exactP(s: number, count: number): number {
   const pairs = (count * (count - 1)) / 2
   const inversionsMax = Math.floor((pairs - Math.abs(s)) / 2)
@@ -40,8 +40,8 @@ function exactP(s: number, count: number): number {
 }
 
 /**
- * The share of permutations with 0, 1, 2 … inversions. Putting in the k-th value adds 0 to k − 1 of them,
- * each as likely.
+ * The fraction of permutations with 0, 1, 2 … inversions. Inserting the k-th value adds between 0 and k − 1 inversions,
+ * each with equal probability.
  */
 function inversionShares(count: number): Float64Array {
   let shares = new Float64Array([1])

@@ -1,4 +1,4 @@
-/** What a finished or interrupted search on a library has found. The report and `--json` are both made from this. */
+/** The result of a finished or interrupted search for a library's settings. The report and `--json` both use it. */
 
 import { healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -36,7 +36,7 @@ export type AdviceMetrics = {
 }
 
 export type LibraryAdvice = {
-  /** In the order tried. Settings that reached a confirmation have the runs of that alone. */
+  /** In the order tried. Settings that reached the confirmation stage have only the runs of that stage. */
   readonly tried: readonly TriedSettings[]
   readonly defaults: TriedSettings | undefined
   readonly advised: TriedSettings | undefined

@@ -1,7 +1,8 @@
 /**
- * The search of `simulate SUBJECT --advise`. A few runs screen each candidate: one that is too slow gets shorter
- * timeouts, and one with false deaths more redundancy. A candidate that passes is judged on fresh seeds alone, because
- * the runs that selected it flatter it. The same records always lead to the same steps, so a search resumes by replay.
+ * The search behind `simulate SUBJECT --advise`. A few runs screen each candidate. If it is too slow, the next gets
+ * shorter timeouts; if it has false deaths, the next gets more redundancy. A candidate that passes is confirmed on fresh
+ * seeds only, because the runs that selected it are biased in its favour. The same records always lead to the same
+ * steps, so an interrupted search resumes by replaying them.
  */
 import type { RunRecord } from '../../records/run-record.ts'
 import {
@@ -20,7 +21,7 @@ import { detectionQuantile, isLikely, judge, LATE_MAX, type Wish } from './wish.
 export const STAGES = ['search', 'confirmation', 'idle'] as const
 export type Stage = (typeof STAGES)[number]
 
-/** The part that a point of the sweep has in the search. */
+/** The role of a sweep point in the search. */
 export type SearchRole = {
   readonly stage: Stage
   readonly label: string
@@ -28,7 +29,7 @@ export type SearchRole = {
   readonly suspicionS: number | null
 }
 
-/** Without a candidate, the library's defaults. */
+/** A set of runs with the same settings. An undefined candidate means the library's defaults. */
 export type Batch = {
   readonly candidate: Candidate | undefined
   readonly stage: Stage
@@ -39,22 +40,22 @@ export type LibrarySearch = {
   readonly library: AdvisedLibrary
   readonly cluster: ClusterShape
   readonly wish: Wish
-  /** The runs of a confirmation, if the user has fixed them. */
+  /** The number of confirmation runs, if the user has set it. */
   readonly runs: number | undefined
   /** Performs the batches, and returns the records of the first. */
   measure(batches: readonly [Batch, ...Batch[]]): Promise<readonly RunRecord[]>
 }
 
-type Fault = 'slow' | 'wrong'
+type Shortfall = 'slow' | 'wrong'
 
 const SCREENING_RUNS = 2
 const FIRST_LOOK_RUNS = 4
 const CONFIRMATION_RUNS = { min: 12, max: 40 }
-/** Enough to show that under 5 % are late, if hardly any is. */
+/** Enough crashes to show that under 5 % are detected late, provided that almost none are. */
 const CONFIRMATION_CRASHES = 120
 const STEPS_MAX = 8
 const CONFIRMATIONS_MAX = 3
-/** The share of its time budget that a candidate which was too slow leaves to the next. */
+/** After a candidate was too slow, the next gets a fraction of its time budget within these limits. */
 const SHRINK = { min: 0.5, max: 0.85 }
 /** The budgets, relative to the goal, of candidates that only show the trade-off. */
 const NEIGHBOURS = [0.6, 1.5]
@@ -89,11 +90,12 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
       }
       if (needsMoreRuns(records, search)) return undefined
     }
-    const isWrong = (judge(records, wish).deaths?.count ?? 0) > 0 && !isSeldom(records, wish)
+    const hasFalseDeaths =
+      (judge(records, wish).deaths?.count ?? 0) > 0 && !meetsFalseDeathGoal(records, wish)
     const p95S = detectionQuantile(records, 1 - LATE_MAX) ?? Infinity
     const fittingMs = (budgetMs * SHRINK.max * wish.withinS) / p95S
     const canHarden = level + 1 < LEVELS.length
-    if (isWrong) {
+    if (hasFalseDeaths) {
       // Time to spare goes into a longer suspicion timeout.
       budgetMs = Math.min(goalMs, Math.max(budgetMs, fittingMs))
       if (canHarden) level++
@@ -106,8 +108,8 @@ export async function searchSettings(search: LibrarySearch): Promise<Candidate |
   return undefined
 }
 
-/** What speaks against settings in a few runs, significant or not. */
-export function faultOf(records: readonly RunRecord[], wish: Wish): Fault | undefined {
+/** The way in which a few runs miss the goal on average, whether or not the miss is statistically significant. */
+export function faultOf(records: readonly RunRecord[], wish: Wish): Shortfall | undefined {
   const { late, deaths } = judge(records, wish)
   if ((deaths?.mean ?? 0) >= wish.deathsPerDay) return 'wrong'
   return late === undefined || late.mean >= LATE_MAX ? 'slow' : undefined
@@ -117,7 +119,7 @@ function screening(candidate: Candidate): Batch {
   return { candidate, stage: 'search', runs: SCREENING_RUNS }
 }
 
-/** The first look can only reject. Each of the two later ones accepts wrongly in at most 2.5 % of cases. */
+/** Confirms a candidate in up to three looks. The first can only reject; each later one accepts wrongly at most 2.5 % of the time. */
 async function confirm(
   candidate: Candidate,
   screened: readonly RunRecord[],
@@ -136,14 +138,14 @@ async function confirm(
   return isOpen && fixed === undefined ? await look(2 * runs) : second
 }
 
-/** Nothing speaks against the candidate, so another would do no better in as few runs. */
+/** Whether the candidate lacks only evidence. No other candidate would do better with the same number of runs. */
 function needsMoreRuns(records: readonly RunRecord[], { wish, runs }: LibrarySearch): boolean {
   const judged = judge(records, wish)
   const isFlawless = judged.late?.mean === 0 && judged.deaths?.count === 0
   return isLikely(judged, wish) && (runs !== undefined || isFlawless)
 }
 
-function isSeldom(records: readonly RunRecord[], wish: Wish): boolean {
+function meetsFalseDeathGoal(records: readonly RunRecord[], wish: Wish): boolean {
   return judge(records, wish).isSeldomWrong === 'yes'
 }
 

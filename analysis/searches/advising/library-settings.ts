@@ -42,9 +42,12 @@ export const LEVELS = [
 
 const PROBE_INTERVALS_MS = [5000, 3000, 2000, 1500, 1000, 750, 500, 400, 300, 200, 150, 100]
 export const MULTIPLIER_MIN = 2
-/** Minutes of suspicion at the slowest probing. More would only make the runs longer. */
+/** At the longest probe interval this gives a suspicion timeout of minutes. More would only make the runs longer. */
 const MULTIPLIER_MAX = 24
-/** The wait for the first probe of a crashed member is exponential: 99 % are below 4.6 intervals. It fails one later. */
+/**
+ * The time until a crashed member is first probed is exponentially distributed, and below 4.6 intervals in 99 % of
+ * crashes. That probe fails one interval later.
+ */
 const INTERVALS_TO_SUSPICION = 5.6
 const GOSSIP_ROUNDS = 3
 const DEFAULT = { probeIntervalMs: 1000, multiplier: 4, level: 0 } as const
@@ -113,7 +116,7 @@ export function tuningFor(cluster: ClusterShape, budgetMs: number, level: number
 const INTERVALS_PER_CRASH = 5
 const CRASHES_PER_RUN = { min: 8, max: 100 }
 
-/** Undefined `tuning` stands for the defaults. */
+/** The simulated duration of one run. Without a tuning, the library's defaults are assumed. */
 export function runDurationMs(
   library: AdvisedLibrary,
   cluster: ClusterShape,
@@ -130,12 +133,12 @@ function scaleOf({ members }: ClusterShape): number {
   return Math.max(1, Math.log10(members))
 }
 
-/** As in both libraries' defaults, five rounds per probe, and never slower than there. */
+/** Five gossip rounds per probe, as in both libraries' defaults, and never less often than their default of 200 ms. */
 function gossipIntervalMs(probeIntervalMs: number): number {
   return Math.min(200, probeIntervalMs / 5)
 }
 
-/** Only fields that Consul's `gossip_lan` has too, so that both forms say the same. */
+/** Uses only fields that Consul's `gossip_lan` also has, so that the Go and HCL forms are equivalent. */
 function memberlistSettings({ probeMs, gossipMs, multiplier, redundancy }: Values): Written {
   const fields = [
     ['ProbeInterval', 'probe_interval', { ms: probeMs }],
@@ -205,7 +208,7 @@ function focaSettings(values: Values, { members, loss }: ClusterShape): Written 
   }
 }
 
-/** As Go and our flags read it. */
+/** Formats a duration in the syntax that both Go and our flags accept. */
 function duration(ms: number): string {
   return ms < 1000 ? `${ms}ms` : `${ms / 1000}s`
 }

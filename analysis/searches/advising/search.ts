@@ -1,14 +1,15 @@
 /**
  * The search for our own agent's settings. Candidates are tried in order, and the first that meets the goal is advised.
- * A few runs reject hopeless ones. The others get the runs that would suffice without any false death, and then, if
- * they meet the goal on average, the maximum. Only those two looks can accept: more would accept some by luck.
+ * A few runs reject hopeless candidates. The others get as many runs as would prove the goal if no false death occurred,
+ * and then the maximum if they meet the goal on average. Only those two looks can accept a candidate, because more
+ * looks would accept some by chance.
  */
 import type { RunRecord } from '../../records/run-record.ts'
 import { isLikely, type Judged, judge, runsToTell, type Wish } from './wish.ts'
 
-/** Enough to see what is out of the question. */
+/** Enough runs to reject a hopeless candidate. */
 const FIRST_LOOK_RUNS = 4
-/** Each look has so many times the runs of the one before. */
+/** The factor by which the number of runs grows from one look to the next. */
 const LOOK_GROWTH = 4
 
 export type Candidate = {
@@ -33,17 +34,17 @@ export function nextTrial<T extends Candidate>(
     if (records.length === 0) return { candidate, runs: Math.min(FIRST_LOOK_RUNS, runs) }
     const judged = judge(records, wish)
     const standing = standingOf(judged)
-    const isOut = standing === 'slow' || standing === 'wrong'
+    const isRejected = standing === 'slow' || standing === 'wrong'
     const enough = Math.min(runsToTell(wish, hoursOf(records) / records.length), runs)
-    if (!isOut && records.length < enough) {
+    if (!isRejected && records.length < enough) {
       return { candidate, runs: Math.min(LOOK_GROWTH * records.length, enough) }
     }
     if (standing === 'open' && records.length < runs && isLikely(judged, wish)) {
       return { candidate, runs }
     }
     if (isAdvised(standing)) return undefined
-    const mayBeSeldom = isOut || judged.deaths?.count === 0
-    if (judged.isSeldomWrong === 'no' || !mayBeSeldom) hopeless.add(candidate.family)
+    const mayMeetFalseDeathGoal = isRejected || judged.deaths?.count === 0
+    if (judged.isSeldomWrong === 'no' || !mayMeetFalseDeathGoal) hopeless.add(candidate.family)
   }
   return undefined
 }
@@ -70,7 +71,7 @@ export function standingOf({ isInTime, isSeldomWrong, deaths }: Judged): Standin
   return deaths?.count === 0 ? 'unseen' : 'open'
 }
 
-/** Settings that were tried, and what came of them. */
+/** Settings that were tried, with their result. */
 export type Tried<P> = {
   readonly point: P
   readonly judged: Judged

@@ -11,29 +11,29 @@ export type Wish = {
   readonly deathsPerDay: number
 }
 
-/** `open`: the runs are too few, or too short, to tell. */
+/** `open` means that the runs are too few or too short to decide. */
 export type Answer = 'yes' | 'no' | 'open'
 
 export type Judged = {
   readonly crashes: number
-  /** Of crashes, those that not all knew of in time. Undefined where nobody crashed. */
-  readonly late: Share | undefined
-  /** Undefined where there is no run. */
-  readonly deaths: (Share & { readonly count: number }) | undefined
+  /** The fraction of crashes that were not fully detected in time. Undefined if no member crashed. */
+  readonly late: Estimate | undefined
+  /** False deaths per day. Undefined if there are no runs. */
+  readonly deaths: (Estimate & { readonly count: number }) | undefined
   readonly isInTime: Answer
   readonly isSeldomWrong: Answer
 }
 
-/** With its 95 % interval. */
-type Share = { readonly mean: number; readonly interval: readonly [number, number] }
+/** A mean with its 95 % interval. */
+type Estimate = { readonly mean: number; readonly interval: readonly [number, number] }
 
-/** “Within 5 s” means so many of all crashes: the last few have bad luck with any settings. */
+/** The fraction of crashes that may miss the time goal, because a few are detected late by chance with any settings. */
 export const LATE_MAX = 0.05
 const DAY_HOURS = 24
 
 export function judge(records: readonly RunRecord[], wish: Wish): Judged {
   const crashes = records.reduce((sum, { detection }) => sum + detection.length, 0)
-  // A rate as any other, but for each crash instead of each hour.
+  // The rate estimator also gives a fraction, if each crash is counted as one hour.
   const late = estimateRate(
     records.map(({ detection }) => ({
       events: detection.filter(({ allDeadS }) => !(allDeadS !== null && allDeadS <= wish.withinS))
@@ -81,16 +81,16 @@ export function runsToTell(
   return Math.floor(hours / hoursEach) + 1
 }
 
-/** Whether it was so on average, certain or not. */
+/** Whether the runs meet the goal on average, even if not with statistical significance. */
 export function isLikely({ late, deaths }: Judged, { deathsPerDay }: Wish): boolean {
   return late !== undefined && late.mean < LATE_MAX && (deaths?.mean ?? Infinity) < deathsPerDay
 }
 
-function inUnits({ perHour, interval: [low, high] }: RateEstimate, hours: number): Share {
+function inUnits({ perHour, interval: [low, high] }: RateEstimate, hours: number): Estimate {
   return { mean: perHour * hours, interval: [low * hours, high * hours] }
 }
 
-function isBelow(share: Share | undefined, limit: number): Answer {
+function isBelow(share: Estimate | undefined, limit: number): Answer {
   if (share === undefined) return 'open'
   const [low, high] = share.interval
   return high < limit ? 'yes' : low > limit ? 'no' : 'open'

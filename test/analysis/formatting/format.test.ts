@@ -56,7 +56,7 @@ describe('a duration', () => {
   })
 })
 
-test('counts have their thousands apart', () => {
+test('counts have thousands separators', () => {
   assert.equal(formatCount(0), '0')
   assert.equal(formatCount(1234567), '1,234,567')
   assert.equal(formatCount(null), '–')
@@ -69,7 +69,7 @@ test('bytes are in binary units', () => {
   assert.equal(formatBytes(61.2 * 1024 ** 2), '61.2 MiB')
 })
 
-test('a percentage never claims a whole or a nothing that was not reached', () => {
+test('a percentage is never rounded to 0 % or 100 %', () => {
   assert.equal(formatPercent(1), '100 %')
   assert.equal(formatPercent(0), '0 %')
   assert.equal(formatPercent(0.999999), '> 99.99 %')
@@ -78,18 +78,18 @@ test('a percentage never claims a whole or a nothing that was not reached', () =
   assert.equal(formatPercent(0.9997), '99.97 %')
 })
 
-test('plain numbers have three digits, large ones all of theirs', () => {
+test('plain numbers have three significant digits, and large numbers keep all digits', () => {
   assert.equal(formatNumber(0.067), '0.067')
   assert.equal(formatNumber(12.34), '12.3')
   assert.equal(formatNumber(4510), '4,510')
 })
 
-test('an interval says both of its ends', () => {
+test('an interval shows both bounds', () => {
   assert.equal(formatInterval([81e-6, 90.44e-6]), '81.0 µs … 90.4 µs')
   assert.equal(formatInterval(null), '–')
 })
 
-test('nouns follow their numbers', () => {
+test('a noun is singular or plural according to its count', () => {
   assert.equal(plural(1, 'agent'), '1 agent')
   assert.equal(plural(2000, 'crash', 'crashes'), '2,000 crashes')
 })

@@ -9,7 +9,7 @@ import {
 } from '../../../analysis/formatting/metric-text.ts'
 
 describe('a value of a metric', () => {
-  test('is written as its unit is', () => {
+  test('is formatted according to its unit', () => {
     const texts = [
       metricText('seconds', 84.2e-6),
       metricText('bytes', 64 * 1024 ** 2),
@@ -37,7 +37,7 @@ describe('a change', () => {
     assert.equal(changeText(ratio, null), '–')
   })
 
-  test('of what is compared by difference has the unit, and shares have points', () => {
+  test('on the difference scale has the unit, or percentage points for a fraction', () => {
     assert.equal(changeText({ scale: 'difference', unit: 'share' }, -0.012), '−1.20 pp')
     assert.equal(changeText({ scale: 'difference', unit: 'count' }, 2), '+2')
     assert.equal(changeText({ scale: 'difference', unit: 'seconds' }, 0.002), '+2.00 ms')
@@ -51,7 +51,7 @@ describe('a change', () => {
   })
 })
 
-test('an extent of one is no extent', () => {
+test('a range with equal bounds is shown as one value', () => {
   assert.equal(extentText('seconds', 0.001, 0.001), '1.00 ms')
   assert.equal(extentText('seconds', 0.001, 0.002), '1.00 ms … 2.00 ms')
 })

@@ -7,8 +7,8 @@ const told = (...points: SamplePoint[]) => soonest(measuredPoints(points.map(sam
 const quick = [4, 4.1, 4.2, 3.9]
 const slow = [9, 9.2, 8.8, 9.1]
 
-describe('who knows of crashes soonest', () => {
-  test('is better when it is not wrong more often', () => {
+describe('the configuration with the fastest detection', () => {
+  test('is better if it has no more false deaths', () => {
     const found = told(
       { side: 'a', knownAfterS: slow, wrong: 1 },
       { side: 'b', knownAfterS: quick },
@@ -17,7 +17,7 @@ describe('who knows of crashes soonest', () => {
     assert.match(found.text, /^b has the shortest full detection time/)
   })
 
-  test('is no better when it is wrong more often', () => {
+  test('is not better if it has more false deaths', () => {
     const found = told(
       { side: 'a', knownAfterS: slow },
       { side: 'b', knownAfterS: quick, wrong: 2 },
@@ -26,7 +26,7 @@ describe('who knows of crashes soonest', () => {
     assert.match(found.text, /more false positives than all others$/)
   })
 
-  test('is no better when it missed a crash', () => {
+  test('is not better if it missed a crash', () => {
     const found = told(
       { side: 'a', knownAfterS: slow },
       { side: 'b', knownAfterS: [...quick, null] },
@@ -35,7 +35,7 @@ describe('who knows of crashes soonest', () => {
     assert.match(found.text, /missed 1$/)
   })
 
-  test('is nobody when runs differ as much as sides do', () => {
+  test('is not named if runs vary as much as configurations do', () => {
     const found = told(
       { side: 'a', knownAfterS: [4, 9, 5] },
       { side: 'b', knownAfterS: [5, 8, 4.5] },
@@ -43,7 +43,7 @@ describe('who knows of crashes soonest', () => {
     assert.match(found?.text ?? '', /^No configuration/)
   })
 
-  test('is not asked of one alone, or of runs without crashes', () => {
+  test('is undefined for a single configuration or for runs without crashes', () => {
     assert.equal(told({ side: 'a', knownAfterS: quick }), undefined)
     assert.equal(
       told({ side: 'a', knownAfterS: [null] }, { side: 'b', knownAfterS: [null] }),

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { changePoints, mostDivergentSplit } from '../../../analysis/statistics/change-points.ts'
 import { normalFrom } from '../../support/simulated-runs.ts'
 
-/** The divergence as Matteson and James write it, sum by sum. */
+/** The divergence computed directly from the definition of Matteson and James. */
 function naiveSplit(values: readonly number[]): { split: number; divergence: number } {
   const sumOf = (left: readonly number[], right: readonly number[]) =>
     left.reduce((sum, a) => sum + right.reduce((inner, b) => inner + Math.abs(a - b), 0), 0)
@@ -83,13 +83,13 @@ describe('change points', () => {
     assert.ok(found <= 5, `${found}`)
   })
 
-  test('of several steps are all named, those of a short dip too', () => {
+  test('are found for each of several steps, including a short dip', () => {
     const levels = (index: number) => (index < 60 ? 0 : index < 72 ? 5 : index < 150 ? 0 : -4)
     const found = changePoints(series(3, 200, levels)).map(({ index }) => index)
     assert.deepEqual(found, [60, 72, 150])
   })
 
-  test('all hold at the level that was asked for', () => {
+  test('are all significant at the requested level', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1e6 }), (seed) => {
         const found = changePoints(series(seed, 80, (index) => (index % 40 < 20 ? 0 : 1)))
@@ -99,14 +99,14 @@ describe('change points', () => {
     )
   })
 
-  test('do not depend on unit or zero', () => {
+  test('do not depend on scale or offset', () => {
     const values = series(5, 90, (index) => (index < 40 ? 0 : 2))
     const scaled = values.map((value) => 300 + 1e-4 * value)
     const indexes = (each: readonly number[]) => changePoints(each).map(({ index }) => index)
     assert.deepEqual(indexes(scaled), indexes(values))
   })
 
-  test('of a step without noise are exact, and there are none in nothing', () => {
+  test('are exact for a step without noise, and absent from an empty series', () => {
     assert.deepEqual(changePoints([1, 1, 1, 1, 2, 2, 2, 2]), [{ index: 4, range: [4, 4], p: 0 }])
     assert.deepEqual(
       [changePoints([]), changePoints([1]), changePoints([5, 5, 5, 5])],

@@ -17,12 +17,12 @@ describe('the effect between paired runs', () => {
     assert.equal(effect?.p, 2 / 512)
   })
 
-  test('of one pair has no interval, of none is none', () => {
+  test('has no interval for one pair, and is undefined for none', () => {
     assert.equal(pairedEffect([0.1], 0.05, 1)?.interval, null)
     assert.equal(pairedEffect([], 0.05, 1), undefined)
   })
 
-  test('reaches further with fewer blocks', () => {
+  test('is less precise with fewer blocks', () => {
     const effect = pairedEffect([0.1, 0.2, 0.05, 0.1, 0.15, 0.12], 0.05, 1)
     assert.ok((effect?.reachOf(6) ?? 0) > (effect?.reachOf(12) ?? 1))
   })
@@ -42,7 +42,7 @@ describe('the effect between runs that are not paired', () => {
     near(effect?.interval?.[0], 2.1667 - 2.064 * (2.1667 / 2.46), 0.02)
   })
 
-  test('between runs that are all alike has the p of piles that do not overlap', () => {
+  test('has the p-value of a permutation test if neither side varies', () => {
     const effect = welchEffect([3, 3, 3, 3, 3, 3], [4, 4, 4, 4, 4, 4], 0.05)
     near(effect?.p, 2 / 924, 1e-12)
     assert.equal(welchEffect([3, 3, 3], [3, 3, 3], 0.05)?.p, 1)
@@ -55,7 +55,7 @@ describe('the effect between runs that are not paired', () => {
   })
 })
 
-describe('an event that nobody saw', () => {
+describe('an event that never occurred', () => {
   const nothing = pairedEffect([0, 0, 0, 0, 0, 0, 0, 0, 0, 0], 0.1, 1)
 
   test('is bounded by the rule of three', () => {
@@ -64,7 +64,7 @@ describe('an event that nobody saw', () => {
     near(unseenEffect(nothing, 40, 0.1).interval?.[1], 3 / 400, 0.001)
   })
 
-  test('is not bounded where nobody knows how often it could have been seen', () => {
+  test('is not bounded if the number of opportunities is unknown', () => {
     assert.ok(nothing)
     assert.equal(unseenEffect(nothing, null, 0.1).interval, null)
   })

@@ -10,7 +10,7 @@ const near = (value: number | undefined, expected: number) =>
   )
 
 describe('the rate of events', () => {
-  test('of one run is that of events that do not depend on each other', () => {
+  test('has the Poisson interval for a single run', () => {
     const rate = estimateRate([{ events: 10, hours: 2 }])
     assert.equal(rate?.perHour, 5)
     // Garwood's interval for ten events is 4.795 to 18.39.
@@ -18,7 +18,7 @@ describe('the rate of events', () => {
     near(rate.interval[1], 18.39 / 2)
   })
 
-  test('that never came is at most what could have been missed', () => {
+  test('has only an upper bound if no event occurred', () => {
     const rate = estimateRate([
       { events: 0, hours: 1 },
       { events: 0, hours: 1 },
@@ -27,18 +27,18 @@ describe('the rate of events', () => {
     near(rate?.interval[1], 3.689 / 2)
   })
 
-  test('is unknown without time', () => {
+  test('is undefined if the runs have no duration', () => {
     assert.equal(estimateRate([]), undefined)
     assert.equal(estimateRate([{ events: 0, hours: 0 }]), undefined)
   })
 
-  test('of many thousands has an interval, too', () => {
+  test('has an interval for many thousands of events', () => {
     const rate = estimateRate([{ events: 20_000, hours: 1 }])
     near(rate?.interval[0], 19_724)
     near(rate?.interval[1], 20_279)
   })
 
-  /** Runs of one kind differ: in some, one slow member makes many mistakes. */
+  /** Runs with the same settings are overdispersed: in some, one slow member causes many false positives. */
   for (const crowding of [0, 1]) {
     test(`lies in its interval nineteen times in twenty, with crowding ${crowding}`, () => {
       const random = seededRandom(7, crowding)
@@ -52,7 +52,7 @@ describe('the rate of events', () => {
       let held = 0
       for (let trial = 0; trial < trials; trial++) {
         const runs = Array.from({ length: 6 }, () => {
-          // An exponential mean has a spread as large as itself.
+          // The mean is drawn from an exponential distribution, whose standard deviation equals its mean.
           const own = crowding === 0 ? mean : -mean * Math.log(1 - random())
           return { events: poisson(own), hours: 1 }
         })

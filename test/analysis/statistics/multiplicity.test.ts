@@ -13,7 +13,7 @@ const ps = fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 12 
 const claimed = (adjusted: readonly number[]) => adjusted.filter((p) => p <= 0.05).length
 
 describe('p values of several tests', () => {
-  test('of the published example: Holm claims three, the false-discovery rate four', () => {
+  test('match the published example: three are significant with Holm, and four with Benjamini–Hochberg', () => {
     assert.equal(claimed(holm(THROMBOLYSIS)), 3)
     assert.equal(claimed(benjaminiHochberg(THROMBOLYSIS)), 4)
     assert.ok(Math.abs((benjaminiHochberg(THROMBOLYSIS)[3] ?? 0) - 0.035625) < 1e-12)
@@ -44,7 +44,7 @@ describe('p values of several tests', () => {
     }
   })
 
-  test('of one test stay what they are', () => {
+  test('are unchanged for a single test', () => {
     assert.deepEqual(holm([0.04]), [0.04])
     assert.deepEqual(benjaminiHochberg([0.04]), [0.04])
     assert.deepEqual([holm([]), benjaminiHochberg([])], [[], []])

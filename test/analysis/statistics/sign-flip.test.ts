@@ -8,7 +8,7 @@ const MAIZE = [49, -67, 8, 16, 6, 23, 28, 41, 14, 29, 56, 24, 75, 60, -48]
 
 const differences = fc.array(fc.integer({ min: -9, max: 9 }), { minLength: 1, maxLength: 9 })
 
-/** By trying every way, one after the other. */
+/** The p-value by brute-force enumeration of the sign assignments. */
 function naive(values: readonly number[]): number {
   const ways = 2 ** values.length
   const observed = Math.abs(values.reduce((sum, value) => sum + value, 0))
@@ -25,7 +25,7 @@ describe('the sign-flip test', () => {
     assert.deepEqual(signFlipTest(MAIZE, 1), { p: (2 * 863) / 32_768, sampled: false })
   })
 
-  test('agrees with trying every way', () => {
+  test('agrees with brute-force enumeration', () => {
     fc.assert(
       fc.property(differences, (values) => {
         assert.ok(Math.abs((signFlipTest(values, 1)?.p ?? 0) - naive(values)) < 1e-12)
@@ -42,12 +42,12 @@ describe('the sign-flip test', () => {
     )
   })
 
-  test('of differences of one sign has the least p that their number allows', () => {
+  test('gives the smallest possible p if all differences have the same sign', () => {
     assert.equal(signFlipTest([3, 1, 2, 5, 4, 1], 1)?.p, 2 / 64)
     assert.equal(leastSignFlipP(6), 2 / 64)
   })
 
-  test('samples the ways of more than sixteen, says so, and comes close', () => {
+  test('samples the assignments for more than sixteen differences, reports that, and is close to the exact p', () => {
     const many = [...MAIZE, 12, -9]
     const sampled = signFlipTest(many, 1)
     assert.equal(sampled?.sampled, true)
@@ -55,12 +55,12 @@ describe('the sign-flip test', () => {
     assert.deepEqual(signFlipTest(many, 1), sampled)
   })
 
-  test('never says that anything is impossible', () => {
+  test('never returns a p of zero', () => {
     const p = signFlipTest(new Array<number>(60).fill(1), 1)?.p ?? 0
     assert.ok(p > 0 && p < 0.001)
   })
 
-  test('has nothing to say of no differences, and that equal builds are equal', () => {
+  test('is undefined without differences, and finds no difference between equal builds', () => {
     assert.equal(signFlipTest([], 1), undefined)
     assert.equal(signFlipTest([0, 0, 0], 1)?.p, 1)
   })

@@ -8,8 +8,8 @@ function stepAt(place: number, height: number, seed: number): number[] {
   return Array.from({ length: 60 }, (_, index) => normal() + (index < place ? 0 : height))
 }
 
-describe('the place of a step', () => {
-  test('is exact and sure where noise is small beside it', () => {
+describe('the position of a step', () => {
+  test('is exact and certain if the noise is small relative to the step', () => {
     assert.deepEqual(placeOfStep([1, 1.1, 0.9, 1, 5, 5.1, 4.9], 0, 7), { index: 4, range: [4, 4] })
     assert.deepEqual(placeOfStep([9, 9, 1, 1, 2, 2, 2, 9], 2, 7), { index: 4, range: [4, 4] })
   })

@@ -36,14 +36,14 @@ describe('the estimate of a mean', () => {
     assert.ok(Math.abs((estimate?.interval?.[0] ?? 0) - 5 + half) < 1e-4)
   })
 
-  test('of one value has no interval, of none is none', () => {
+  test('has no interval for one value, and is undefined for none', () => {
     assert.deepEqual(estimateMean([7]), { count: 1, mean: 7, interval: undefined })
     assert.equal(estimateMean([]), undefined)
   })
 })
 
 describe('the estimate of a mean duration', () => {
-  test('never begins below zero, and holds the mean', () => {
+  test('has an interval that stays above zero and contains the mean', () => {
     const durations = fc.array(fc.double({ min: 1e-6, max: 100, noNaN: true }), { minLength: 3 })
     fc.assert(
       fc.property(durations, (values) => {
@@ -53,18 +53,18 @@ describe('the estimate of a mean duration', () => {
     )
   })
 
-  test('has no interval for two of them', () => {
+  test('has no interval for two values', () => {
     assert.deepEqual(estimateMeanDuration([1, 3]), { count: 2, mean: 2, interval: undefined })
   })
 
-  test('is that of any mean where the values lie close together', () => {
+  test('matches the ordinary estimate if the values are close together', () => {
     const [low = 0, high = 0] = estimateMeanDuration([4.8, 5.2, 5.0, 4.9, 5.1])?.interval ?? []
     const half = (2.776 * Math.sqrt(0.025)) / Math.sqrt(5)
     assert.ok(Math.abs(low - 5 + half) < 0.01)
     assert.ok(Math.abs(high - 5 - half) < 0.01)
   })
 
-  test('of three times far apart is wide and positive', () => {
+  test('has a wide, positive interval for three widely spread values', () => {
     assert.ok((estimateMean([0.5, 1, 2])?.interval?.[0] ?? 0) < 0)
     assert.ok((estimateMeanDuration([0.5, 1, 2])?.interval?.[0] ?? 0) > 0)
   })

@@ -42,7 +42,7 @@ describe('the trend test', () => {
     assert.ok(Math.abs(exact - approximate) < 0.003, `${exact}, ${approximate}`)
   })
 
-  test('falls as it rises', () => {
+  test('is symmetric for rising and falling values', () => {
     fc.assert(
       fc.property(fc.array(fc.integer(), { minLength: 3, maxLength: 20 }), (series) => {
         const [up, down] = [trendOf(series), trendOf(series.map((value) => -value))]
@@ -53,7 +53,7 @@ describe('the trend test', () => {
     )
   })
 
-  test('sees none in values that are all the same, and asks for three', () => {
+  test('finds no trend in constant values, and needs at least three values', () => {
     assert.deepEqual(trendOf([5, 5, 5, 5]), { tau: 0, p: 1 })
     assert.equal(trendOf([1, 2]), undefined)
   })

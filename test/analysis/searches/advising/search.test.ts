@@ -1,4 +1,4 @@
-/** The search, with clusters that are made up: what each of the settings comes to is a table. */
+/** Tests the search with synthetic clusters, whose results for each candidate come from a table. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { advised, nextTrial, triedOf } from '../../../../analysis/index.ts'
@@ -7,17 +7,17 @@ import { type AdvisedRuns, advisedRuns, WITHIN_S } from '../../../support/advise
 const RUNS = 20
 const wish = { withinS: WITHIN_S, deathsPerDay: 1 }
 
-/** `hours`: of all runs together. */
+/** `hours` is the total over all runs. */
 type Made = { readonly name: string; readonly family: string } & Omit<AdvisedRuns, 'runs'>
 
 const slow = { late: 60, wrong: 0, hours: 96 }
 const fine = { late: 0, wrong: 0, hours: 90 }
 const wrong = { late: 0, wrong: 400, hours: 96 }
 
-/** Wrong once in five days. */
+/** The goal allows one false death in five days. */
 const nearlyFine = { late: 0, wrong: 4, hours: 480 }
 
-/** What is tried, as `name×runs`, and what is advised in the end. `most`: runs of each. */
+/** Returns the trials, as `name×runs`, and the final advice. `most` is the limit on runs per candidate. */
 function search(candidates: readonly Made[], most = RUNS) {
   const records = new Map<Made, ReturnType<typeof advisedRuns>>()
   const steps: string[] = []
@@ -38,7 +38,7 @@ function search(candidates: readonly Made[], most = RUNS) {
 }
 
 describe('a search for settings', () => {
-  test('takes the first that does, and has a few runs only of those that are out', () => {
+  test('takes the first candidate that meets the goal, and spends few runs on rejected ones', () => {
     const { steps, advice } = search([
       { name: 'a', family: 'a', ...slow },
       { name: 'b', family: 'b', ...fine },
@@ -48,7 +48,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['b', 'good'])
   })
 
-  test('leaves out shorter suspicions where a longer one is wrong too often', () => {
+  test('skips shorter suspicion timeouts if a longer one has too many false deaths', () => {
     const { steps, advice } = search([
       { name: '1s-long', family: '1s', ...wrong },
       { name: '1s-short', family: '1s', ...wrong },
@@ -58,7 +58,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['500ms', 'good'])
   })
 
-  test('goes on to a shorter suspicion where a longer one is too slow', () => {
+  test('tries a shorter suspicion timeout if a longer one is too slow', () => {
     const { advice } = search([
       { name: 'long', family: '1s', ...slow },
       { name: 'short', family: '1s', ...fine },
@@ -66,7 +66,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['short', 'good'])
   })
 
-  test('ends where nothing goes wrong, but in too short a time: others could show no more', () => {
+  test('stops at a candidate without false deaths even if the runs are too short to prove the goal', () => {
     const { steps, advice } = search([
       { name: 'a', family: 'a', ...fine, hours: 10 },
       { name: 'b', family: 'b', ...fine, hours: 10 },
@@ -75,7 +75,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['a', 'unseen'])
   })
 
-  test('gives all runs to what was wrong now and then, and may be good', () => {
+  test('gives the maximum number of runs to a promising candidate with occasional false deaths', () => {
     const { steps, advice } = search(
       [
         { name: 'a', family: 'a', ...nearlyFine },
@@ -87,7 +87,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['a', 'good'])
   })
 
-  test('does not advise what was wrong once and may be so too often', () => {
+  test('does not advise a candidate with one false death whose rate may exceed the goal', () => {
     const { steps, advice } = search([
       { name: 'long', family: '1s', late: 0, wrong: 1, hours: 24 },
       { name: 'short', family: '1s', ...fine },
@@ -100,7 +100,7 @@ describe('a search for settings', () => {
     assert.deepEqual(advice, ['other', 'good'])
   })
 
-  test('advises nothing where nothing does', () => {
+  test('advises nothing if no candidate meets the goal', () => {
     const { steps, advice } = search([
       { name: 'a', family: 'a', ...slow },
       { name: 'b', family: 'b', ...wrong },
