@@ -1,10 +1,10 @@
 /**
- * What the harness writes into captures of bpftrace and perf beside the tool's own lines, because the
- * tools do not say it:
+ * Parses the header lines that the harness adds to bpftrace and perf captures. They hold information that the tools do
+ * not print:
  *
- *     # swimbench bpftrace 2 clock=boot       which of our captures this is, and its clock
- *     # calls 0=read 1=write                  what calls are called that the tool knows by number
- *     # fd 4022 17 UDP:[127.0.0.1:9000]       what a process had open when the capture began
+ *     # swimbench bpftrace 2 clock=boot       the capture's format and its clock
+ *     # calls 0=read 1=write                  the names of calls that the tool prints as numbers
+ *     # fd 4022 17 UDP:[127.0.0.1:9000]       a descriptor that a process had open when the capture began
  */
 
 import { tableMatching } from './syscall-names.ts'
@@ -19,14 +19,14 @@ export class CaptureHeader {
   readonly #descriptors = new Map<string, string>()
   readonly #pids = new Set<string>()
 
-  /** Takes a line that begins with `#`; false when it is none of ours. */
+  /** Parses a line that begins with `#`. Returns false if it is not a valid header line. */
   take(line: string): boolean {
     if (line.startsWith('# calls ')) return this.#takeCalls(line)
     if (line.startsWith('# fd ')) return this.#takeDescriptor(line)
     return line.startsWith('# swimbench ')
   }
 
-  /** A call that the header omits is looked up in the table that the listed ones come from. Otherwise `syscall_999`. */
+  /** A call missing from the header is looked up in the architecture table that fits the listed calls, or named `syscall_999`. */
   nameOf(number: string): string {
     const listed = this.#names.get(number)
     if (listed !== undefined) return listed
@@ -35,17 +35,17 @@ export class CaptureHeader {
     return name ?? `syscall_${number}`
   }
 
-  /** The only process whose descriptors the capture tells; undefined when there are more, or none. */
+  /** The pid if the header lists descriptors for exactly one process, otherwise undefined. */
   get onlyPid(): string | undefined {
     return this.#pids.size === 1 ? [...this.#pids][0] : undefined
   }
 
-  /** Empty when the capture does not say. */
+  /** Returns an empty string if the header does not list the descriptor. */
   descriptorOf(pid: string, fd: number): string {
     return this.#descriptors.get(`${pid} ${fd}`) ?? ''
   }
 
-  /** From now on it stands for something else. */
+  /** Forgets a closed descriptor, because its number may be reused. */
   forget(pid: string, fd: number): void {
     this.#descriptors.delete(`${pid} ${fd}`)
   }
@@ -61,9 +61,9 @@ export class CaptureHeader {
   }
 
   #takeDescriptor(line: string): boolean {
-    const [, pid = '', fd = '', what = ''] = DESCRIPTOR.exec(line) ?? []
+    const [, pid = '', fd = '', description = ''] = DESCRIPTOR.exec(line) ?? []
     if (pid === '' || this.#descriptors.size >= DESCRIPTORS_MAX) return false
-    this.#descriptors.set(`${pid} ${fd}`, what)
+    this.#descriptors.set(`${pid} ${fd}`, description)
     this.#pids.add(pid)
     return true
   }

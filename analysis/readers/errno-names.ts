@@ -1,9 +1,9 @@
 /**
- * Errors of system calls by number, as strace writes them, for tools that say only the number. They are
- * the same on all architectures that Node runs on.
+ * Maps error numbers to the names that strace prints, for tools that print only the number. The numbers are the same on
+ * all architectures that Node runs on.
  */
 
-/** From 1 on; `-` where there is none. */
+/** The names in order, starting at errno 1. `-` marks an unused number. */
 const NAMES =
   `EPERM ENOENT ESRCH EINTR EIO ENXIO E2BIG ENOEXEC EBADF ECHILD EAGAIN ENOMEM EACCES EFAULT
    ENOTBLK EBUSY EEXIST EXDEV ENODEV ENOTDIR EISDIR EINVAL ENFILE EMFILE ENOTTY ETXTBSY EFBIG
@@ -19,7 +19,7 @@ const NAMES =
    EMEDIUMTYPE ECANCELED ENOKEY EKEYEXPIRED EKEYREVOKED EKEYREJECTED EOWNERDEAD ENOTRECOVERABLE
    ERFKILL EHWPOISON`.split(/\s+/)
 
-/** What the kernel says to itself: such a call is begun again, or ends with EINTR. */
+/** Kernel-internal codes. A call that returns one is restarted or fails with EINTR. */
 const RESTARTS: ReadonlyMap<number, string> = new Map([
   [512, 'ERESTARTSYS'],
   [513, 'ERESTARTNOINTR'],

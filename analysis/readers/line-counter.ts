@@ -1,4 +1,4 @@
-/** Counts what the lines of a capture were, and keeps the first that were nothing known. */
+/** Counts the lines of a capture by kind, and keeps the first few unrecognized ones. */
 import type { LineCounts, ParseOutcome } from './syscall.ts'
 
 const UNRECOGNIZED_SHOWN = 10

@@ -1,4 +1,4 @@
-/** Bytes in pieces of any size → lines of text, without colours. */
+/** Decodes byte chunks of any size into lines of text, without terminal colour codes. */
 
 import { TextNormalizer } from '../records/text-decoding.ts'
 import { TextLines } from '../records/text-lines.ts'

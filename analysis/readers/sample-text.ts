@@ -1,6 +1,6 @@
 /**
- * Plain samples as other tools leave them: one number a line, or JSON. What is no number is a problem
- * that says where it stands, and never a number.
+ * Parses samples from other tools, given as one number per line or as JSON. An invalid entry is reported with its
+ * position, and is never converted to a number.
  */
 
 export type ParsedSamples = {
@@ -17,7 +17,7 @@ export type ParsedSamples = {
 const PROBLEMS_MAX = 5
 const SHOWN_CHARS = 60
 
-/** Decimal and alone. A comma or a unit in it is a problem: what it means would be a guess. */
+/** A plain decimal number. Commas and units are rejected, because their meaning would have to be guessed. */
 const NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
 export function parseSampleText(text: string): ParsedSamples {
@@ -25,7 +25,7 @@ export function parseSampleText(text: string): ParsedSamples {
   return /^\s*[[{]/.test(plain) ? parseJson(plain) : parseLines(plain)
 }
 
-/** Blank lines, and what follows a #, are passed over. */
+/** Ignores blank lines and comments that start with `#`. */
 function parseLines(text: string): ParsedSamples {
   const found = new Problems()
   const values: number[] = []
@@ -36,7 +36,7 @@ function parseLines(text: string): ParsedSamples {
     if (Number.isFinite(value)) values.push(value)
     else found.add(`line ${index + 1} is not a number: ${shown(entry)}`)
   })
-  return { shape: 'values', lists: [values], ...found.told() }
+  return { shape: 'values', lists: [values], ...found.summary() }
 }
 
 /** `[1, 2]`, or `[[1, 2], [3, 4]]` with a list per run, or either of them as `{"runs": …}`. */
@@ -50,7 +50,7 @@ function parseJson(text: string): ParsedSamples {
       return isNumber
     })
   if (!entries.some(Array.isArray)) {
-    return { shape: 'values', lists: [numbersOf(entries, '')], ...found.told() }
+    return { shape: 'values', lists: [numbersOf(entries, '')], ...found.summary() }
   }
   const lists = entries.flatMap((entry, index) => {
     if (Array.isArray(entry)) {
@@ -60,7 +60,7 @@ function parseJson(text: string): ParsedSamples {
     found.add(`entry [${index}] is not a list, but other entries are: ${shownValue(entry)}`)
     return []
   })
-  return { shape: 'runs', lists, ...found.told() }
+  return { shape: 'runs', lists, ...found.summary() }
 }
 
 function readEntries(text: string, found: Problems): readonly unknown[] {
@@ -75,7 +75,7 @@ function readEntries(text: string, found: Problems): readonly unknown[] {
   return []
 }
 
-/** All are counted, the first few kept. */
+/** Counts all problems and keeps the first few. */
 class Problems {
   #count = 0
   #first: string[] = []
@@ -85,12 +85,12 @@ class Problems {
     if (this.#first.length < PROBLEMS_MAX) this.#first.push(problem)
   }
 
-  told(): { readonly bad: number; readonly problems: readonly string[] } {
+  summary(): { readonly bad: number; readonly problems: readonly string[] } {
     return { bad: this.#count, problems: this.#first }
   }
 }
 
-/** Lists and objects only by name: they may be nested deeper than anything can print. */
+/** Lists and objects are described and not printed, because they may be nested too deeply to serialize. */
 function shownValue(entry: unknown): string {
   if (Array.isArray(entry)) return 'a list'
   return Object(entry) === entry ? 'an object' : shown(JSON.stringify(entry))

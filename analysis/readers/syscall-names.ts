@@ -6,7 +6,7 @@
 /** A first number, and the names from there on, separated by blanks. */
 type NumberedNames = readonly [first: number, names: string]
 
-/** From here on all architectures have the same numbers. */
+/** From number 424 up, all architectures use the same numbers. */
 const EVERYWHERE: readonly NumberedNames[] = [
   [
     424,
@@ -21,7 +21,7 @@ const EVERYWHERE: readonly NumberedNames[] = [
   ],
 ]
 
-/** The numbers below those, on x86-64. */
+/** The numbers below 424 on x86-64. */
 const X64: readonly NumberedNames[] = [
   [
     0,
@@ -69,7 +69,7 @@ const X64: readonly NumberedNames[] = [
   ],
 ]
 
-/** The numbers below those, on arm64 and other newer architectures. */
+/** The numbers below 424 on arm64 and other newer architectures. */
 const GENERIC: readonly NumberedNames[] = [
   [
     0,

@@ -1,36 +1,36 @@
 /**
- * One system call as a tool told of it, whichever tool it was, and how parsers hand over what they
- * read. Times count from the capture's origin, a whole second, so that nanoseconds fit a number.
+ * The tool-independent form of a system call, and the interfaces of the trace parsers. Times are relative to the
+ * capture's origin, which is a whole second, so that nanoseconds fit exactly in a double.
  */
 
 /**
- * A finished system call. The object and the bytes behind it are the parser's and are used again for
- * the next one: copy what is to be kept. What costs is worked out only when it is asked for.
+ * A finished system call. The parser reuses this object and its bytes for the next call, so copy anything that must be
+ * kept. The methods do the expensive parsing, and only when they are called.
  */
 export interface Syscall {
-  /** The thread that called; 0 when the capture does not say. */
+  /** The calling thread, or 0 if unknown. */
   readonly tid: number
   readonly name: string
-  /** Since the capture's origin; NaN when the capture has no times. */
+  /** The time since the capture's origin, or NaN if the capture has no times. */
   readonly startNs: number
-  /** NaN when the capture does not say. */
+  /** NaN if the capture has no duration for the call. */
   readonly durationNs: number
-  /** What it returned; NaN for `?` and for what is not a number. */
+  /** The return value. NaN for `?` and other non-numeric results. */
   readonly result: number
-  /** `EAGAIN`; empty when it did not fail. */
+  /** The error name, such as `EAGAIN`. Empty if the call succeeded. */
   readonly errno: string
-  /** The first argument where it is a descriptor, else −1. */
+  /** The first argument if it is a file descriptor, otherwise −1. */
   fd(): number
-  /** What that descriptor is, as far as the capture decodes it: `UDP:[127.0.0.1:9000]`; else empty. */
+  /** The description of that descriptor, such as `UDP:[127.0.0.1:9000]`. Empty if the capture does not decode it. */
   descriptor(): string
-  /** What a sending or receiving call carried: one for most, several for sendmmsg and recvmmsg. */
+  /** The messages that the call sent or received: usually one, and several for sendmmsg and recvmmsg. */
   messages(): readonly SyscallMessage[]
 }
 
 export type SyscallMessage = {
-  /** `127.0.0.1:9001`, `[::1]:9001`; empty when the capture does not say. */
+  /** `127.0.0.1:9001` or `[::1]:9001`. Empty if unknown. */
   readonly peer: string
-  /** As many as the capture shows, at most `sizeBytes`; undefined when it shows none. */
+  /** The part of the payload that the capture shows, at most `sizeBytes`. Undefined if it shows none. */
   readonly bytes: Uint8Array | undefined
   readonly sizeBytes: number
 }
@@ -69,7 +69,7 @@ export type ParseOutcome = {
   readonly originS: number
 }
 
-/** Reads a capture as it comes in. Never throws, whatever the bytes; memory is bounded by the number of threads. */
+/** A streaming parser. It never throws for any input, and its memory use is bounded by the number of threads. */
 export interface CaptureParser {
   push(chunk: Uint8Array): void
   end(): ParseOutcome

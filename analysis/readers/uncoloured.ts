@@ -1,33 +1,33 @@
-/** Text without the colours that a program gives it for a terminal, as strace does with `--color`. */
+/** Removes ANSI colour codes from a byte stream, such as the output of `strace --color`. */
 import { isDigit, OPEN_BRACKET } from './strace/ascii.ts'
 
 const ESCAPE = 0x1b
 const SEMICOLON = 0x3b
 
-/** Where a byte is: in the text, right behind an escape, or in a command to the terminal. */
+/** The scanner's states: in plain text, just after an ESC byte, or inside a control sequence. */
 const [TEXT, ESCAPED, COMMAND] = [0, 1, 2]
 
 export class Uncoloured {
-  #place = TEXT
+  #state = TEXT
 
   /** Strips colour codes from a chunk. Chunks may end anywhere. */
   read(piece: Uint8Array): Uint8Array {
-    let place = this.#place
-    if (place === TEXT && !piece.includes(ESCAPE)) return piece
+    let state = this.#state
+    if (state === TEXT && !piece.includes(ESCAPE)) return piece
     const text = new Uint8Array(piece.length)
     let size = 0
     for (let at = 0; at < piece.length; at++) {
       const byte = piece[at] as number
-      if (byte === ESCAPE) place = ESCAPED
-      else if (place === TEXT) text[size++] = byte
-      else if (place === ESCAPED && byte === OPEN_BRACKET) place = COMMAND
-      else if (place === ESCAPED || !(isDigit(byte) || byte === SEMICOLON)) {
-        // The letter at the end of a command belongs to it; anything else has cut it short.
-        if (place === ESCAPED || !isLetter(byte)) text[size++] = byte
-        place = TEXT
+      if (byte === ESCAPE) state = ESCAPED
+      else if (state === TEXT) text[size++] = byte
+      else if (state === ESCAPED && byte === OPEN_BRACKET) state = COMMAND
+      else if (state === ESCAPED || !(isDigit(byte) || byte === SEMICOLON)) {
+        // A letter ends the control sequence and is part of it. Any other byte aborts the sequence and is kept as text.
+        if (state === ESCAPED || !isLetter(byte)) text[size++] = byte
+        state = TEXT
       }
     }
-    this.#place = place
+    this.#state = state
     return text.subarray(0, size)
   }
 }

@@ -1,10 +1,11 @@
 /**
- * Captures of our bpftrace program → system calls. The program notes calls in two pairs of maps that take turns of a
- * second, and bpftrace prints a map in no order: a turn is sorted before it is handed on.
+ * Parses the output of our bpftrace program into system calls. The program records calls in two pairs of maps, `even`
+ * and `odd`, and switches between them every second. bpftrace prints a map in arbitrary order, so each second's batch
+ * is sorted before it is passed to the sink.
  *
  *     @even[pid, tid, call, enterNs, exitNs, result, first argument]: 1
  *     @even_data[…the same, index, size, three words of address, words of data]: 1
- *     @seen: N                       the last line: how many calls there should be
+ *     @seen: N                       the last line: the number of calls that were made
  */
 import { CaptureHeader } from '../capture-header.ts'
 import { LineCounter } from '../line-counter.ts'
@@ -12,25 +13,25 @@ import { PlainLines } from '../plain-lines.ts'
 import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import { NotedCall } from './noted-call.ts'
 
-const NOTED = /^@(even|odd)(_data)?\[(-?\d+(?:, -?\d+)*)\]: 1$/
+const MAP_ENTRY = /^@(even|odd)(_data)?\[(-?\d+(?:, -?\d+)*)\]: 1$/
 const SEEN = /^@seen: (\d+)$/
-/** bpftrace's own, and its maps when they are empty. */
+/** Messages from bpftrace itself. */
 const NOTICE =
   /^(?:Attaching \d+ probes?\.\.\.|(?:stdin:\S+ )?(?:WARNING|ERROR): .*|Lost \d+ events)$/
 const CALL_FIELDS = 7
 const MESSAGE_FIELDS = 14
-/** A turn never has more; what claims to is handed on in parts. */
-const TURN_CALLS_MAX = 262_144
+/** A real batch is never larger. Input with a larger one is processed in parts. */
+const BATCH_CALLS_MAX = 262_144
 
 export class BpftraceParser implements CaptureParser {
   readonly #sink: SyscallSink
   readonly #lines = new PlainLines()
   readonly #counter = new LineCounter()
   readonly #header = new CaptureHeader()
-  #turn = new Map<string, NotedCall>()
-  /** The two before it: a bpftrace that is told to end may print one once more, after the last one. */
-  #before: readonly ReadonlyMap<string, NotedCall>[] = []
-  /** One turn is held back: on exit, bpftrace prints its maps by name, so the later turn may come first. */
+  #batch = new Map<string, NotedCall>()
+  /** The two previous batches. When it is stopped, bpftrace may print one of them again after the last batch. */
+  #previousBatches: readonly ReadonlyMap<string, NotedCall>[] = []
+  /** One batch is held back, because on exit bpftrace prints its maps by name, so the later batch may come first. */
   #held: readonly NotedCall[] = []
   #parity = ''
   #calls = 0
@@ -46,19 +47,19 @@ export class BpftraceParser implements CaptureParser {
 
   end(): ParseOutcome {
     for (const line of this.#lines.end()) this.#line(line)
-    this.#endTurn()
+    this.#endBatch()
     this.#emit(this.#held)
     this.#held = []
-    // What it had no room for; zero when the capture was cut off before the last line.
+    // Calls that did not fit into the maps. This is zero if the capture was cut off before its last line.
     const lost = Math.max(0, this.#seen - this.#calls)
     return { ...this.#counter.outcome(), unfinished: 0, originS: 0, lost }
   }
 
   #line(line: string): void {
     const text = line.trimEnd()
-    const noted = text.startsWith('@') ? NOTED.exec(text) : null
-    if (noted !== null) {
-      this.#noted(text, noted)
+    const entry = text.startsWith('@') ? MAP_ENTRY.exec(text) : null
+    if (entry !== null) {
+      this.#addEntry(text, entry)
       return
     }
     const seen = SEEN.exec(text)
@@ -67,38 +68,38 @@ export class BpftraceParser implements CaptureParser {
     this.#counter.count(text === '' ? 'continuations' : isNotice ? 'notices' : 'unrecognized', text)
   }
 
-  #noted(text: string, [, parity = '', data, key = '']: RegExpExecArray): void {
+  #addEntry(text: string, [, parity = '', data, key = '']: RegExpExecArray): void {
     const fields = key.split(', ')
     const isWhole =
       data === undefined ? fields.length === CALL_FIELDS : fields.length >= MESSAGE_FIELDS
     const [index = 0, sizeBytes = 0] = fields.slice(CALL_FIELDS, CALL_FIELDS + 2).map(Number)
-    if (!isWhole || !isInOrder(fields) || index < 0 || sizeBytes < 0) {
+    if (!isWhole || !hasValidTimes(fields) || index < 0 || sizeBytes < 0) {
       this.#counter.count('unrecognized', text)
       return
     }
-    if (parity !== this.#parity || this.#turn.size >= TURN_CALLS_MAX) this.#endTurn()
+    if (parity !== this.#parity || this.#batch.size >= BATCH_CALLS_MAX) this.#endBatch()
     this.#parity = parity
     const identity = `${fields[1]} ${fields[3]} ${fields[4]}`
-    if (this.#before.some((turn) => turn.has(identity))) {
+    if (this.#previousBatches.some((batch) => batch.has(identity))) {
       this.#counter.count('continuations', text)
       return
     }
-    const known = this.#turn.get(identity)
+    const known = this.#batch.get(identity)
     const call = known ?? new NotedCall(fields, this.#header.nameOf(fields[2] ?? ''))
-    if (known === undefined) this.#turn.set(identity, call)
+    if (known === undefined) this.#batch.set(identity, call)
     if (data !== undefined) {
       call.add({ index, sizeBytes, words: fields.slice(CALL_FIELDS + 2) })
     }
     this.#counter.count(known === undefined ? 'calls' : 'continuations', text)
   }
 
-  #endTurn(): void {
-    const turn = this.#turn
-    this.#before = [turn, ...this.#before.slice(0, 1)]
-    this.#turn = new Map()
-    if (turn.size === 0) return
-    const calls = [...this.#held, ...turn.values()].sort((one, other) => one.endNs - other.endNs)
-    this.#held = calls.splice(-turn.size)
+  #endBatch(): void {
+    const batch = this.#batch
+    this.#previousBatches = [batch, ...this.#previousBatches.slice(0, 1)]
+    this.#batch = new Map()
+    if (batch.size === 0) return
+    const calls = [...this.#held, ...batch.values()].sort((one, other) => one.endNs - other.endNs)
+    this.#held = calls.splice(-batch.size)
     this.#emit(calls)
   }
 
@@ -106,15 +107,15 @@ export class BpftraceParser implements CaptureParser {
     this.#calls += calls.length
     for (const call of calls) {
       const fd = call.fd()
-      if (fd >= 0) call.what = this.#header.descriptorOf(call.pid, fd)
+      if (fd >= 0) call.descriptorText = this.#header.descriptorOf(call.pid, fd)
       this.#sink.call(call)
       if (call.name === 'close' && call.errno === '') this.#header.forget(call.pid, fd)
     }
   }
 }
 
-/** It ends after it begins, and so does every number that a double holds. */
-function isInOrder(fields: readonly string[]): boolean {
+/** Whether the call ends no earlier than it starts, and its times are exactly representable as doubles. */
+function hasValidTimes(fields: readonly string[]): boolean {
   const [enterNs, exitNs] = [Number(fields[3]), Number(fields[4])]
   return enterNs >= 0 && exitNs >= enterNs && exitNs < Number.MAX_SAFE_INTEGER
 }

@@ -1,4 +1,4 @@
-/** A call as our bpftrace program noted it: a line of numbers, and one more for each datagram. */
+/** A system call as recorded by our bpftrace program: one line of numbers, plus one line for each datagram. */
 import { errnoName } from '../errno-names.ts'
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
@@ -16,10 +16,10 @@ export class NotedCall implements Syscall {
   readonly result: number
   readonly errno: string
   readonly #fd: number
-  /** By which of the call's messages they are. */
+  /** Keyed by the message's index within the call. */
   readonly #messages = new Map<number, NotedMessage>()
-  /** Looked up when the calls before it are over. */
-  what = ''
+  /** The description of the file descriptor. The parser sets it once all earlier calls have been processed. */
+  descriptorText = ''
 
   /** `fields`: pid, tid, call, enterNs, exitNs, result, first argument. */
   constructor(fields: readonly string[], name: string) {
@@ -33,7 +33,7 @@ export class NotedCall implements Syscall {
     this.endNs = Number(exitNs)
     this.result = failed ? -1 : returned
     this.errno = failed ? errnoName(-returned) : ''
-    // Registers are wider than descriptors.
+    // The argument is a 64-bit register, of which only the low 32 bits are the descriptor.
     const fd = callName(name).takesDescriptor ? Number(BigInt.asIntN(32, BigInt(first ?? -1))) : -1
     this.#fd = fd < 0 ? -1 : fd
   }
@@ -51,11 +51,11 @@ export class NotedCall implements Syscall {
   }
 
   descriptor(): string {
-    return this.what
+    return this.descriptorText
   }
 
   messages(): readonly SyscallMessage[] {
-    const connected = internetPeer(this.what)
+    const connected = internetPeer(this.descriptorText)
     if (this.#messages.size > 0) {
       return [...this.#messages.values()]
         .sort((one, other) => one.index - other.index)

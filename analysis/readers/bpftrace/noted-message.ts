@@ -1,11 +1,11 @@
-/** A datagram as our bpftrace program noted it: its size, three words of address and the first of its bytes in words. */
+/** Decodes a datagram recorded by our bpftrace program: its size, three words of address, and its first bytes as words. */
 import type { SyscallMessage } from '../syscall.ts'
 
 export type NotedMessage = {
-  /** Which of those that the call carried. */
+  /** The datagram's position among those of its call. */
   readonly index: number
   readonly sizeBytes: number
-  /** Of a `sockaddr`, then of the datagram; decimal, as bpftrace prints words. */
+  /** The `sockaddr` followed by the payload, as the decimal 64-bit words that bpftrace prints. */
   readonly words: readonly string[]
 }
 
@@ -26,7 +26,7 @@ export function readMessage(message: NotedMessage, connectedPeer: string): Sysca
   }
 }
 
-/** Words are little-endian: so are the machines whose numbers of calls we know. */
+/** Assumes little-endian words, which holds for every architecture that we have a system call table for. */
 function bytesOf(words: readonly string[]): Uint8Array {
   const bytes = new Uint8Array(words.length * WORD_BYTES)
   const view = new DataView(bytes.buffer)
@@ -37,7 +37,7 @@ function bytesOf(words: readonly string[]): Uint8Array {
   return bytes
 }
 
-/** `127.0.0.1:9001` of a `sockaddr`; empty when there is none, or one of another kind. */
+/** Formats a `sockaddr` as `127.0.0.1:9001`. Returns an empty string if it is absent or not an IP address. */
 function peerIn(address: Uint8Array): string {
   const family = (address[0] ?? 0) | ((address[1] ?? 0) << 8)
   const port = ((address[2] ?? 0) << 8) | (address[3] ?? 0)
@@ -46,7 +46,7 @@ function peerIn(address: Uint8Array): string {
   return ''
 }
 
-/** RFC 5952, as strace writes it: the first longest run of zero groups cut, IPv4 within it dotted. */
+/** Follows RFC 5952, as strace does: the first longest run of zero groups becomes `::`, and a mapped IPv4 address is dotted. */
 function ipv6Text(bytes: Uint8Array): string {
   const groups = Array.from({ length: 8 }, (_, at) =>
     (((bytes[2 * at] ?? 0) << 8) | (bytes[2 * at + 1] ?? 0)).toString(16),

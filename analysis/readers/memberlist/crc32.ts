@@ -1,4 +1,4 @@
-/** CRC-32 (IEEE), as in zlib, which analysis does without. */
+/** CRC-32 (IEEE). It is implemented here because `analysis/` cannot import Node's zlib. */
 
 const TABLE = Int32Array.from({ length: 256 }, (_, index) => {
   let value = index

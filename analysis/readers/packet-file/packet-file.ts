@@ -5,25 +5,25 @@ import { ipPacketIn, isKnownLinkType } from './link-types.ts'
 export type CapturedPacket = {
   /** Seconds since 1970. */
   readonly atS: number
-  /** From its IP header on; as much of it as was captured. */
+  /** The captured bytes, starting at the IP header. */
   readonly bytes: Uint8Array
 }
 
-/** No packet was captured after the year 2200. */
+/** A timestamp after the year 2200 is treated as invalid. */
 const LATEST_S = 7.26e9
-/** Larger than any packet with all that a capture puts around it. */
+/** Larger than any packet together with its capture headers. */
 const BLOCK_BYTES_MAX = 2 ** 24
 const [PCAPNG, PCAP_MICROSECONDS, PCAP_NANOSECONDS] = [0x0a0d0d0a, 0xa1b2c3d4, 0xa1b23c4d]
 const BYTE_ORDER = 0x1a2b3c4d
 const [INTERFACE, SIMPLE_PACKET, PACKET] = [1, 3, 6]
 /** `if_tsresol` and `if_tsoffset`. */
 const [RESOLUTION_OPTION, OFFSET_OPTION] = [9, 14]
-/** Of a packet in a pcap file. */
+/** The size of the record header before each packet in a pcap file. */
 const PACKET_HEADER_BYTES = 16
 
 type Interface = { readonly linkType: number; readonly perSecond: number; readonly offsetS: number }
 
-/** Whether a file that begins like this is a capture of a network. */
+/** Whether these first bytes of a file are a pcap or pcapng signature. */
 export function isPacketFile(head: Uint8Array): boolean {
   if (head.length < 4) return false
   const view = viewOf(head)
@@ -79,7 +79,7 @@ export class PacketFileParser {
       size =
         this.#kind === 'pcap' ? this.#pcapPacket(bytes, view, at) : this.#take(bytes.subarray(at))
     }
-    // A copy: whoever reads files may use the same bytes again.
+    // The rest is copied because the caller may reuse its buffer.
     this.#rest = new Uint8Array(bytes.subarray(at))
   }
 
@@ -94,7 +94,7 @@ export class PacketFileParser {
     return { packets: this.#packets, others: this.#others, damage }
   }
 
-  /** How many bytes were read; 0 where more are needed. */
+  /** Returns the number of bytes consumed, or 0 if more input is needed. */
   #take(bytes: Uint8Array): number {
     if (bytes.length < 8) return 0
     const view = viewOf(bytes)
@@ -117,7 +117,7 @@ export class PacketFileParser {
     return 24
   }
 
-  /** There are millions of them: nothing is made that does not have to be. */
+  /** Runs millions of times per capture, so it avoids unnecessary allocations. */
   #pcapPacket(bytes: Uint8Array, view: DataView, at: number): number {
     const start = at + PACKET_HEADER_BYTES
     if (bytes.length < start) return 0
@@ -146,7 +146,7 @@ export class PacketFileParser {
     const body = viewOf(bytes.subarray(8, size - 4))
     if (type === INTERFACE && body.byteLength >= 8) this.#interfaces.push(this.#interface(body))
     if (type === PACKET && body.byteLength >= 20) this.#packet(body)
-    // It has no time, and is for devices that have no clock.
+    // A simple packet block is meant for devices without a clock and has no timestamp, so it is skipped.
     if (type === SIMPLE_PACKET) this.#others += 1
     return size
   }
@@ -158,7 +158,7 @@ export class PacketFileParser {
       this.#others += 1
       return
     }
-    // Whole seconds first: nanoseconds since 1970 are more than a number holds.
+    // Whole seconds are split off first, because nanoseconds since 1970 exceed the precision of a double.
     const ticks = (BigInt(word(4)) << 32n) | BigInt(word(8))
     const perSecond = BigInt(from.perSecond)
     const atS = Number(ticks / perSecond) + Number(ticks % perSecond) / from.perSecond

@@ -42,7 +42,7 @@ export async function mergeCaptures(
       for (const frame of reader.push(chunk)) sink.add(frame, frame.atS, 0)
     return { summaries: [reader.summary()], sections: [] }
   }
-  const { summaries, sections } = await survey(captures)
+  const { summaries, sections } = await scanCaptures(captures)
   const waiting = sections
     .map((section) => new Cursor(captures[section.capture] as Capture, section))
     .sort((one, other) => other.atS - one.atS)
@@ -64,7 +64,7 @@ export async function mergeCaptures(
   return { summaries, sections }
 }
 
-/** Much cheaper than a survey, because it reads only timestamps. */
+/** Much cheaper than `scanCaptures`, because it reads only timestamps. */
 async function isInOrder(capture: Capture): Promise<boolean> {
   const order = { latestS: 0, isKept: true }
   const parser = new PacketFileParser(({ atS }) => {
@@ -119,7 +119,7 @@ async function sectionsOf(
   return isUnordered ? [whole] : sections
 }
 
-async function survey(captures: readonly Capture[]): ReturnType<typeof mergeCaptures> {
+async function scanCaptures(captures: readonly Capture[]): ReturnType<typeof mergeCaptures> {
   const summaries: CaptureSummary[] = []
   const sections: Sampled[] = []
   for (const [index, capture] of captures.entries()) {

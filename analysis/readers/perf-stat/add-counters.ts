@@ -1,6 +1,6 @@
 /**
- * Adds up counters of the same event, of threads or of kinds of cores, in the order in which events
- * first come. A thread that never ran adds nothing; an event that nobody counted stays without a value.
+ * Sums the counters of each event over threads or core types, keeping events in order of first appearance. A thread
+ * that never ran adds nothing, and an event that was never counted keeps a null value.
  */
 import type { PerfCounter } from '../../records/perf-stat-report.ts'
 
@@ -17,7 +17,7 @@ function add(one: PerfCounter, other: PerfCounter): PerfCounter {
   const isUserOnly = one.isUserOnly || other.isUserOnly
   if (one.value === null || other.value === null) {
     const counted = one.value === null ? other : one
-    // Among reasons for no value, that it never ran says least.
+    // Of the reasons for a missing value, `not-counted` is the least informative, so any other is preferred.
     const known = counted.value === null && counted.status === 'not-counted' ? one : counted
     return { ...known, isUserOnly }
   }

@@ -13,12 +13,12 @@ const ALIASES = new Map([
   ['cpu-cycles', 'cycles'],
   ['branch-instructions', 'branches'],
 ])
-/** Of a hybrid CPU, whose kinds of cores count apart: `cpu_core/cycles/`. */
-const OF_CORES = /^cpu_(?:core|atom)\/([^/]+)\/(.*)$/
+/** An event on a hybrid CPU, where each core type is counted separately: `cpu_core/cycles/`. */
+const HYBRID_EVENT = /^cpu_(?:core|atom)\/([^/]+)\/(.*)$/
 const MODIFIED = /^(.+?):([ukhIGHpPSDWebR]+)$/
-/** They happen in the kernel, where a count of user space sees none of them. */
+/** These events occur in the kernel, so a counter restricted to user space sees none of them. */
 const KERNEL_EVENTS = new Set(['context-switches', 'cpu-migrations'])
-/** They go on counting in the kernel, whatever they are told. */
+/** These events include kernel time regardless of their modifiers. */
 const CLOCKS = new Set(['task-clock', 'cpu-clock'])
 const UNRECOGNIZED_KEPT_MAX = 5
 const LINE_CHARS_KEPT = 160
@@ -71,7 +71,7 @@ function eventsOf(lines: readonly CounterLine[]): Map<string, PerfEvent> {
   const events = new Map<string, PerfEvent>()
   const texts = new Set(lines.map(({ event }) => event))
   for (const group of Map.groupBy(texts, (text) => eventOf(text).base).values()) {
-    const coreKinds = new Set(group.map((text) => OF_CORES.test(text) && text.split('/')[0]))
+    const coreKinds = new Set(group.map((text) => HYBRID_EVENT.test(text) && text.split('/')[0]))
     const isAmbiguous = group.length > coreKinds.size
     for (const text of group) {
       const parsed = eventOf(text)
@@ -82,7 +82,7 @@ function eventsOf(lines: readonly CounterLine[]): Map<string, PerfEvent> {
 }
 
 function eventOf(text: string): PerfEvent {
-  const spelling = text.replace(OF_CORES, '$1:$2').replace(/:$/, '')
+  const spelling = text.replace(HYBRID_EVENT, '$1:$2').replace(/:$/, '')
   const [, name = spelling, modifiers = ''] = MODIFIED.exec(spelling) ?? []
   const base = ALIASES.get(name) ?? name
   const isKernelOnly = modifiers.includes('k') && !modifiers.includes('u')
@@ -123,7 +123,7 @@ function statusOf(
   return value === 'not-counted' ? value : 'counted'
 }
 
-/** `u` alone; `uk` is both. */
+/** Whether only user space is counted: `u` without `k`. */
 function isUser(modifiers: string): boolean {
   return modifiers.includes('u') && !modifiers.includes('k')
 }

@@ -1,12 +1,12 @@
 /**
- * What `perf trace` prints → system calls. A line is
+ * Parses the output of `perf trace` into system calls. A line has one of these forms:
  *
  *     22623261.669 ( 0.005 ms): node/26968 recvmmsg(fd: 27, mmsg: 0x7f45, vlen: 32, flags: DONTWAIT) = 1
  *     22623138.697 (         ): node/26968 epoll_wait(epfd: 21, …)             ...
  *     22623138.697 ( 9.527 ms): node/26968  ... [continued]: epoll_wait())     = 0
  *
- * with its beginning in milliseconds; `?` for a call that was under way when perf attached. The second form
- * is a call that another thread's line interrupts, the third its end. Bytes and addresses are not there.
+ * It begins with the start time in milliseconds, or `?` for a call that was in progress when perf attached. The second
+ * form is a call interrupted by another thread's line, and the third is its end. perf prints no payloads or addresses.
  */
 import { CaptureHeader } from '../capture-header.ts'
 import { errnoName } from '../errno-names.ts'
@@ -16,17 +16,17 @@ import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
 import { descriptorIn, PrintedCall } from './printed-call.ts'
 
 const LINE =
-  /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<said>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
+  /^ *(?<start>\?|\d{1,14}[.,]\d{1,6}) \( *(?:(?<duration>\d{1,14}[.,]\d{1,6}) ms *)?\): (?:(?<comm>.{0,15}?)\/(?<tid>\d+) )?(?<body>(?: ?\.\.\. \[continued\]: )?[a-z]\w*\(.*)$/
 const CONTINUED = /^ ?\.\.\. \[continued\]: (?<name>\w+)\(\)\) +=(?: (?<result>.*))?$/
-/** Of a process that perf has not met, as `getppid` may return, it prints nothing. */
+/** The result is optional: perf prints none for a pid that it has not seen, which `getppid` may return. */
 const WHOLE = /^(?<name>\w+)\((?<args>.*)\) +=(?: (?<result>\S.*))?$/
 const INTERRUPTED = /^(?<name>\w+)\((?<args>.*)\) +\.\.\.$/
 const FAILED = /^-1 (?<errno>E[A-Z0-9_]+) /
-/** perf has no name for what the kernel says to itself. */
+/** perf has no names for the kernel-internal restart codes, and prints this instead. */
 const NAMELESS = /^-1 \(unknown\) \(INTERNAL ERROR: strerror_r\((?<number>\d+),/
 const LOST = /^LOST (?<count>\d+) events!$/
 const UNFINISHED_MAX = 65_536
-const ENDLESS: ReadonlySet<string> = new Set(['exit', 'exit_group'])
+const NEVER_RETURNING: ReadonlySet<string> = new Set(['exit', 'exit_group'])
 
 type Begun = { readonly name: string; readonly args: string }
 
@@ -67,37 +67,37 @@ export class PerfTraceParser implements CaptureParser {
     }
     const groups = LINE.exec(text)?.groups
     if (groups === undefined) return 'unrecognized'
-    const { start = '?', duration, tid = '0', said = '' } = groups
+    const { start = '?', duration, tid = '0', body = '' } = groups
     const times = {
       tid: Number(tid),
       startNs: start === '?' ? Number.NaN : nanoseconds(start),
       durationNs: duration === undefined ? Number.NaN : nanoseconds(duration),
     }
-    return this.#said(times, said)
+    return this.#parseBody(times, body)
   }
 
-  #said(times: Times, said: string): LineKind {
-    const continued = CONTINUED.exec(said)?.groups
+  #parseBody(times: Times, body: string): LineKind {
+    const continued = CONTINUED.exec(body)?.groups
     if (continued !== undefined) {
       const { name = '', result = '' } = continued
       const begun = this.#begun.get(times.tid)
       this.#begun.delete(times.tid)
       return this.#ended(times, { name, args: begun?.name === name ? begun.args : '' }, result)
     }
-    const whole = WHOLE.exec(said)?.groups
+    const whole = WHOLE.exec(body)?.groups
     if (whole !== undefined) {
       const { name = '', args = '', result = '' } = whole
       return this.#ended(times, { name, args }, result)
     }
-    const { name, args = '' } = INTERRUPTED.exec(said)?.groups ?? {}
+    const { name, args = '' } = INTERRUPTED.exec(body)?.groups ?? {}
     if (name === undefined) return 'unrecognized'
     if (this.#begun.size < UNFINISHED_MAX) this.#begun.set(times.tid, { name, args })
     return 'continuations'
   }
 
   #ended(times: Times, { name, args }: Begun, result: string): LineKind {
-    // Threads that end have nothing to return.
-    if (result === '?' && ENDLESS.has(name)) return 'exits'
+    // A call that ends the thread never returns.
+    if (result === '?' && NEVER_RETURNING.has(name)) return 'exits'
     const nameless = NAMELESS.exec(result)?.groups?.['number']
     const errno = FAILED.exec(result)?.groups?.['errno']
     const fd = descriptorIn(name, args)
@@ -108,7 +108,7 @@ export class PerfTraceParser implements CaptureParser {
       args,
       result: resultOf(result),
       errno: errno ?? (nameless === undefined ? '' : errnoName(Number(nameless))),
-      what: this.#header.descriptorOf(pid, fd),
+      descriptorText: this.#header.descriptorOf(pid, fd),
     })
     this.#sink.call(call)
     if (name === 'close' && call.result === 0) this.#header.forget(pid, fd)

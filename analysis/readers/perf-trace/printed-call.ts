@@ -1,4 +1,4 @@
-/** A call as `perf trace` prints it: names before values, and descriptors as numbers. */
+/** A system call as `perf trace` prints it, with named arguments and numeric descriptors. */
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
 import type { Syscall, SyscallMessage } from '../syscall.ts'
@@ -8,8 +8,8 @@ const DESCRIPTOR = /^\w+: (\d+)(?:<([^<>]*)>)?(?:,|$)/
 
 type Printed = Pick<Syscall, 'tid' | 'name' | 'startNs' | 'durationNs' | 'result' | 'errno'> & {
   readonly args: string
-  /** What its descriptor is as the header of the capture tells; empty when it does not. */
-  readonly what: string
+  /** The description of its descriptor from the capture header, or empty if the header has none. */
+  readonly descriptorText: string
 }
 
 export class PrintedCall implements Syscall {
@@ -20,10 +20,10 @@ export class PrintedCall implements Syscall {
   readonly result: number
   readonly errno: string
   readonly #args: string
-  readonly #what: string
+  readonly #descriptorText: string
 
   constructor(printed: Printed) {
-    this.#what = printed.what
+    this.#descriptorText = printed.descriptorText
     this.tid = printed.tid
     this.name = printed.name
     this.startNs = printed.startNs
@@ -39,10 +39,12 @@ export class PrintedCall implements Syscall {
 
   descriptor(): string {
     if (this.fd() < 0) return ''
-    return this.#what === '' ? (DESCRIPTOR.exec(this.#args)?.[2] ?? '') : this.#what
+    return this.#descriptorText === ''
+      ? (DESCRIPTOR.exec(this.#args)?.[2] ?? '')
+      : this.#descriptorText
   }
 
-  /** Whom to and how much, where the socket is connected. What a batch carried is not known. */
+  /** The peer and size, if the socket is connected. The contents of a sendmmsg or recvmmsg batch are unknown. */
   messages(): readonly SyscallMessage[] {
     const { carries } = callName(this.name)
     const peer = internetPeer(this.descriptor())
@@ -51,7 +53,7 @@ export class PrintedCall implements Syscall {
   }
 }
 
-/** −1 where the first argument is none. */
+/** The call's file descriptor, or −1 if its first argument is not a descriptor. */
 export function descriptorIn(name: string, args: string): number {
   return callName(name).takesDescriptor ? Number(DESCRIPTOR.exec(args)?.[1] ?? -1) : -1
 }

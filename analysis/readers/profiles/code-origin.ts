@@ -1,12 +1,12 @@
 /**
- * Tells a program's own code from its libraries and its language runtime, by a frame's name and file alone.
+ * Classifies a frame as the program's own code, a library or the language runtime, using only its name and file.
  * Readers that know more, such as the main module of a Go binary, set a frame's layer themselves.
  */
 import type { Layer } from '../../records/layer-names.ts'
 
 export type Origin = Extract<Layer, 'own' | 'library' | 'stdlib'>
 
-/** Stands for the file of a JVM method. */
+/** The placeholder file name for JVM methods. */
 export const JVM_FILE = '[jvm]'
 
 const words = (text: string): ReadonlySet<string> => new Set(text.split(' '))
@@ -29,7 +29,7 @@ const JAVA_STANDARD = /^(?:javax?|jdk|sun|com\.sun|kotlin|scala|clojure)\./
 const JAVA_LIBRARY =
   /^(?:reactor|kotlinx|akka|okhttp3|okio|ch\.qos|com\.(?:google|fasterxml|lmax|typesafe|esotericsoftware)|io\.(?:netty|grpc|vertx|micrometer|prometheus|opentelemetry|reactivex|aeron)|org\.(?:slf4j|apache\.(?:logging|log4j|commons)|springframework|reactivestreams|eclipse|jctools|agrona|bouncycastle))\./
 
-/** Undefined if nothing tells. `file` is an object's name, a source file or empty. */
+/** Returns undefined if the origin cannot be determined. `file` is an object's name, a source file or empty. */
 export function originOf(name: string, file: string): Origin | undefined {
   if (file === JVM_FILE || /\.(?:java|kt|scala)$/.test(file)) return javaOrigin(name)
   if (/\.py$|^<frozen /.test(file)) return pythonOrigin(file)
@@ -45,7 +45,7 @@ export function originOf(name: string, file: string): Origin | undefined {
   return C_RUNTIME.test(name) || GO_ASSEMBLY.test(name) ? 'stdlib' : 'own'
 }
 
-/** Without a file, as in other tools' folded stacks, only well-known names tell. */
+/** Without a file, as in other tools' folded stacks, only well-known names can be classified. */
 function originOfName(name: string): Origin | undefined {
   const dotted = name.replaceAll('/', '.')
   if (JAVA_STANDARD.test(dotted)) return 'stdlib'

@@ -1,6 +1,6 @@
 /**
- * Reads V8's `.cpuprofile`, which describes one thread. A sample lasts until the next one, as in
- * Chromium's tools. Whatever the text is, there is a profile; what could not be used is counted.
+ * Parses V8's `.cpuprofile`, which describes one thread. A sample lasts until the next one, as in Chromium's tools.
+ * Any input yields a profile, and the parts that could not be used are counted in its problems.
  */
 import { ANONYMOUS, shortFile } from './frame-name.ts'
 import type { Profile } from './profile.ts'
@@ -41,7 +41,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   samples.forEach((id, index) => {
     timeUs += deltas[index] ?? 0
     const nextUs = deltas[index + 1] ?? Math.max(0, endUs - timeUs)
-    // Samples are not always handed over in the order of their times.
+    // V8 does not always emit samples in time order.
     if (nextUs < 0) late += 1
     stacks.hit(id, Math.max(0, nextUs) / 1e6, 1)
   })
@@ -49,7 +49,7 @@ export function parseCpuProfile(text: string, options: CpuProfileOptions): Profi
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
 }
 
-/** Without samples there are still the hits of each node, all of one length. */
+/** Falls back on each node's hit count if the profile has no usable samples. Every hit gets the same duration. */
 function addHits(stacks: Stacks, durationS: number): Profile['unit'] {
   let hits = 0
   for (const node of stacks.nodes.values()) hits += node.hits
@@ -58,7 +58,7 @@ function addHits(stacks: Stacks, durationS: number): Profile['unit'] {
   return seconds === undefined ? 'samples' : 'seconds'
 }
 
-/** The profile's nodes as nodes of the thread's tree, worked out when they are first hit. */
+/** Maps V8's nodes to nodes of the thread's stack tree. Each is resolved when it is first hit. */
 class Stacks {
   readonly nodes: Nodes
   readonly #thread: ThreadBuilder
@@ -117,7 +117,7 @@ function readNodes(
       nodes.set(id, { frame: -1, hits, parent: parentId })
       continue
     }
-    // V8 counts from zero; −1 stands for code without a position.
+    // V8 counts lines from zero, and uses −1 for code without a position.
     const { url: source, line } = locate({
       url: typeof url === 'string' ? url : '',
       line: Math.max(0, Math.floor(finite(lineNumber)) + 1),
@@ -139,7 +139,10 @@ function readNodes(
   return nodes
 }
 
-/** What our transport calls in libc: V8 knows all such functions by the name of whichever koffi made last, or by none. */
+/**
+ * The files in which our transport calls libc. V8 labels all of those calls with the name of the last function that
+ * koffi bound, or with no name, so they are renamed to `FOREIGN_CALL`.
+ */
 const FOREIGN_CALLER = /\/agent\/transport\/linux\/[\w-]+\.[jt]s$/
 const FOREIGN_CALL = { name: '(system call through koffi)', file: '', line: 0 }
 
@@ -153,7 +156,7 @@ function nameForeignCalls(
     const { id, callFrame } = record(each)
     const { url, functionName } = record(callFrame)
     const node = nodes.get(typeof id === 'number' ? id : Number.NaN)
-    // What V8 does by itself stands in parentheses.
+    // V8's own entries, such as `(garbage collector)`, are in parentheses and do not match.
     const isNative =
       url === '' && typeof functionName === 'string' && /^(?:[a-z]\w*)?$/.test(functionName)
     if (node === undefined || !isNative || !callers.has(node.parent ?? Number.NaN)) continue
@@ -164,7 +167,7 @@ function nameForeignCalls(
 function parsed(text: string): Record<string, unknown> | undefined {
   try {
     const value = record(JSON.parse(text))
-    // A profile as the inspector answers with it: `{result: {profile}}`, `{profile}`.
+    // The inspector's response wraps the profile: `{result: {profile}}` or `{profile}`.
     const inner = record(record(value['result'])['profile'] ?? value['profile'])
     return Array.isArray(inner['nodes']) ? inner : value
   } catch {

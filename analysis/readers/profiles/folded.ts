@@ -1,7 +1,7 @@
 /**
- * Folded stacks, the text that flame graph tools agree on: `thread;outer;inner 42` in each line. Ours
- * say the file too (`name (file:line)`) and read back as what was written; others' are understood as
- * far as they go.
+ * Reads and writes folded stacks, the common text format of flame graph tools: one `thread;outer;inner 42` per line.
+ * Our output also includes the file (`name (file:line)`) and can be read back unchanged. The output of other tools is
+ * parsed on a best-effort basis.
  */
 import { linesOf } from '../../records/text-lines.ts'
 import { located, nativeName, scriptSymbol } from './frame-name.ts'
@@ -71,7 +71,7 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
   return builder.build({ title, unit, durationS: undefined })
 }
 
-/** `protocol-27770`, as `stackcollapse-perf.pl --tid` has it, too. */
+/** Formats a thread as `protocol-27770`, like `stackcollapse-perf.pl --tid`. */
 function threadText(name: string, tid: number | undefined): string {
   if (tid !== undefined) return `${escaped(name)}-${tid}`
   return escaped(name).replace(/-(?=\d{1,10}$)/, percent)
@@ -82,7 +82,7 @@ function threadOf(text: string): [string, number?] {
   return name === undefined ? [unescaped(text)] : [unescaped(name), Number(tid)]
 }
 
-/** Ends in its file in parentheses; in empty ones where the name alone would be taken for something else. */
+/** Appends the file in parentheses. A frame without a file gets empty parentheses if its bare name would be misread. */
 function frameText({ name, file, line }: PlainFrame): string {
   const text = escaped(name)
   if (file === '' && line === 0) {
@@ -109,7 +109,7 @@ function parseFrame(text: string): PlainFrame {
   return { name: unescaped(bare === text ? text : nativeName(bare)), file: '', line: 0 }
 }
 
-/** Tools that know only JavaScript leave the mark of the tier and drop the word before it. */
+/** Restores the `JS:` prefix. JavaScript-only tools drop it but keep the tier mark that follows it. */
 function tagged(text: string): string {
   return /^[~^+*]'?(?=[\w#$ (])/.test(text) ? `JS:${text}` : text
 }

@@ -1,6 +1,6 @@
 /**
- * Names of functions and files as people know them, out of what V8, perf and C++ call them: without
- * the prefixes of tiers, parameters, compilers' suffixes and the folder of one machine.
+ * Simplifies the function and file names that V8, perf and C++ demanglers produce. It removes JIT tier prefixes,
+ * parameters, compiler suffixes and machine-specific directories.
  */
 import { goPackage } from './code-origin.ts'
 import type { Tier } from './profile.ts'
@@ -40,7 +40,7 @@ export type ScriptSymbol = {
   readonly tier: Tier | undefined
 }
 
-/** `JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8`; undefined when it is none. */
+/** Parses `JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8`. Returns undefined for other symbols. */
 export function scriptSymbol(symbol: string): ScriptSymbol | undefined {
   const tagged =
     /^(?:JS|LazyCompile|Function|Script|Eval|InterpretedFunction|Callback|RegExp|wasm|Wasm):([~^+*]?)'?(.*)$/s.exec(
@@ -53,11 +53,11 @@ export function scriptSymbol(symbol: string): ScriptSymbol | undefined {
   return { ...located(rest), tier }
 }
 
-/** Where a file begins after a function's name: at a scheme, at a folder, or where its last word is a script. */
+/** The start of the file after a function's name: a URL scheme, an absolute path, or a last word with a script extension. */
 const FILE_START =
   /(?:^| )(?=(?:file|node|https?|wasm|data|evalmachine):|\/)|(?:^| )(?=\S+\.[cm]?[jt]sx?$)/
 
-/** `name file:line:column`, of which all but one may be missing. */
+/** Parses `name file:line:column`, in which all parts but one may be missing. */
 export function located(text: string): { name: string; file: string; line: number } {
   const [, place = '', line = '0'] = /^(.*?)(?::(\d+))?(?::\d+)?$/s.exec(text) ?? []
   const start = FILE_START.exec(place)
@@ -103,7 +103,7 @@ export function javaName(method: string): string {
 
 const CLONES: ReadonlySet<string> = new Set('isra part constprop cold llvm lto_priv'.split(' '))
 
-/** `f.part.0.cold` is a piece that the compiler made of `f`. */
+/** Removes clone suffixes: `f.part.0.cold` is a piece that the compiler split off from `f`. */
 function withoutClones(symbol: string): string {
   const parts = symbol.split('.')
   let end = parts.length

@@ -1,16 +1,16 @@
 /**
- * The layers a frame can belong to: one table of what belongs to which, and of their colours. Colours
- * are Paul Tol's `light` scheme (made to stay apart for colour-blind readers under black text) with
- * a few more, and the same a little darker for dark surroundings.
+ * The layers that a frame can belong to, each with its matching rule and colours. The colours are Paul Tol's `light`
+ * scheme, which colour-blind readers can distinguish under black text, plus a few more. The dark theme uses slightly
+ * darker versions.
  */
 
 import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
 import { type Origin, originOf } from './code-origin.ts'
 
-/** What is known of a frame: `file` is a script's as `shortFile` has it, an object's name, or KERNEL_FILE. */
+/** A frame's identity. `file` is a script path as `shortFile` returns it, an object's name, or KERNEL_FILE. */
 export type Place = { readonly name: string; readonly file: string }
 
-/** Stands for a file in frames of the kernel. */
+/** The placeholder file name for kernel frames. */
 export const KERNEL_FILE = '[kernel]'
 
 const SCRIPT =
@@ -106,7 +106,12 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
   },
   own: { label: 'Own code', light: '#f5a35c', dark: '#d68a45', holds: origin('own') },
   library: { label: 'Libraries', light: '#7fcf9f', dark: '#5fae80', holds: origin('library') },
-  stdlib: { label: 'Runtime, stdlib', light: '#a3c8ee', dark: '#7ba1c9', holds: origin('stdlib') },
+  stdlib: {
+    label: 'Runtime, stdlib',
+    light: '#a3c8ee',
+    dark: '#7ba1c9',
+    holds: origin('stdlib'),
+  },
   native: { label: 'Other native', light: '#c3b7a6', dark: '#958a7b', holds: () => true },
 }
 

@@ -1,6 +1,6 @@
 /**
- * Time off the CPU out of context switches: a thread that is switched out at one moment and is seen
- * to run again at a later one has waited in between, in the stack that it was switched out with.
+ * Derives off-CPU time from context switches. The time from a thread being switched out until it is next seen running
+ * is a wait, and is attributed to the stack that the thread had when it was switched out.
  */
 export type Wait<Stack> = {
   readonly stack: Stack
@@ -15,7 +15,7 @@ export class OffCpuClock<Stack> {
     this.#out.set(tid, { stack, sinceS })
   }
 
-  /** The wait that ends now; undefined when nobody saw it begin. */
+  /** Ends the thread's wait and returns it. Returns undefined if its start was not recorded. */
   running(tid: number, untilS: number): Wait<Stack> | undefined {
     const wait = this.#out.get(tid)
     if (wait === undefined) return undefined
@@ -23,7 +23,7 @@ export class OffCpuClock<Stack> {
     return { ...wait, untilS: Math.max(wait.sinceS, untilS) }
   }
 
-  /** Threads that are off the CPU at the end: their waits are cut there. */
+  /** Returns the waits that are still open at the end of the capture, truncated to that time. */
   cut(untilS: number): [number, Wait<Stack>][] {
     return [...this.#out].map(([tid, wait]) => [
       tid,

@@ -1,6 +1,6 @@
 /**
- * The stack of a sample of perf as frames people know: JavaScript by its functions whatever tier they
- * ran in, without V8's trampolines and bytecode handlers, the kernel without its entry code.
+ * Turns the stack of a perf sample into readable frames. JavaScript frames are named by function regardless of JIT tier.
+ * V8's trampolines and bytecode handlers and the kernel's entry code are removed.
  */
 import { JVM_FILE } from './code-origin.ts'
 import { javaName, nativeName, objectName, scriptSymbol } from './frame-name.ts'
@@ -16,7 +16,7 @@ export type NamedFrame = {
 }
 
 const UNKNOWN = '[unknown]'
-/** How V8 gets into and out of JavaScript, in the binary (`Builtins_`) and in the map (`Builtin:`). */
+/** V8's entry and exit code for JavaScript, as named in the binary (`Builtins_`) and in the perf map (`Builtin:`). */
 const TRAMPOLINE =
   /^Builtins?[_:](?:JS(?:Construct|RunMicrotasks)?Entry|JSEntryTrampoline|JSConstructEntryTrampoline|(?:Interpreter|Baseline)\w+|CEntry_\w+|CallApiCallback\w*|Call(?:Function)?_ReceiverIs\w+|ArgumentsAdaptorTrampoline)$/
 const BYTECODE_HANDLER = /^BytecodeHandler:|^Builtins_\w+Handler$/
@@ -30,10 +30,10 @@ const JVM_STUB =
 const PYTHON_FUNCTION = /^py::([^:]+):(.*)$/
 const PERF_MAP = /(?:^|\/)perf-\d+\.map$/
 
-/** Frames innermost first, as perf prints them; outermost first comes back. */
+/** Takes frames innermost first, as perf prints them, and returns them outermost first. */
 export function nameStack(frames: readonly PerfFrame[]): NamedFrame[] {
   const stack: NamedFrame[] = []
-  // The kernel's frames are the innermost; an address of its half further out is no code at all.
+  // Kernel frames are always innermost. A kernel-range address further out is not real code.
   const user = frames.findIndex((frame) => !isKernel(frame))
   let outer: PerfFrame | undefined
   for (let index = frames.length - 1; index >= 0; index -= 1) {
@@ -62,7 +62,7 @@ function kernelFrame({ symbol }: PerfFrame): NamedFrame | undefined {
   return KERNEL_ENTRY.test(name) ? undefined : native(name, KERNEL_FILE)
 }
 
-/** Undefined for what tells nothing beside the frame that called it. */
+/** Returns undefined for a frame that adds no information to its caller. */
 function userFrame(frame: PerfFrame, caller: NamedFrame | undefined): NamedFrame | undefined {
   const { symbol, object } = frame
   const script = scriptSymbol(symbol)
@@ -71,17 +71,17 @@ function userFrame(frame: PerfFrame, caller: NamedFrame | undefined): NamedFrame
   if (hosted !== undefined) return hosted
   if (TRAMPOLINE.test(symbol)) return undefined
   if (BYTECODE_HANDLER.test(symbol)) {
-    // Without --interpreted-frames-native-stack nothing says which function was interpreted.
+    // Without --interpreted-frames-native-stack, the stack does not show which function was being interpreted.
     const isNamed = caller?.tier !== undefined || caller?.name === INTERPRETER
     return isNamed ? undefined : native(INTERPRETER, '')
   }
   if (symbol !== UNKNOWN && symbol !== '') {
     return native(nativeName(symbol.replace(/^Builtins?[_:]/, 'Builtins_')), ownObject(object))
   }
-  // An address that is in no file at all is what a broken chain of frame pointers ends in.
-  const isNowhere = object === UNKNOWN || object === ''
-  if (isNowhere && (caller === undefined || caller.name === UNKNOWN)) return undefined
-  const file = isNowhere ? '' : ownObject(object)
+  // A broken chain of frame pointers ends in an address that belongs to no file.
+  const hasNoObject = object === UNKNOWN || object === ''
+  if (hasNoObject && (caller === undefined || caller.name === UNKNOWN)) return undefined
+  const file = hasNoObject ? '' : ownObject(object)
   return caller?.name === UNKNOWN && caller.file === file ? undefined : native(UNKNOWN, file)
 }
 
@@ -101,7 +101,7 @@ function native(name: string, file: string): NamedFrame {
   return { name, file, line: 0, tier: undefined }
 }
 
-/** The map of JIT code is a file of perf's, not one that the code comes from. */
+/** The object's name, or empty for perf's placeholders and its JIT map, which are not where the code comes from. */
 function ownObject(object: string): string {
   const name = objectName(object)
   return /^perf-\d+\.map$|^\[?(?:unknown|inlined|JIT)/.test(name) || name === '//anon' ? '' : name

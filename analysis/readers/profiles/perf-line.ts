@@ -1,4 +1,4 @@
-/** Single lines of `perf script`: an event's head, and a frame of the stack below it. */
+/** Parses single lines of `perf script` output: the header of an event, and a frame of the stack below it. */
 
 export type PerfHead = {
   readonly comm: string
@@ -8,11 +8,11 @@ export type PerfHead = {
   readonly period: number | undefined
   /** `cpu-clock:ppp`, `sched:sched_switch`, `PERF_RECORD_SWITCH IN`. */
   readonly event: string
-  /** What a tracepoint tells: `prev_comm=… ==> next_comm=…`. */
+  /** The fields of a tracepoint: `prev_comm=… ==> next_comm=…`. */
   readonly detail: string
 }
 
-/** What follows is of no use, and must not keep the expression busy. */
+/** The rest of a longer line is not needed, and would only slow down the regular expression. */
 const HEAD_CHARACTERS_MAX = 2048
 
 const HEAD =
@@ -41,7 +41,7 @@ export type PerfFrame = {
   readonly address: number
 }
 
-/** `⇥ 108d6d epoll_pwait2+0x4d (/usr/lib/libc.so.6)`; both names may hold blanks and parentheses. */
+/** Parses `⇥ 108d6d epoll_pwait2+0x4d (/usr/lib/libc.so.6)`. Both names may contain spaces and parentheses. */
 export function perfFrame(line: string): PerfFrame | undefined {
   const found = /^\s*([0-9a-f]+) (.*)$/.exec(line)
   if (found === null) return undefined
@@ -60,7 +60,7 @@ export function perfFrame(line: string): PerfFrame | undefined {
   }
 }
 
-/** Where the last parenthesis with a path or a `[name]` opens, or the last one at all. */
+/** The index of the last opening parenthesis before a path or a `[name]`, or failing that of the last one. */
 function objectStart(body: string): number {
   const start = Math.max(body.lastIndexOf(' (/'), body.lastIndexOf(' (['))
   if (start >= 0) return start + 1

@@ -1,7 +1,6 @@
 /**
- * Reads what `perf script` prints, piece by piece: samples of the clock as time on the CPU, context
- * switches (`sched:sched_switch` with stacks, and `--switch-events` where recorded) as time off it.
- * Never throws; lines that are neither are counted.
+ * A streaming parser for `perf script` output. Clock samples become on-CPU time. Context switches (`sched:sched_switch`
+ * with stacks, and `--switch-events` if recorded) become off-CPU time. It never throws, and counts unrecognized lines.
  */
 import { TextLines } from '../../records/text-lines.ts'
 import { KERNEL_FILE } from './layers.ts'
@@ -14,12 +13,12 @@ import { locateSymbol, type SourceLocator } from './source-position.ts'
 
 export type PerfScriptOptions = {
   readonly title: string
-  /** What `perf record -F` was told: the weight of samples of events that are no clocks. */
+  /** The frequency given to `perf record -F`. It determines the weight of samples of events other than clocks. */
   readonly frequencyHz?: number
   readonly locate?: SourceLocator
 }
 
-/** Samples of these come with their period in nanoseconds. */
+/** Samples of these events state their period in nanoseconds. */
 const CLOCK = /^(?:cpu|task)-clock\b/
 const CYCLES = /^(?:\w+\/)?(?:cpu-)?cycles\b/
 const SWITCH = 'sched:sched_switch'
@@ -146,7 +145,7 @@ export class PerfScriptParser {
     const head = line.includes(': ') ? perfHead(line) : undefined
     if (head === undefined) {
       const isFrame = this.#head !== undefined && this.#addFrame(line)
-      // perf opens with comments about the machine when it is asked to.
+      // With --header, perf starts with comment lines about the machine.
       if (!isFrame && !line.startsWith('#')) this.#unrecognized += 1
       return
     }
@@ -183,7 +182,7 @@ export class PerfScriptParser {
     count(samples.tallies, head.tid, stack, weightS)
   }
 
-  /** The event is told by the thread that leaves the CPU, and names the one that gets it. */
+  /** The event is recorded for the thread that leaves the CPU, and names the thread that runs next. */
   #switched({ tid, timeS, detail }: PerfHead, stack: Stack): void {
     const next = /\bnext_pid=(\d+)/.exec(detail)?.[1]
     if (next !== undefined) this.#running(Number(next), timeS)

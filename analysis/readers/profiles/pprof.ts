@@ -1,4 +1,4 @@
-/** A profile in the format of Google's pprof, not yet compressed; Grafana, Parca and speedscope read it. */
+/** Encodes a profile in Google's pprof format, without compression. Grafana, Parca and speedscope can read it. */
 import { Function as PprofFunction, Profile as PprofProfile, StringTable } from 'pprof-format'
 import type { Profile, ProfileKind } from './profile.ts'
 

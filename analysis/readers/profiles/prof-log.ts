@@ -1,6 +1,6 @@
 /**
- * Reads what `node --prof-process --preprocess` makes of a log of `--prof`, which is what 0x works with:
- * the ticks of one thread. Never throws; what could not be used is counted.
+ * Parses the ticks of one thread from a `--prof` log that `node --prof-process --preprocess` has converted to JSON, which
+ * is the format that 0x uses. It never throws, and counts the input that it could not use.
  */
 import { nameStack } from './perf-frames.ts'
 import type { PerfFrame } from './perf-line.ts'
@@ -11,7 +11,7 @@ import { locateSymbol, type SourceLocator } from './source-position.ts'
 export type ProfLogOptions = {
   readonly title: string
   readonly thread: string
-  /** Ticks from then on, since the start of the process. */
+  /** The time range of the ticks to keep, in seconds since the start of the process. */
   readonly fromS?: number
   readonly toS?: number
   readonly locate?: SourceLocator
@@ -20,21 +20,21 @@ export type ProfLogOptions = {
 type Tick = {
   /** Microseconds since the start of the process. */
   readonly tm: number
-  /** What V8 was doing, by number. */
+  /** V8's VM state. */
   readonly vm: number
-  /** Innermost first: an index into the code, −1 for none, and an offset; in turns. */
+  /** The stack, innermost first, as alternating code indices (−1 for none) and offsets. */
   readonly s: readonly unknown[]
 }
 
 const SAMPLING_S = 0.001
-/** A thread that gave no tick for longer was not looked at. */
+/** The longest time attributed to one tick. A longer gap means that the thread was not being sampled. */
 const TICK_S_MAX = 0.01
 const STATES: ReadonlyMap<unknown, string> = new Map([
   [1, '(garbage collector)'],
   [8, '(idle)'],
   [9, '(log of --prof)'],
 ])
-/** As V8 marks tiers for perf. */
+/** The marks that V8 uses for JIT tiers in perf symbols. */
 const MARKS: ReadonlyMap<string, string> = new Map([
   ['Unopt', '~'],
   ['Ignition', '~'],
@@ -86,7 +86,7 @@ export function parseProfLog(text: string, options: ProfLogOptions): Profile {
   return builder.build({ title, unit: 'seconds', durationS: durationS || undefined })
 }
 
-/** The code as perf would name it. */
+/** Converts a code entry to the frame that perf would print for it. */
 function symbolOf(code: unknown): PerfFrame | undefined {
   const [name, kind] = [textIn(code, 'name'), textIn(code, 'kind')]
   const symbol = (text: string, object = '') => ({
@@ -107,7 +107,7 @@ function symbolOf(code: unknown): PerfFrame | undefined {
   }
 }
 
-/** Empty where there is none. */
+/** Returns an empty string if the field is missing or not a string. */
 function textIn(code: unknown, key: string): string {
   const text: unknown = Object(code)[key]
   return typeof text === 'string' ? text : ''

@@ -1,6 +1,6 @@
 /**
- * Puts a profile together stack by stack. Equal frames become one, equal stacks one node, so that a
- * long capture costs no more than a varied one.
+ * Builds a profile one stack at a time. Equal frames and equal stacks are stored once, so memory grows with the number
+ * of distinct stacks and not with the length of the capture.
  */
 import { layerOf } from './layers.ts'
 import type {
@@ -17,7 +17,7 @@ import { isWaitingIn } from './waiting.ts'
 type Draft<T> = { -readonly [Key in keyof T]: T[Key] }
 type FrameDraft = Omit<Frame, 'tiers'> & { readonly tiers: Draft<Frame['tiers']> }
 
-/** Without a `layer`, it follows from name and file. */
+/** If `layer` is omitted, it is derived from the name and file. */
 export type FrameInput = Pick<Frame, 'name' | 'file' | 'line'> & {
   readonly layer?: Frame['layer'] | undefined
 }
@@ -33,7 +33,7 @@ export class ProfileBuilder {
     this.#kind = kind
   }
 
-  /** The frame's number in the table. */
+  /** Returns the frame's index in the frame table, adding the frame if it is new. */
   frame({ name, file, line, layer }: FrameInput): number {
     const key = `${line} ${file}\n${name}`
     const known = this.#frameIds.get(key)
@@ -46,13 +46,13 @@ export class ProfileBuilder {
     return id
   }
 
-  /** The frame was seen in this tier. */
+  /** Records that the frame was sampled in this JIT tier. */
   ran(frame: number, tier: Tier, count = 1): void {
     const tiers = this.#frames[frame]?.tiers
     if (tiers !== undefined) tiers[tier] = (tiers[tier] ?? 0) + count
   }
 
-  /** The thread of this name and number; told apart by both. */
+  /** Returns the builder for a thread, which is identified by both its name and its id. */
   thread(name: string, tid?: number): ThreadBuilder {
     const key = `${tid ?? ''} ${name}`
     let thread = this.#threads.get(key)
@@ -84,7 +84,7 @@ export class ProfileBuilder {
 }
 
 export class ThreadBuilder {
-  /** Threads get their names late: a tool may learn them after the first samples. */
+  /** Mutable, because a tool may learn a thread's name after its first samples. */
   name: string
   readonly #tid: number | undefined
   readonly #frames: number[] = [-1]
@@ -124,14 +124,14 @@ export class ThreadBuilder {
     this.#samples[node] = (this.#samples[node] ?? 0) + samples
   }
 
-  /** All of another tree, whose frame n is frame `ids[n]` here. */
+  /** Merges in another tree with its weights. Its frame n corresponds to frame `ids[n]` here. */
   add(tree: StackTree, ids: readonly number[]): void {
     this.place(tree, ids).forEach((node, given) => {
       this.hit(node, tree.self[given] ?? 0, tree.samples[given] ?? 0)
     })
   }
 
-  /** The same without its weights: which node here is each of its nodes. */
+  /** Like `add`, without the weights. Returns the node here that corresponds to each node of the other tree. */
   place(tree: StackTree, ids: readonly number[]): number[] {
     const nodes: number[] = []
     tree.frames.forEach((frame, given) => {

@@ -1,7 +1,7 @@
 /**
- * A profile: how often each stack was seen in each thread, whatever the tool that looked. Stacks are a
- * tree over a table of frames that all threads share; arrays of numbers, so that it stays small and is
- * plain JSON. Made by ProfileBuilder, never by hand: it keeps what is said here true.
+ * The tool-independent profile: how often each stack was sampled in each thread. Each thread's stacks form a tree over
+ * a frame table that all threads share. The trees are arrays of numbers, which keeps a profile small and plain JSON.
+ * Always create one with ProfileBuilder, which maintains the invariants described here.
  */
 import type { Layer } from '../../records/layer-names.ts'
 
@@ -11,7 +11,7 @@ import type { Layer } from '../../records/layer-names.ts'
  */
 export type ProfileKind = 'wall' | 'on-cpu' | 'off-cpu' | 'heap' | 'allocations'
 
-/** How V8 or a JVM ran a function. The inspector cannot tell. */
+/** The JIT tier in which V8 or a JVM ran a function. V8's inspector does not report it. */
 export type Tier = 'interpreted' | 'baseline' | 'maglev' | 'turbofan' | 'compiled' | 'inlined'
 
 export type Profile = {
@@ -56,13 +56,13 @@ export type StackTree = {
   readonly parents: readonly number[]
   /** Weight of the samples that end exactly here, in the profile's unit. */
   readonly self: readonly number[]
-  /** How many those are. */
+  /** The number of samples that end exactly here. */
   readonly samples: readonly number[]
 }
 
 export type ProfileProblem = { readonly what: string; readonly count: number }
 
-/** Weight of each node with everything called from it. */
+/** The total weight of each node, including all of its callees. */
 export function totalsOf(tree: Pick<StackTree, 'parents'>, self: readonly number[]): number[] {
   const totals = [...self]
   for (let node = totals.length - 1; node > 0; node -= 1) {
@@ -72,7 +72,7 @@ export function totalsOf(tree: Pick<StackTree, 'parents'>, self: readonly number
   return totals
 }
 
-/** Which nodes are waiting: their frame is, or one that it was called from. */
+/** For each node, whether it is idle time: its own frame or any caller is a waiting frame. */
 export function waitingNodes(
   tree: Pick<StackTree, 'frames' | 'parents'>,
   frames: readonly Frame[],
@@ -85,7 +85,7 @@ export function waitingNodes(
   return waiting
 }
 
-/** The same with samples for weights, for when not all of them are known in seconds. */
+/** Returns the profile weighted by sample counts, for when the duration of some samples is unknown. */
 export function countSamples(profile: Profile): Profile {
   if (profile.unit === 'samples') return profile
   const threads = profile.threads.map(({ tree, ...thread }) => ({

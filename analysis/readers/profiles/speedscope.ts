@@ -1,4 +1,4 @@
-/** Profiles as the JSON of speedscope (speedscope.app): one of its profiles for each thread. */
+/** Exports profiles as speedscope JSON (speedscope.app), with one speedscope profile per thread. */
 import type { Profile, StackTree } from './profile.ts'
 
 const SCHEMA = 'https://www.speedscope.app/file-format-schema.json'

@@ -1,18 +1,18 @@
 /**
- * Which frames wait for something to do, by what a sample means: an idle thread is no news, and left
- * in, it would leave no room for the rest. A thread that waits for a lock or a disk is not idle. The functions
- * are found by their names in the kernel, in libc and in Node, which may change.
+ * Identifies the frames in which a thread is idle, for each kind of profile. Idle time is uninformative, and would crowd
+ * everything else out of a flame graph. A thread that waits for a lock or a disk is not idle. The functions are matched
+ * by their names in the kernel, libc and Node, which may change.
  * To check: `swimbench flamegraph --backend perf --off-cpu` must not list threads that are idle.
  */
 import { KERNEL_FILE, type Place } from './layers.ts'
 import type { ProfileKind } from './profile.ts'
 
 const IDLE = '(idle)'
-/** Where the protocol thread waits in libc: to V8's inspector it looks as if JavaScript ran. */
+/** The file in which the protocol thread waits in libc. V8's inspector reports that wait as running JavaScript. */
 const OWN_WAIT = /^agent\/transport\/linux\/epoll\.[jt]s$/
 const KERNEL_WAIT =
   /^(?:do_epoll_wait|ep_poll|do_sys_poll|do_poll|do_select|core_sys_select|do_nanosleep|hrtimer_nanosleep|do_sigtimedwait|pipe_read|wait_woken|do_wait)$/
-/** Conditions and semaphores, on which somebody else has to give a sign; a mutex is waited for otherwise. */
+/** Waits on condition variables and semaphores, which another thread must signal. Mutex waits use other functions. */
 const NATIVE_WAIT =
   /^uv_cond_(?:timed)?wait$|^__futex_abstimed_wait_common$|^pthread_cond_\w*wait$|^sem_\w*wait$|^uv__io_poll$|BlockingPop$|SamplingEventsProcessor::Run$|WorkerThreadsTaskRunner::GetNext$/
 

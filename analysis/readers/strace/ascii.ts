@@ -1,4 +1,4 @@
-/** The bytes that strace's lines are held together by. */
+/** ASCII constants and byte-level helpers for scanning strace's output. */
 
 export const NUL = 0x00
 export const NEWLINE = 0x0a
@@ -34,14 +34,14 @@ export function isDigit(byte: number): boolean {
   return byte >= ZERO && byte <= NINE
 }
 
-/** What a digit of base 16 is worth, in lower and upper case; −1 for other bytes. */
+/** The value of a hexadecimal digit in either case, or −1 for any other byte. */
 export function hexDigit(byte: number): number {
   if (isDigit(byte)) return byte - ZERO
   const letter = byte | 0x20
   return letter >= 0x61 && letter <= 0x66 ? letter - 0x57 : -1
 }
 
-/** Whether the bytes at `at` spell the text. */
+/** Whether the bytes starting at `at` match the text. */
 export function spells(bytes: Uint8Array, at: number, text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     if (bytes[at + index] !== text.charCodeAt(index)) return false
@@ -49,10 +49,10 @@ export function spells(bytes: Uint8Array, at: number, text: string): boolean {
   return true
 }
 
-/** Longer texts are put together from pieces: each character that is added to a text takes 32 bytes for a while. */
+/** Long strings are built in chunks, because each character appended singly takes 32 bytes until V8 flattens the string. */
 const PIECE_BYTES = 4096
 
-/** One character for each byte, whatever the bytes: what is ASCII reads as such. */
+/** Converts each byte to one character. This works for any bytes, and is correct for ASCII. */
 export function asciiText(bytes: Uint8Array, from: number, to: number): string {
   let text = ''
   let at = from

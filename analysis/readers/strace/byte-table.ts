@@ -1,31 +1,31 @@
 /**
- * Values by the bytes that spell them, so that a name that comes a million times is made into a
- * string once. Holds a bounded number; what comes later is made anew every time.
+ * A cache keyed by byte ranges, so that a name which occurs a million times is converted to a string only once. Its size
+ * is bounded: once it is full, values for new keys are computed on every lookup.
  */
 import { asciiText } from './ascii.ts'
 
-/** Slots for each entry, so that most are found at once. */
+/** Slots per entry, so that most lookups succeed at the first probe. */
 const SPARSENESS = 4
-/** How many entries may stand in each other's way; somebody could make all do so. */
+/** The limit on linear probing, because crafted input could make all keys collide. */
 const PROBES_MAX = 32
-/** A longer spelling is not kept. */
-const SPELLING_BYTES_MAX = 512
+/** Longer keys are not cached. */
+const KEY_BYTES_MAX = 512
 
 export class ByteTable<Value> {
   readonly #make: (text: string) => Value
   readonly #entriesMax: number
-  /** Which entry is where, from 1; 0 for none. Made for the first spelling: of a short capture, most never have one. */
+  /** Each slot's entry index plus one, or 0 if empty. Allocated on first use, because in a short capture most tables are unused. */
   #slots = new Uint16Array(0)
   readonly #texts: string[] = []
   readonly #values: Value[] = []
 
-  /** `entriesMax` is a power of two, and below 65,536. */
+  /** `entriesMax` must be a power of two below 65,536. */
   constructor(entriesMax: number, make: (text: string) => Value) {
     this.#make = make
     this.#entriesMax = entriesMax
   }
 
-  /** The value of what stands between `from` and `to`, one character a byte. */
+  /** Returns the value for the bytes in [from, to), which are read as one character each. */
   get(bytes: Uint8Array, from: number, to: number): Value {
     if (this.#slots.length === 0) this.#slots = new Uint16Array(this.#entriesMax * SPARSENESS)
     const slots = this.#slots
@@ -36,7 +36,7 @@ export class ByteTable<Value> {
     for (let probe = 0; probe < PROBES_MAX; probe++) {
       const entry = (slots[slot] as number) - 1
       if (entry < 0) return this.#add(slot, asciiText(bytes, from, to))
-      if (isSpelt(this.#texts[entry] as string, bytes, from, to))
+      if (equalsBytes(this.#texts[entry] as string, bytes, from, to))
         return this.#values[entry] as Value
       slot = (slot + 1) & mask
     }
@@ -45,7 +45,7 @@ export class ByteTable<Value> {
 
   #add(slot: number, text: string): Value {
     const value = this.#make(text)
-    if (this.#texts.length < this.#entriesMax && text.length <= SPELLING_BYTES_MAX) {
+    if (this.#texts.length < this.#entriesMax && text.length <= KEY_BYTES_MAX) {
       this.#texts.push(text)
       this.#slots[slot] = this.#values.push(value)
     }
@@ -53,7 +53,7 @@ export class ByteTable<Value> {
   }
 }
 
-function isSpelt(text: string, bytes: Uint8Array, from: number, to: number): boolean {
+function equalsBytes(text: string, bytes: Uint8Array, from: number, to: number): boolean {
   if (text.length !== to - from) return false
   for (let index = 0; index < text.length; index++) {
     if (text.charCodeAt(index) !== bytes[from + index]) return false

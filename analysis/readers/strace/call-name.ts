@@ -1,16 +1,16 @@
-/** What the name of a system call says about its arguments, as strace prints them. */
+/** Derives the layout of a system call's arguments, as strace prints them, from the call's name. */
 
 export type CallName = {
   readonly text: string
   /** The first argument is a descriptor. */
   readonly takesDescriptor: boolean
-  /** How datagrams, or bytes of a stream, stand in its arguments. */
+  /** The form in which its arguments hold datagrams or stream data. */
   readonly carries: Carries
 }
 
 /**
- * `buffer`: a string, and an address behind it. `vector`: strings of which one message is made.
- * `vectors`: several such messages.
+ * `buffer`: one string, followed by an address. `vector`: several strings that form one message. `vectors`: several
+ * such messages.
  */
 export type Carries = 'buffer' | 'vector' | 'vectors' | 'nothing'
 
@@ -33,7 +33,7 @@ const CARRIES: Readonly<Partial<Record<string, Carries>>> = Object.assign(Object
   recvmmsg: 'vectors',
 })
 
-/** Of any architecture. Those that take a folder's descriptor are among them: it may be AT_FDCWD, which is none. */
+/** Covers all architectures. It includes calls that take a directory descriptor, which may be AT_FDCWD instead of a number. */
 const TAKE_DESCRIPTOR: ReadonlySet<string> = new Set(
   `read write close fstat fstat64 lseek _llseek llseek ioctl pread64 pwrite64 readv writev preadv pwritev
   preadv2 pwritev2 fcntl fcntl64 flock fsync fdatasync ftruncate ftruncate64 getdents getdents64 fchdir

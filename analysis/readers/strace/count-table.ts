@@ -1,4 +1,4 @@
-/** The table that `strace -c` and `-C` print: how often each system call was called, by strace's own count. */
+/** Parses the summary table of `strace -c` and `-C`, which has strace's own count of each system call. */
 
 export type CountedCall = {
   readonly name: string
@@ -12,18 +12,18 @@ const WORD = '% time|seconds|usecs/call|calls|errors|syscall|shortest|longest|wa
 const HEADING = new RegExp(`^ *(?:${WORD})(?: +(?:${WORD}))* *$`)
 const WORDS = new RegExp(WORD, 'g')
 const RULE = /^-+(?: -+)*$/
-/** More than there are system calls, of all architectures together. */
+/** More than the number of system calls on all architectures together. */
 const CALLS_MAX = 2048
 
 export class CountTable {
-  /** Rows of a table are expected. */
+  /** Whether the parser is inside a table and expects rows. */
   isOpen = false
   readonly counted: CountedCall[] = []
   #headings: readonly string[] = []
   #widths: readonly number[] = []
   #isTotal = false
 
-  /** Takes a line that belongs to a table; false for others. */
+  /** Consumes the line if it belongs to a table, and returns whether it did. */
   take(line: string): boolean {
     if (HEADING.test(line)) {
       this.#headings = line.match(WORDS) ?? []
@@ -34,7 +34,7 @@ export class CountTable {
     }
     if (!this.isOpen) return false
     if (RULE.test(line)) {
-      // The second one is above the totals.
+      // The second rule of dashes precedes the totals.
       this.#isTotal = this.#widths.length > 0
       this.#widths = line.split(' ').map((dashes) => dashes.length)
       return true
@@ -46,7 +46,7 @@ export class CountTable {
     return true
   }
 
-  /** By the columns: a cell that would be 0 may be blank. */
+  /** Splits the row by column widths instead of spaces, because a cell with the value 0 may be blank. */
   #row(line: string): CountedCall | undefined {
     const cells = new Map<string, string>()
     let at = 0

@@ -1,6 +1,6 @@
 /**
- * What a call sent or received, out of its arguments: whom to or from, how many bytes, and those of
- * them that the capture shows.
+ * Extracts the messages that a call sent or received from its arguments: the peer, the size, and as many payload bytes
+ * as the capture shows.
  */
 import type { SyscallMessage } from '../syscall.ts'
 import { CLOSE_BRACE, EQUALS, isDigit, LESS, OPEN_BRACE, QUOTE, spells, ZERO } from './ascii.ts'
@@ -10,27 +10,27 @@ import { closingQuote, decorationEnd, unescapedText, unescapeInto } from './quot
 
 const NO_MESSAGES: readonly SyscallMessage[] = []
 
-/** How most addresses begin. */
+/** The prefix of an IPv4 address, which is the most common kind. */
 const IPV4 = '{sa_family=AF_INET, sin_port=htons('
 
-/** Bytes that something begins with, or a key ends. */
-const MATTERS = new Uint8Array(256)
-for (const byte of [QUOTE, EQUALS, OPEN_BRACE, LESS]) MATTERS[byte] = 1
+/** The bytes that the scanner stops at: those that open a string, struct or decoration, and the `=` that ends a key. */
+const IS_DELIMITER = new Uint8Array(256)
+for (const byte of [QUOTE, EQUALS, OPEN_BRACE, LESS]) IS_DELIMITER[byte] = 1
 
-/** A message in the making. */
+/** A message that is being parsed. */
 class Draft {
   peer = ''
   sizeBytes = Number.NaN
-  /** What the vector could hold. */
-  roomBytes = 0
+  /** The total capacity of the I/O vector. */
+  capacityBytes = 0
   length = 0
   isShown = false
 }
 
-/** Keys that stand before what matters: `iov_base="ping"`. */
+/** The keys whose values are needed, as in `iov_base="ping"`. */
 type Key = 'msg_hdr' | 'msg_name' | 'iov_base' | 'iov_len' | 'msg_len'
 
-/** By their last letter, which tells most keys from them. */
+/** The keys by their last letter, which rules out most other keys with one lookup. */
 const KEYS_BY_END: ReadonlyMap<number, readonly Key[]> = new Map(
   Object.entries({
     r: ['msg_hdr'],
@@ -39,16 +39,16 @@ const KEYS_BY_END: ReadonlyMap<number, readonly Key[]> = new Map(
   } as const).map(([end, keys]) => [end.charCodeAt(0), keys]),
 )
 
-/** Reads messages; one for a parser, for what it uses again. */
+/** Extracts messages from arguments. Each parser has one instance, which reuses its buffers and caches. */
 export class Datagrams {
   readonly #peers = new ByteTable<string>(4096, peerOf)
-  /** By what is behind `IPV4`, up to the end of the host. */
+  /** Keyed by the text from the end of the `IPV4` prefix to the end of the host. */
   readonly #ipv4Peers = new ByteTable<string>(4096, (text) => peerOf(`${IPV4}${text}"`))
   #plain = new Uint8Array(2048)
-  /** Where one bracket of a call stays open, none is looked for again: that could take forever. */
+  /** Cleared after an unclosed `<`, because searching again from every later one would take quadratic time. */
   #hasDecorations = true
 
-  /** Of a call that returned `result`; `connectedPeer` is where its socket is connected to. */
+  /** Returns the messages of a call that returned `result`. `connectedPeer` is the peer of a connected socket. */
   read(
     carries: Carries,
     bytes: Uint8Array,
@@ -59,14 +59,14 @@ export class Datagrams {
   ): readonly SyscallMessage[] {
     if (!(result >= 0)) return NO_MESSAGES
     this.#hasDecorations = true
-    if (carries === 'vectors') return this.#several(bytes, from, to, result, connectedPeer)
+    if (carries === 'vectors') return this.#readBatch(bytes, from, to, result, connectedPeer)
     const draft = new Draft()
     draft.sizeBytes = result
     this.#draft(draft, carries, bytes, from, to)
     return [this.#message(draft, connectedPeer)]
   }
 
-  #several(
+  #readBatch(
     bytes: Uint8Array,
     from: number,
     to: number,
@@ -78,26 +78,26 @@ export class Datagrams {
     while (at < to && messages.length < result) {
       const draft = new Draft()
       at = this.#draft(draft, 'vectors', bytes, at, to)
-      // Nothing but the end of the list.
+      // Only the end of the list was left.
       if (!draft.isShown && draft.peer === '' && Number.isNaN(draft.sizeBytes)) continue
       messages.push(this.#message(draft, connectedPeer))
     }
     return messages
   }
 
-  /** Reads to the end, or of several messages to the next one. Returns where that is. */
+  /** Reads one message, up to the end of the arguments or the start of the next message. Returns where it stopped. */
   #draft(draft: Draft, carries: Carries, bytes: Uint8Array, from: number, to: number): number {
     let key: Key | undefined
     let hasHeader = false
     for (let at = from; at < to; at++) {
       const byte = bytes[at] ?? 0
-      if (MATTERS[byte] === 0) continue
+      if (IS_DELIMITER[byte] === 0) continue
       if (byte === QUOTE) {
         const end = closingQuote(bytes, at + 1, to)
         const isFirstBuffer = carries === 'buffer' && !draft.isShown
         if (key === 'iov_base' || isFirstBuffer) {
           this.#append(draft, bytes, at + 1, end)
-          // The rest is of no interest.
+          // The message is complete, so the remaining buffers are not needed.
           if (carries === 'vector' && draft.length >= draft.sizeBytes) return to
         }
         key = undefined
@@ -108,7 +108,7 @@ export class Datagrams {
           if (hasHeader) return at - key.length
           hasHeader = true
         } else if (key === 'msg_len') draft.sizeBytes = numberAt(bytes, at + 1, to)
-        else if (key === 'iov_len') draft.roomBytes += numberAt(bytes, at + 1, to)
+        else if (key === 'iov_len') draft.capacityBytes += numberAt(bytes, at + 1, to)
       } else if (byte === OPEN_BRACE) {
         const isPeer = key === 'msg_name' || (carries === 'buffer' && isAddress(bytes, at, to))
         if (isPeer) {
@@ -117,9 +117,9 @@ export class Datagrams {
         }
         key = undefined
       } else if (byte === LESS && this.#hasDecorations) {
-        const behind = decorationEnd(bytes, at, to)
-        this.#hasDecorations = behind > at + 1
-        at = behind - 1
+        const after = decorationEnd(bytes, at, to)
+        this.#hasDecorations = after > at + 1
+        at = after - 1
       }
     }
     return to
@@ -133,7 +133,7 @@ export class Datagrams {
       draft.peer = this.#peers.get(bytes, from, end)
       return end
     }
-    // There is one for every datagram: only what makes it another is looked at.
+    // This runs for every datagram, so only the port and host are used as the cache key.
     const hostFrom = closingQuote(bytes, portFrom, to) + 1
     const hostTo = closingQuote(bytes, hostFrom, to)
     draft.peer = this.#ipv4Peers.get(bytes, portFrom, hostTo)
@@ -141,18 +141,18 @@ export class Datagrams {
   }
 
   #append(draft: Draft, bytes: Uint8Array, from: number, to: number): void {
-    const room = draft.length + (to - from)
-    if (this.#plain.length < room) {
-      const roomier = new Uint8Array(2 * room)
-      roomier.set(this.#plain.subarray(0, draft.length))
-      this.#plain = roomier
+    const neededBytes = draft.length + (to - from)
+    if (this.#plain.length < neededBytes) {
+      const larger = new Uint8Array(2 * neededBytes)
+      larger.set(this.#plain.subarray(0, draft.length))
+      this.#plain = larger
     }
     draft.length = unescapeInto(this.#plain, draft.length, bytes, from, to)
     draft.isShown = true
   }
 
   #message(draft: Draft, connectedPeer: string): SyscallMessage {
-    const sizeBytes = Number.isNaN(draft.sizeBytes) ? draft.roomBytes : draft.sizeBytes
+    const sizeBytes = Number.isNaN(draft.sizeBytes) ? draft.capacityBytes : draft.sizeBytes
     return {
       peer: draft.peer === '' ? connectedPeer : draft.peer,
       bytes: draft.isShown ? this.#plain.slice(0, Math.min(draft.length, sizeBytes)) : undefined,
@@ -161,7 +161,7 @@ export class Datagrams {
   }
 }
 
-/** The key that ends before `equals`, if it is one that matters. */
+/** The key that ends just before the `=` at `equals`, if it is one of the needed keys. */
 function keyBefore(bytes: Uint8Array, from: number, equals: number): Key | undefined {
   const keys = KEYS_BY_END.get(bytes[equals - 1] ?? 0)
   if (keys === undefined) return undefined
@@ -187,7 +187,7 @@ function numberAt(bytes: Uint8Array, from: number, to: number): number {
   return value
 }
 
-/** Of what is open at `from`, or `to`. */
+/** The index of the brace that closes the one at `from`, or `to` if there is none. */
 function closingBrace(bytes: Uint8Array, from: number, to: number): number {
   let depth = 0
   for (let at = from; at < to; at++) {
@@ -202,7 +202,7 @@ function closingBrace(bytes: Uint8Array, from: number, to: number): number {
 const PORT = /htons\((\d+)\)/
 const HOST = /inet_(?:addr\(|pton\(AF_INET6, )"([^"]*)"/
 
-/** `127.0.0.1:9001` of what strace makes of an address; empty for those that have no port. */
+/** Converts a socket address as strace prints it to `127.0.0.1:9001`. Returns an empty string for an address without a port. */
 function peerOf(text: string): string {
   const port = PORT.exec(text)?.[1]
   const host = HOST.exec(text)?.[1]
@@ -214,7 +214,7 @@ function peerOf(text: string): string {
 
 const SOCKET = /^(?:TCP|UDP)(?:v6)?(?:-\w+)?:\[/
 
-/** Whether a descriptor is a socket of the internet, and where that is connected to. */
+/** The peer of a TCP or UDP socket, or an empty string if it is not connected. Undefined for any other descriptor. */
 export function internetPeer(descriptor: string): string | undefined {
   if (!SOCKET.test(descriptor) || !descriptor.endsWith(']')) return undefined
   const arrow = descriptor.lastIndexOf('->')

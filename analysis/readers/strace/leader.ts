@@ -1,7 +1,7 @@
 /**
- * What stands before a call on its line: who called and when. All parts are optional and come in one
- * order: pid, time, time since the line before, number of the call, instruction pointer. Times of
- * every form become nanoseconds since the capture's origin.
+ * Parses the leader of a strace line, which is the prefix that states the calling thread and the time. All of its parts
+ * are optional, and they always come in this order: pid, time, time since the previous line, call number, instruction
+ * pointer. Every time format is converted to nanoseconds since the capture's origin.
  */
 import {
   BACKSLASH,
@@ -22,34 +22,34 @@ import {
 } from './ascii.ts'
 import { UNIT_NS } from './decimal.ts'
 
-/** Linux allows no greater pid; seconds since 1970 are far above it. */
+/** The largest pid that Linux allows. A Unix time is far larger, so the two cannot be confused. */
 const PID_MAX = 4_194_304
-/** Seconds since 1970 have as many digits at least: before, it was 1973. */
+/** Every Unix time since 1973 has at least this many digits. */
 const EPOCH_DIGITS = 9
-/** Beyond, a number is no time. */
+/** A number with more digits is not a valid time. */
 const DIGITS_MAX = 12
 const DAY_S = 86_400
 
-/** Bytes that a body begins with and no part of a leader does. */
+/** Bytes that can start the body of a line but not any part of a leader. */
 const BEGINS_BODY = new Uint8Array(256)
 for (const character of 'abcdefghijklmnopqrstuvwxyz_?<+-') {
   BEGINS_BODY[character.charCodeAt(0)] = 1
 }
 
 export class Leader {
-  /** Of the line read last; 0 when nothing says. */
+  /** The thread of the last line read, or 0 if unknown. */
   tid: number
-  /** NaN when it has no time. */
+  /** The time of the last line read, or NaN if it has none. */
   timeNs = Number.NaN
-  /** The line said whose it is. */
+  /** Whether the last line stated its pid. */
   hasPid = false
-  /** Seconds since 1970 that times count from; NaN until there is such a time. */
+  /** The Unix time in seconds that times are relative to. NaN until the first Unix time has been read. */
   originS: number
   readonly #ownTid: number
-  /** A capture split by threads says nothing about the lines in between. */
+  /** False for a per-thread file, whose relative times cannot be summed because other threads' lines are missing. */
   readonly #knowsGaps: boolean
-  /** Whose lines without a pid are: on stderr, the only one that is left. */
-  #lone = 0
+  /** The thread that lines without a pid belong to. On stderr, strace omits the pid when only one thread is left. */
+  #soleTid = 0
 
   #whole = 0
   #digits = 0
@@ -72,19 +72,19 @@ export class Leader {
     this.originS = options.originS ?? Number.NaN
   }
 
-  /** From now on lines without a pid are this thread's, until one has a pid again. */
-  isAlone(tid: number): void {
-    this.#lone = tid
+  /** Attributes lines without a pid to this thread, until a line has a pid again. */
+  setSoleThread(tid: number): void {
+    this.#soleTid = tid
   }
 
   /** Returns where the body begins. */
   read(bytes: Uint8Array, from: number): number {
-    const body = this.#plain(bytes, from)
-    return body < 0 ? this.#any(bytes, from) : body
+    const body = this.#readCommonForm(bytes, from)
+    return body < 0 ? this.#readAnyForm(bytes, from) : body
   }
 
-  /** `4021  1795398046.222025 `, as nearly all captures have it. −1 for everything else. */
-  #plain(bytes: Uint8Array, from: number): number {
+  /** The fast path for `4021  1795398046.222025 `, which nearly all captures use. Returns −1 for any other form. */
+  #readCommonForm(bytes: Uint8Array, from: number): number {
     let at = from
     let pid = 0
     let byte = bytes[at] ?? 0
@@ -118,7 +118,7 @@ export class Leader {
     return at + 1
   }
 
-  #any(bytes: Uint8Array, from: number): number {
+  #readAnyForm(bytes: Uint8Array, from: number): number {
     this.hasPid = false
     this.timeNs = Number.NaN
     let at = from
@@ -129,8 +129,8 @@ export class Leader {
       while (bytes[at] === SPACE) at++
       const byte = bytes[at] ?? 0
       if (byte >= ZERO && byte <= NINE) {
-        const behind = this.#number(bytes, at)
-        const next = bytes[behind]
+        const after = this.#number(bytes, at)
+        const next = bytes[after]
         if (next === COLON) {
           at = this.#timeOfDay(bytes, at)
           isCoarse = !this.#hasFraction
@@ -140,41 +140,41 @@ export class Leader {
           if (this.#digits > DIGITS_MAX) return start
           this.timeNs = this.#secondNs(this.#whole) + this.#fractionNs
           isCoarse = !this.#hasFraction
-          at = behind
+          at = after
         } else if (this.hasPid || this.#hasFraction || start < at) {
           gapNs = this.#whole * 1e9 + this.#fractionNs
-          at = behind
+          at = after
         } else if (this.#whole <= PID_MAX) {
           this.tid = this.#whole
           this.hasPid = true
-          at = next === LESS ? commandEnd(bytes, behind) : behind
+          at = next === LESS ? commandEnd(bytes, after) : after
         } else return start
       } else if (byte === OPEN_BRACKET && (start === at || this.hasPid)) {
-        const behind = this.#bracket(bytes, at)
-        if (behind < 0) break
-        at = behind
+        const after = this.#bracket(bytes, at)
+        if (after < 0) break
+        at = after
       } else if (byte === OPEN_PAREN && bytes[at + 1] === PLUS) {
         let digits = at + 2
         while (bytes[digits] === SPACE) digits++
-        const behind = this.#number(bytes, digits)
+        const after = this.#number(bytes, digits)
         if (this.#digits > DIGITS_MAX) return start
         gapNs = this.#whole * 1e9 + this.#fractionNs
-        at = behind + 1
+        at = after + 1
       } else {
-        // Behind nothing they are the body's own: a dump's, or a table's.
+        // Without a leader, leading spaces are part of the body, as in a hex dump or a table.
         if (start === from) at = start
         break
       }
       if (bytes[at] !== SPACE) return start
       at++
     }
-    if (!this.hasPid) this.tid = this.#lone > 0 ? this.#lone : this.#ownTid
-    else if (this.#lone > 0 && this.#ownTid === 0) this.#lone = 0
+    if (!this.hasPid) this.tid = this.#soleTid > 0 ? this.#soleTid : this.#ownTid
+    else if (this.#soleTid > 0 && this.#ownTid === 0) this.#soleTid = 0
     if (!Number.isNaN(gapNs) && this.#knowsGaps) this.#addGap(gapNs, isCoarse)
     return at
   }
 
-  /** Digits, and a fraction if there is one. Returns where they end. */
+  /** Reads a number with an optional fraction, and returns where it ends. */
   #number(bytes: Uint8Array, from: number): number {
     let at = from
     let whole = 0
@@ -202,7 +202,7 @@ export class Leader {
     return at
   }
 
-  /** Many lines come within one second. */
+  /** Converts a Unix second to nanoseconds since the origin. The result is cached, because many lines share a second. */
   #secondNs(seconds: number): number {
     if (seconds !== this.#second) {
       if (Number.isNaN(this.originS)) this.originS = seconds
@@ -212,7 +212,7 @@ export class Leader {
     return this.#secondStartNs
   }
 
-  /** `01:40:46.222025`, from the midnight before the capture began. −1 when it is something else. */
+  /** Reads `01:40:46.222025` as the time since the midnight before the capture began. Returns −1 for anything else. */
   #timeOfDay(bytes: Uint8Array, from: number): number {
     if (this.#digits !== 2) return -1
     const hours = this.#whole
@@ -220,42 +220,42 @@ export class Leader {
     const secondsAt = this.#number(bytes, minutesAt) + 1
     const minutes = this.#whole
     if (bytes[secondsAt - 1] !== COLON || this.#digits !== 2) return -1
-    const behind = this.#number(bytes, secondsAt)
-    if (bytes[behind] !== SPACE || this.#digits !== 2) return -1
+    const after = this.#number(bytes, secondsAt)
+    if (bytes[after] !== SPACE || this.#digits !== 2) return -1
     const ofDayS = hours * 3600 + minutes * 60 + this.#whole
-    // Lines may be a little out of order; half a day back is the next day.
+    // Lines may be slightly out of order, so only a jump back of more than half a day means that midnight has passed.
     if (ofDayS + DAY_S / 2 < this.#lastOfDayS) this.#dayS += DAY_S
     this.#lastOfDayS = ofDayS
     this.timeNs = (this.#dayS + ofDayS) * 1e9 + this.#fractionNs
-    return behind
+    return after
   }
 
-  /** Times that are only gaps are summed up; they make times in whole seconds finer. */
+  /** Sums relative times. The sum is used if there is no absolute time, and refines one that has only whole seconds. */
   #addGap(gapNs: number, isCoarse: boolean): void {
     this.#gapsNs += gapNs
     if (Number.isNaN(this.timeNs)) this.timeNs = this.#gapsNs
     else if (isCoarse) {
-      // Gaps are cut to whole units, and so their sum falls behind.
+      // Relative times are truncated, so their sum falls behind and must be kept within the stated second.
       const finer = Math.min(Math.max(this.#gapsNs, this.timeNs), this.timeNs + 999_999_999)
       this.#gapsNs = finer
       this.timeNs = finer
     }
   }
 
-  /** `[pid  4021]`, `[ 257]`, `[00007f54c11a6b1d]`. −1 when it is something else, as strace's own words are. */
+  /** Reads `[pid  4021]`, `[ 257]` or `[00007f54c11a6b1d]`. Returns −1 for anything else, such as a message from strace. */
   #bracket(bytes: Uint8Array, from: number): number {
     if (spells(bytes, from, '[pid ')) {
       let at = from + 5
       while (bytes[at] === SPACE) at++
-      const behind = this.#number(bytes, at)
+      const after = this.#number(bytes, at)
       if (this.#digits === 0 || this.#whole > PID_MAX) return -1
       this.tid = this.#whole
       this.hasPid = true
-      at = bytes[behind] === LESS ? commandEnd(bytes, behind) : behind
+      at = bytes[after] === LESS ? commandEnd(bytes, after) : after
       return bytes[at] === CLOSE_BRACKET ? at + 1 : -1
     }
     if (bytes[from + 1] === SPACE && bytes[from + 2] === LETTER_P) return -1
-    // What is in it: a number, digits of base 16, question marks, a security context.
+    // The brackets can hold a decimal or hexadecimal number, question marks or a security context.
     for (let at = from + 1; at < from + 256; at++) {
       const byte = bytes[at] ?? 0
       if (byte === CLOSE_BRACKET) return at + 1
@@ -265,7 +265,7 @@ export class Leader {
   }
 }
 
-/** Behind the `>` of `4021<node>`; what is special in a name is escaped. */
+/** The index after the `>` of `4021<node>`. Special characters in the name are escaped. */
 function commandEnd(bytes: Uint8Array, from: number): number {
   let at = from + 1
   while (at - from < 256 && bytes[at] !== GREATER && (bytes[at] ?? 0) >= SPACE) {

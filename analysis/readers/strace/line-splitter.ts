@@ -1,26 +1,26 @@
 /**
- * Bytes in pieces of any size → lines, without colours. A line that lies in one piece is handed on where it is; only
- * one that goes on in the next piece is copied.
+ * Splits byte chunks of any size into lines, without colour codes. A line within one chunk is passed on in place. Only
+ * a line that continues in the next chunk is copied.
  */
 import { Uncoloured } from '../uncoloured.ts'
 import { NEWLINE } from './ascii.ts'
 
 /**
- * A longer line loses its middle: what the call is called stands at its beginning, what it returned
- * at its end. No datagram is as long, even spelt in hexadecimal.
+ * An overlong line loses its middle, because the call's name is at the start and its result at the end. No datagram is
+ * this long, even in hexadecimal.
  */
 const HEAD_BYTES = 896 * 1024
 const TAIL_BYTES = 64 * 1024
 const LINE_BYTES_MAX = HEAD_BYTES + 2 * TAIL_BYTES
 const REST_BYTES = 2048
 
-/** `bytes[to]` is there, and is no part of the line. The bytes are good until `push` returns. */
+/** `bytes[to]` exists but is not part of the line. The bytes are valid until `push` returns. */
 export type OnLine = (bytes: Uint8Array, from: number, to: number) => void
 
 export class LineSplitter {
   readonly #onLine: OnLine
   readonly #colours = new Uncoloured()
-  /** The line that has not ended yet, and room for one byte after it. */
+  /** The incomplete line, with space for one more byte after it. */
   #rest = new Uint8Array(REST_BYTES)
   #length = 0
 
@@ -30,8 +30,8 @@ export class LineSplitter {
 
   push(coloured: Uint8Array): void {
     const chunk = this.#colours.read(coloured)
-    // All lines come in bytes of one kind, which code for any kind would read at half the speed. But
-    // what comes may search faster for itself, as Node's buffers do.
+    // Lines are always passed on as a plain Uint8Array, because polymorphic code would read them at half the speed. The
+    // search for line breaks uses the original chunk, because Node's Buffer has a faster `indexOf`.
     const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)
     let from = 0
     if (this.#length > 0) {
@@ -51,12 +51,12 @@ export class LineSplitter {
     if (from < bytes.length) this.#keep(bytes, from, bytes.length)
   }
 
-  /** Hands on a last line that no line break ends. */
+  /** Passes on the pending line, which has no final line break. */
   end(onLine: OnLine): void {
     if (this.#length === 0) return
     const line = this.#rest
     const length = this.#length
-    // Whoever looks at the line may do so until the end of the push.
+    // The buffer is replaced and not reused, because the line must stay valid until the end of the push.
     this.#rest = new Uint8Array(REST_BYTES)
     this.#length = 0
     line[length] = NEWLINE
@@ -68,15 +68,15 @@ export class LineSplitter {
     if (this.#length + (to - from) > LINE_BYTES_MAX) first = this.#dropMiddle(chunk, from, to)
     const length = this.#length + (to - first)
     if (length >= this.#rest.length) {
-      const roomier = new Uint8Array(Math.min(2 * length, LINE_BYTES_MAX + 1))
-      roomier.set(this.#rest.subarray(0, this.#length))
-      this.#rest = roomier
+      const larger = new Uint8Array(Math.min(2 * length, LINE_BYTES_MAX + 1))
+      larger.set(this.#rest.subarray(0, this.#length))
+      this.#rest = larger
     }
     this.#rest.set(chunk.subarray(first, to), this.#length)
     this.#length = length
   }
 
-  /** Leaves the head of the line and the last of it. Returns from where on the chunk belongs to that. */
+  /** Keeps only the head and tail of the line. Returns the index in the chunk from which bytes belong to the tail. */
   #dropMiddle(chunk: Uint8Array, from: number, to: number): number {
     const missing = HEAD_BYTES - this.#length
     if (missing > 0) {

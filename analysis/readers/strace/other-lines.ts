@@ -1,7 +1,7 @@
-/** Lines that are no calls: what strace says of itself, signals, exits; and what tells them from calls. */
+/** Recognizes the lines of a strace capture that are not calls: strace's own messages, signals and exits. */
 import { asciiText } from './ascii.ts'
 
-/** strace's own words, with the path it was called by; some of older versions. */
+/** A message from strace itself, possibly prefixed with its path. Some of the forms are from older versions. */
 export const NOTICE =
   /^(?:(?:[^\s:]*\/)?strace: |\[ Process PID=\d+ runs in .* mode\. \]$|Process \d+ (?:attached|detached|resumed|suspended)\b|System call usage summary for .* mode:$|Try 'strace -h' for more information\.$)/
 
@@ -10,31 +10,31 @@ export const SIGNAL = /^--- (?:SIG\w+(?: [{(].*[)}])?|stopped by SIG\w+) ---$/
 export const EXIT =
   /^\+\+\+ (?:exited with \d+|killed by \w+(?: \(core dumped\))?|superseded by execve in pid (?<thread>\d+)) \+\+\+$/
 
-/** What belongs to a call: its bytes in hexadecimal, its stack, and the headings of such. */
+/** Extra lines that belong to the previous call: hex dumps, stack traces and their headings. */
 export const ATTACHED =
   /^ (?:\| [0-9a-f]{5,} {2}.* \||> .+|\* \d+ bytes in buffer \d+|= \d+ buffers in vector \d+)$/
 
-/** What a line looks like that stops anywhere. */
+/** A line that was cut off at an arbitrary point. */
 export const CUT =
   /^(?:\[?(?:p(?:i(?:d[ \d]*)?)?)?$|[\d.:]+$|\(\+[ \d.]*$|[a-z_]\w*$|<[^<>"]*>?.*$|---? ?.*$|\+\+?\+? ?.*$| [|>*=]?.*$|\[.*$|[^\s:]*strace:?.*$)/
 
-/** Of names of system calls; strace writes ???? for one that it could not find out. */
+/** The bytes allowed in a system call's name. strace prints ???? for a call that it could not identify. */
 export const IS_NAME = new Uint8Array(256)
 for (const character of 'abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_?') {
   IS_NAME[character.charCodeAt(0)] = 1
 }
 
-/** strace's words are not longer. */
-const WORDS_BYTES_MAX = 1024
+/** The maximum length of a message from strace. */
+const MESSAGE_BYTES_MAX = 1024
 
-/** Where strace's own words begin that split a line, as happens on stderr; −1 when there are none. */
+/** The start of a strace message that interrupts a call's line, as happens on stderr. Returns −1 if there is none. */
 export function splitPoint(bytes: Uint8Array, from: number, to: number): number {
-  const lastFrom = Math.max(from, to - WORDS_BYTES_MAX)
+  const lastFrom = Math.max(from, to - MESSAGE_BYTES_MAX)
   const text = asciiText(bytes, lastFrom, to)
-  const words = text.lastIndexOf('strace: ')
-  if (words < 0) return -1
-  // The path that it was called by stands before its name.
-  const path = text.slice(0, words).split(/[\s:]/).at(-1) ?? ''
+  const messageAt = text.lastIndexOf('strace: ')
+  if (messageAt < 0) return -1
+  // The message may start with the path by which strace was invoked.
+  const path = text.slice(0, messageAt).split(/[\s:]/).at(-1) ?? ''
   const pathChars = path.endsWith('/') ? path.length - path.indexOf('/') : 0
-  return lastFrom + words - pathChars
+  return lastFrom + messageAt - pathChars
 }

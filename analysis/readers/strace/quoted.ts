@@ -1,4 +1,4 @@
-/** What strace puts between quotes, and between the angle brackets behind a descriptor. */
+/** Scans and unescapes strace's quoted strings, and the decorations in angle brackets that follow descriptors. */
 import {
   BACKSLASH,
   GREATER,
@@ -11,7 +11,7 @@ import {
   SLASH,
 } from './ascii.ts'
 
-/** Where the quote is that closes a string, or `to`. `from` is behind the opening one. */
+/** The index of a string's closing quote, or `to` if there is none. `from` is the index after the opening quote. */
 export function closingQuote(bytes: Uint8Array, from: number, to: number): number {
   for (let at = from; at < to; at++) {
     const byte = bytes[at]
@@ -22,8 +22,8 @@ export function closingQuote(bytes: Uint8Array, from: number, to: number): numbe
 }
 
 /**
- * Behind the bracket that closes what `<` at `from` opens: the path of a descriptor, the addresses
- * of a socket, a process's name. `from + 1` when nothing closes it, or it is a shift (`1<<CAP_KILL`).
+ * The index after the `>` that closes the decoration starting at `from`. A decoration is a descriptor's path, a socket's
+ * addresses or a process name. If it is never closed, or is a shift (`1<<CAP_KILL`), only the `<` or `<<` is skipped.
  */
 export function decorationEnd(bytes: Uint8Array, from: number, to: number): number {
   if (bytes[from + 1] === LESS) return from + 2
@@ -34,7 +34,7 @@ export function decorationEnd(bytes: Uint8Array, from: number, to: number): numb
     const byte = bytes[at]
     if (byte === BACKSLASH) at++
     else if (byte === LESS) depth++
-    // Both addresses of a socket: 127.0.0.1:9000->127.0.0.1:9001. In a path, `>` is spelt \76.
+    // The arrow in 127.0.0.1:9000->127.0.0.1:9001 does not close the decoration. In a path, `>` is escaped as \76.
     else if (byte === GREATER && !(isList && bytes[at - 1] === MINUS)) {
       depth--
       if (depth === 0) return at + 1
@@ -45,7 +45,7 @@ export function decorationEnd(bytes: Uint8Array, from: number, to: number): numb
   return from + 1
 }
 
-/** Letters behind a backslash, and what they stand for. */
+/** The byte that each backslash escape stands for. */
 const ESCAPES: ReadonlyMap<number, number> = new Map(
   Object.entries({
     n: '\n',
@@ -59,7 +59,7 @@ const ESCAPES: ReadonlyMap<number, number> = new Map(
   }).map(([letter, character]) => [letter.charCodeAt(0), character.charCodeAt(0)]),
 )
 
-/** The bytes that a string between quotes stands for, put into `into` from `start` on. Returns behind the last one. */
+/** Unescapes a quoted string into `into`, beginning at `start`. Returns the index after the last byte written. */
 export function unescapeInto(
   into: Uint8Array,
   start: number,
@@ -104,7 +104,7 @@ function isOctal(byte: number): boolean {
 
 const UTF8 = new TextDecoder()
 
-/** What escaped bytes say, as text. */
+/** Unescapes the bytes and decodes them as UTF-8. */
 export function unescapedText(bytes: Uint8Array, from: number, to: number): string {
   const plain = new Uint8Array(to - from)
   return UTF8.decode(plain.subarray(0, unescapeInto(plain, 0, bytes, from, to)))

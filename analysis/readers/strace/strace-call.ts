@@ -1,4 +1,4 @@
-/** The call that a parser hands over: one object that is filled again and again. */
+/** The `Syscall` that the strace parser passes to its sink. One instance is reused for every call. */
 import type { Syscall, SyscallMessage } from '../syscall.ts'
 import { COMMA, EQUALS, isDigit, LESS, ZERO } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
@@ -9,17 +9,17 @@ import type { Beginning } from './unfinished-calls.ts'
 
 type Descriptor = {
   readonly text: string
-  /** Where it is connected to; undefined when it is not known to be a socket of the internet. */
+  /** The connected peer. Undefined unless the descriptor is known to be a TCP or UDP socket. */
   readonly peer: string | undefined
 }
 
-/** Linux knows no longer ones. */
+/** The longest path that Linux allows. */
 const PATH_CHARS_MAX = 4096
-/** A character has up to four bytes, and each can be spelt with four characters. */
+/** A character has up to four bytes, and each byte can be escaped as four characters. */
 const ESCAPED_CHARS_MAX = 16
 const NO_DESCRIPTOR: Descriptor = { text: '', peer: undefined }
 const NO_MESSAGES: readonly SyscallMessage[] = []
-/** Of `fd` in `close(fd=9)`. */
+/** The longest argument name, such as `fd` in `close(fd=9)`. */
 const ARGUMENT_NAME_BYTES_MAX = 32
 
 export class StraceCall implements Syscall {
@@ -29,7 +29,7 @@ export class StraceCall implements Syscall {
   result = Number.NaN
   errno = ''
   called: CallName = callName('')
-  /** What came before, when the call was resumed; then the arguments go on with `bytes`. */
+  /** For a resumed call, its unfinished first part. The arguments then continue in `bytes`. */
   beginning: Beginning | undefined
   bytes: Uint8Array = new Uint8Array(0)
   argsFrom = 0
@@ -62,7 +62,7 @@ export class StraceCall implements Syscall {
     const { carries, text } = this.called
     if (carries === 'nothing' || this.errno !== '') return NO_MESSAGES
     const { peer } = this.#descriptor()
-    // Of files and pipes there is nobody at the other end to tell of.
+    // Files and pipes have no peer, so their reads and writes are not messages.
     if (peer === undefined && !ONLY_SOCKETS.has(text)) return NO_MESSAGES
     const args = this.#args()
     return this.#datagrams.read(carries, args.bytes, args.from, args.to, this.result, peer ?? '')
@@ -74,11 +74,11 @@ export class StraceCall implements Syscall {
     let at = this.#firstAt()
     while (at < to && isDigit(bytes[at] ?? 0)) at++
     if (at >= to || bytes[at] !== LESS) return NO_DESCRIPTOR
-    const behind = decorationEnd(bytes, at, to)
-    return behind === at + 1 ? NO_DESCRIPTOR : this.#descriptors.get(bytes, at + 1, behind - 1)
+    const after = decorationEnd(bytes, at, to)
+    return after === at + 1 ? NO_DESCRIPTOR : this.#descriptors.get(bytes, at + 1, after - 1)
   }
 
-  /** The bytes that the first argument is in: it is never split. */
+  /** The buffer that holds the first argument, which is never split across lines. */
   #first(): Uint8Array {
     return this.#head()?.bytes ?? this.bytes
   }
@@ -92,7 +92,7 @@ export class StraceCall implements Syscall {
     return beginning !== undefined && beginning.from < beginning.to ? beginning : undefined
   }
 
-  /** Where its value begins: `9` in `9, `, and in `fd=9, `. */
+  /** The index of the first argument's value: the `9` in `9, ` or in `fd=9, `. */
   #firstAt(): number {
     const bytes = this.#first()
     const from = this.#head()?.from ?? this.argsFrom

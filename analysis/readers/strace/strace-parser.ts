@@ -1,7 +1,7 @@
 /**
- * strace's output → system calls, in any of its forms and with any of its options: a scanner over
- * bytes. A line costs what is asked of it: who, which call, when, how it ended; its arguments are
- * not touched until a sink wants them. Every line is counted as what it was.
+ * Parses strace's output into system calls, for any combination of strace's options. It scans bytes and reads only the
+ * thread, name, time and result of each call. The arguments are parsed when a sink asks for them. Every line is counted
+ * by its kind.
  */
 import type { CaptureParser, LineCounts, ParseOutcome, SyscallSink } from '../syscall.ts'
 import {
@@ -44,7 +44,7 @@ type TornLine = {
 
 const UNRECOGNIZED_SHOWN = 10
 const SHOWN_BYTES = 200
-const WORDS_BYTES_MAX = 1024
+const MESSAGE_BYTES_MAX = 1024
 
 const RESUMED = ' resumed>'
 const NAME_BYTES_MAX = 64
@@ -69,11 +69,11 @@ export class StraceParser implements CaptureParser {
     continuations: 0,
     unrecognized: 0,
   }
-  /** The call that began last. A line may go on with it that does not say so. */
+  /** The call that began most recently. A later line may continue it without a `resumed` marker. */
   #last: Beginning | undefined
-  /** The same, when its line had no end and could not be made sense of yet. */
+  /** Used instead of `#last` if that call's line broke off, and is therefore counted as unrecognized for now. */
   #torn: TornLine | undefined
-  /** The last line after which that may be: strace's own words may come in between, and others'. */
+  /** The line after which such a continuation may follow. It advances past strace's messages and other programs' output. */
   #lastLine = 0
   #hasDurations = false
 
@@ -106,7 +106,7 @@ export class StraceParser implements CaptureParser {
     return this.#table.counted
   }
 
-  /** `isCut`: nothing says that the line is whole. */
+  /** `isCut` means that the line has no final line break and may be incomplete. */
   #line(bytes: Uint8Array, start: number, end: number, isCut = false): void {
     this.#counts.lines++
     let from = start
@@ -117,7 +117,7 @@ export class StraceParser implements CaptureParser {
       this.#counts.continuations++
       return
     }
-    if (this.#table.isOpen && this.#table.take(asciiText(bytes, from, shorter(from, to)))) {
+    if (this.#table.isOpen && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))) {
       this.#counts.notices++
       return
     }
@@ -129,7 +129,7 @@ export class StraceParser implements CaptureParser {
     this.#other(bytes, from, Math.min(body, to), to, isCut)
   }
 
-  /** Returns whether it was something that strace says of a process. */
+  /** Parses the line after its leader. Returns whether it was a call, a signal or an exit. */
   #body(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): boolean {
     let at = body
     while (at < to && IS_NAME[bytes[at] ?? 0] === 1) at++
@@ -149,7 +149,7 @@ export class StraceParser implements CaptureParser {
     return byte === PLUS && this.#exit(bytes, body, to)
   }
 
-  /** `name(` was read. */
+  /** Parses the rest of a line after `name(`. Returns false if it breaks off without a result or a marker. */
   #begun(called: CallName, bytes: Uint8Array, from: number, to: number, isCut: boolean): boolean {
     const { tid, timeNs } = this.#leader
     if (tid === 0) this.#unprefixed.unprefixed()
@@ -172,10 +172,10 @@ export class StraceParser implements CaptureParser {
     return true
   }
 
-  /** A call's line that does not end: others wrote to the same file, and it may go on behind that. */
+  /** Keeps a call's line that broke off because another program wrote to the same file. It may continue on a later line. */
   #tear(called: CallName, bytes: Uint8Array, lineFrom: number, from: number, to: number): void {
     const { tid, timeNs } = this.#leader
-    this.#giveUp(bytes, lineFrom, to)
+    this.#countUnrecognized(bytes, lineFrom, to)
     this.#torn = {
       line: this.#counts.lines,
       tid,
@@ -192,7 +192,7 @@ export class StraceParser implements CaptureParser {
     this.#lastLine = this.#counts.lines
   }
 
-  /** `<... name resumed>` */
+  /** Parses a line that starts with `<... name resumed>`. */
   #resumed(bytes: Uint8Array, body: number, to: number, isCut: boolean): boolean {
     if (!spells(bytes, body, '<... ')) return false
     const nameFrom = body + 5
@@ -219,7 +219,7 @@ export class StraceParser implements CaptureParser {
     return true
   }
 
-  /** Where the name ends: mostly it is that of the thread's open call. */
+  /** Finds the end of the name. It first tries the name of the thread's open call, which usually matches. */
   #resumedNameTo(bytes: Uint8Array, from: number, to: number): number {
     const expected = this.#unfinished.of(this.#leader.tid)?.called.text ?? ''
     let at = from + expected.length
@@ -228,7 +228,7 @@ export class StraceParser implements CaptureParser {
     return at
   }
 
-  /** Of the call that is resumed; undefined when it began before the capture did. */
+  /** The first part of the call that is being resumed. Undefined if the call began before the capture. */
   #beginningOf(bytes: Uint8Array, nameFrom: number, nameTo: number): Beginning | undefined {
     const { tid, hasPid } = this.#leader
     const own = this.#unfinished.of(tid)
@@ -247,7 +247,7 @@ export class StraceParser implements CaptureParser {
     }
     // Only one process is left on stderr, and its lines lose their pid.
     const last = tid === 0 ? this.#unfinished.named(called) : undefined
-    if (last !== undefined) this.#leader.isAlone(last.tid)
+    if (last !== undefined) this.#leader.setSoleThread(last.tid)
     return last
   }
 
@@ -264,18 +264,18 @@ export class StraceParser implements CaptureParser {
       this.#finish(called, tid, startNs, undefined, bytes, from)
     } else {
       beginning.isOpen = false
-      const whose = hasPid ? tid : beginning.tid
-      this.#finish(called, whose, beginning.startNs, beginning, bytes, from)
+      const callerTid = hasPid ? tid : beginning.tid
+      this.#finish(called, callerTid, beginning.startNs, beginning, bytes, from)
     }
   }
 
-  /** The rest of the call that began last, without a word of that. */
+  /** Tries to parse the line as an unmarked continuation of the most recent call. */
   #rest(bytes: Uint8Array, from: number, to: number): boolean {
     if (this.#lastLine !== this.#counts.lines - 1) return false
     if (this.#torn === undefined && this.#last?.isOpen !== true) return false
     const kind = this.#tail.read(bytes, from, to)
     if (kind === 'none') return false
-    const beginning = this.#torn === undefined ? this.#last : this.#mend(this.#torn)
+    const beginning = this.#torn === undefined ? this.#last : this.#recoverTorn(this.#torn)
     if (beginning === undefined) return false
     if (kind === 'complete') {
       const { called, tid, startNs } = beginning
@@ -290,8 +290,8 @@ export class StraceParser implements CaptureParser {
     return true
   }
 
-  /** The torn line was the beginning of a call after all. */
-  #mend({ line, tid, called, startNs, args }: TornLine): Beginning {
+  /** Reclassifies a torn line as the beginning of a call, once its continuation has been found. */
+  #recoverTorn({ line, tid, called, startNs, args }: TornLine): Beginning {
     this.#counts.unrecognized--
     this.#counts.continuations++
     const index = this.#unrecognized.findIndex((shown) => shown.line === line)
@@ -324,7 +324,7 @@ export class StraceParser implements CaptureParser {
     this.#sink.call(call)
   }
 
-  /** A result may be cut, and look whole: where lines have durations, one without is not. */
+  /** A truncated result can look complete. If earlier calls had durations, a last line without one is treated as cut off. */
   #isCutShort(isCut: boolean): boolean {
     return isCut && this.#hasDurations && Number.isNaN(this.#tail.durationNs)
   }
@@ -334,41 +334,41 @@ export class StraceParser implements CaptureParser {
     if (exit === null) return false
     this.#counts.exits++
     const { tid } = this.#leader
-    // The thread that called execve goes on as the process.
+    // The thread that called execve continues under the process's pid.
     if (exit.groups?.['thread'] !== undefined) this.#unfinished.rename(Number(exit[1]), tid)
     else {
       this.#unfinished.forget(tid)
       const survivor = this.#unprefixed.exited(tid)
-      if (survivor !== undefined) this.#leader.isAlone(survivor)
+      if (survivor !== undefined) this.#leader.setSoleThread(survivor)
     }
     return true
   }
 
-  /** What is not about a call, or cannot be made sense of. */
+  /** Handles the remaining lines: strace's messages, tables, dumps, unmarked continuations and unrecognized text. */
   #other(bytes: Uint8Array, from: number, body: number, to: number, isCut: boolean): void {
-    const words = asciiText(bytes, body, Math.min(to, body + WORDS_BYTES_MAX))
-    if (NOTICE.test(words) || this.#isTable(bytes, from, to)) {
+    const message = asciiText(bytes, body, Math.min(to, body + MESSAGE_BYTES_MAX))
+    if (NOTICE.test(message) || this.#isTable(bytes, from, to)) {
       this.#counts.notices++
-      this.#unprefixed.notice(words)
+      this.#unprefixed.notice(message)
       this.#skip()
-    } else if (from === body && ATTACHED.test(words)) this.#counts.continuations++
+    } else if (from === body && ATTACHED.test(message)) this.#counts.continuations++
     else if (this.#rest(bytes, from, to)) return
-    else if (isCut && (body === to || CUT.test(words))) this.#counts.continuations++
-    else this.#giveUp(bytes, from, to)
+    else if (isCut && (body === to || CUT.test(message))) this.#counts.continuations++
+    else this.#countUnrecognized(bytes, from, to)
   }
 
   #isTable(bytes: Uint8Array, from: number, to: number): boolean {
     const first = bytes[from] ?? 0
     const mayBe = first === PERCENT || first === SPACE || IS_NAME[first] === 1
-    return mayBe && this.#table.take(asciiText(bytes, from, shorter(from, to)))
+    return mayBe && this.#table.take(asciiText(bytes, from, tableRowEnd(from, to)))
   }
 
-  /** A call may go on behind this line, too. */
+  /** Allows the most recent call to continue after this line too. */
   #skip(): void {
     if (this.#lastLine === this.#counts.lines - 1) this.#lastLine++
   }
 
-  #giveUp(bytes: Uint8Array, from: number, to: number): void {
+  #countUnrecognized(bytes: Uint8Array, from: number, to: number): void {
     this.#counts.unrecognized++
     this.#skip()
     if (this.#unrecognized.length >= UNRECOGNIZED_SHOWN) return
@@ -377,7 +377,7 @@ export class StraceParser implements CaptureParser {
   }
 }
 
-/** No line of a table is longer. */
-function shorter(from: number, to: number): number {
-  return Math.min(to, from + WORDS_BYTES_MAX)
+/** Limits the end of a line to the longest possible table row. */
+function tableRowEnd(from: number, to: number): number {
+  return Math.min(to, from + MESSAGE_BYTES_MAX)
 }

@@ -1,7 +1,7 @@
 /**
- * How a call's line ends: what the call returned, which error it was, how long it took. Most lines
- * are read from their end and what stands between, the arguments, is never looked at. Arguments may
- * hold anything, also what looks like a result; so whatever is not plain is read from the front.
+ * Parses the end of a call's line: its result, error and duration. Most lines are scanned backwards, so their arguments
+ * are never read. Arguments can contain anything, including text that looks like a result, so any unusual ending is
+ * parsed from the front instead.
  */
 import {
   asciiText,
@@ -28,18 +28,18 @@ import { ByteTable } from './byte-table.ts'
 import { UNIT_NS } from './decimal.ts'
 import { closingQuote, decorationEnd } from './quoted.ts'
 
-/** `open`: the line tells no end of the call, and says so. `abandoned`: nor will a later one. */
+/** `open`: the call is marked as unfinished and may resume. `abandoned`: it will never resume. */
 export type TailKind = 'complete' | 'open' | 'abandoned' | 'none'
 
 const UNFINISHED = ' <unfinished ...>'
 const DETACHED = ' <detached ...>'
-/** A longer one than this is nobody's. */
+/** strace's remarks on a call that did not finish. They are never longer than `REMARK_BYTES_MAX`. */
 const REMARK = / <(?:(pid changed to \d+ \.\.\.)|Cannot restart pid [^<>]*)>$/
 const REMARK_BYTES_MAX = 128
-/** Places that look like a result and are tried when the arguments cannot be made sense of. */
+/** The number of possible result positions that are tried if the arguments cannot be parsed. */
 const GUESSES_MAX = 8
 
-/** What the text of an error has, and a remark like (Timeout): nothing that arguments are made of. */
+/** The bytes allowed in an error description or a remark such as (Timeout). Quotes and brackets, as in arguments, are not. */
 const PLAIN = new Uint8Array(256)
 for (const character of "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 /-,'_|:.") {
   PLAIN[character.charCodeAt(0)] = 1
@@ -82,11 +82,11 @@ export class Tail {
     const remark = REMARK.exec(last)
     if (remark === null) return 'none'
     this.argsTo = to - remark[0].length
-    // The call goes on under another pid; a line `superseded` will say so.
+    // After `pid changed`, the call resumes under another pid, which a `superseded` line will announce.
     return remark[1] === undefined ? 'abandoned' : 'open'
   }
 
-  /** ` <0.000093>`. Returns where it begins, or `to` when it is not one. */
+  /** Reads a duration such as ` <0.000093>`. Returns where it begins, or `to` if there is none. */
   #duration(bytes: Uint8Array, from: number, to: number): number {
     let at = to - 2
     let value = 0
@@ -141,7 +141,7 @@ export class Tail {
     return true
   }
 
-  /** Reads the number that ends at `last`. Returns what is before it, −1 when there is none. */
+  /** Reads the number that ends at `last`. Returns the index before it, or −1 if there is no number. */
   #number(bytes: Uint8Array, from: number, last: number): number {
     let at = last
     if (bytes[at] === QUESTION) {
@@ -177,7 +177,7 @@ export class Tail {
       this.argsTo = close
       return true
     }
-    // A path that an old strace did not escape, or a line that lost its middle.
+    // Guess from the end instead. This handles a path that an old strace did not escape, or a line that lost its middle.
     let guesses = 0
     for (let at = end - 1; at >= from && guesses < GUESSES_MAX; at--) {
       if (bytes[at] !== EQUALS || bytes[at - 1] !== SPACE || bytes[at + 1] !== SPACE) continue
@@ -192,7 +192,7 @@ export class Tail {
     return false
   }
 
-  /** Whether everything from `start`, behind the arguments, to `end` is a result. */
+  /** Whether the text from `start`, just after the arguments, to `end` is a result. */
   #resultFrom(bytes: Uint8Array, start: number, end: number): boolean {
     let at = start
     while (at < end && bytes[at] === SPACE) at++
@@ -203,9 +203,9 @@ export class Tail {
     if (this.#number(bytes, at - 1, number - 1) !== at - 1) return false
     at = number
     if (bytes[at] === LESS) {
-      const behind = decorationEnd(bytes, at, end)
-      if (behind === at + 1) return false
-      at = spells(bytes, behind, '(deleted)') ? behind + '(deleted)'.length : behind
+      const after = decorationEnd(bytes, at, end)
+      if (after === at + 1) return false
+      at = spells(bytes, after, '(deleted)') ? after + '(deleted)'.length : after
     }
     this.errno = ''
     if (at === end) return true
@@ -224,23 +224,23 @@ export class Tail {
 
 const UNAVAILABLE = ' <unavailable>'
 
-/** `errno 999` of `(errno 999)`, which stands where an error has no name; else empty. */
+/** Returns `errno 999` for `(errno 999)`, which strace prints for an error without a name. Otherwise it is empty. */
 function unnamedError(bytes: Uint8Array, from: number, end: number): string {
   return spells(bytes, from, '(errno ') ? asciiText(bytes, from + 1, end - 1) : ''
 }
 
-/** The parenthesis that ends the arguments, −1 when there is none. */
+/** The index of the parenthesis that ends the arguments, or −1 if there is none. */
 function closingParen(bytes: Uint8Array, from: number, to: number): number {
   let depth = 0
-  // Where one bracket stays open, none is looked for again: that could take forever.
+  // Cleared after an unclosed `<`, because searching again from every later one would take quadratic time.
   let hasDecorations = true
   for (let at = from; at < to; at++) {
     const byte = bytes[at]
     if (byte === QUOTE) at = closingQuote(bytes, at + 1, to)
     else if (byte === LESS && hasDecorations) {
-      const behind = decorationEnd(bytes, at, to)
-      hasDecorations = behind > at + 1
-      at = behind - 1
+      const after = decorationEnd(bytes, at, to)
+      hasDecorations = after > at + 1
+      at = after - 1
     } else if (byte === OPEN_PAREN) depth++
     else if (byte === CLOSE_PAREN && depth-- === 0) return at
   }
@@ -251,7 +251,7 @@ function endsWith(bytes: Uint8Array, from: number, to: number, text: string): bo
   return to - text.length >= from && spells(bytes, to - text.length, text)
 }
 
-/** Of `EAGAIN`, `ERESTARTSYS`, `ERRNO_999`. */
+/** Whether the byte can be part of an error name such as `EAGAIN`, `ERESTARTSYS` or `ERRNO_999`. */
 function isNameByte(byte: number): boolean {
   return (byte >= 0x41 && byte <= 0x5a) || isDigit(byte) || byte === 0x5f
 }

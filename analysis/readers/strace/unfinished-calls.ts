@@ -1,33 +1,33 @@
 /**
- * Calls that have begun and of which the capture has not told the end yet, one for each thread.
- * What is kept of them is bounded, whatever the capture says.
+ * Tracks the calls that have begun but not yet finished in the capture, at most one per thread. Memory use is bounded
+ * for any input.
  */
 import { type CallName, callName } from './call-name.ts'
 
 const THREADS_MAX = 65_536
-/** More never end without a word. */
+/** The most threads that are assumed to have exited without an exit line. With more, `named` does not search. */
 const SILENT_THREADS_MAX = 1024
 const ARGS_BYTES_MAX = 1024 * 1024
 const KEPT_BYTES_MAX = 32 * 1024 * 1024
-/** Room that is enough for most. */
-const ROOM_BYTES = 256
-/** More is not kept for the thread's next call. */
-const ROOM_BYTES_KEPT = 4096
+/** The initial size of a thread's argument buffer, which is enough for most calls. */
+const BUFFER_BYTES = 256
+/** A larger buffer is released instead of being reused for the thread's next call. */
+const BUFFER_BYTES_KEPT = 4096
 
 /** The beginning of a call. */
 export type Beginning = {
   tid: number
   called: CallName
   startNs: number
-  /** The first of its arguments. */
+  /** The arguments printed so far are `bytes[from..to]`. */
   bytes: Uint8Array
   from: number
   to: number
   isOpen: boolean
-  /** Its arguments lie in the capture's own bytes, which go away. */
+  /** Whether `bytes` is still the input chunk, which becomes invalid after the current push. */
   isBorrowed: boolean
-  /** Room of its own for arguments. */
-  room: Uint8Array
+  /** The call's own buffer, into which its arguments are copied. */
+  buffer: Uint8Array
 }
 
 export class UnfinishedCalls {
@@ -36,14 +36,14 @@ export class UnfinishedCalls {
   #keptBytes = 0
   #abandoned = 0
 
-  /** Calls of which no end is known by now. */
+  /** The number of calls that have not finished so far. */
   get count(): number {
     let open = 0
     for (const { isOpen } of this.#threads.values()) if (isOpen) open++
     return this.#abandoned + open
   }
 
-  /** Nothing is copied yet: `settle` has to be called before the bytes change. */
+  /** Records the start of a call without copying its arguments. `settle` must be called before `bytes` changes. */
   begin(
     tid: number,
     called: CallName,
@@ -54,9 +54,9 @@ export class UnfinishedCalls {
   ): Beginning {
     const call = this.#threads.get(tid) ?? this.#add(tid)
     if (call.isOpen) this.#abandoned++
-    if (call.room.length > ROOM_BYTES_KEPT) {
-      this.#keptBytes -= call.room.length
-      call.room = NOTHING
+    if (call.buffer.length > BUFFER_BYTES_KEPT) {
+      this.#keptBytes -= call.buffer.length
+      call.buffer = NO_BYTES
     }
     call.isOpen = true
     call.called = called
@@ -71,19 +71,19 @@ export class UnfinishedCalls {
     return call
   }
 
-  /** Copies what open calls still need of the capture's bytes. */
+  /** Copies the arguments of open calls out of the input chunk. */
   settle(): void {
     for (const call of this.#borrowers) {
-      if (call.isOpen) this.#own(call, 0)
+      if (call.isOpen) this.#copyArguments(call, 0)
       call.isBorrowed = false
     }
     this.#borrowers.length = 0
   }
 
-  /** More of the arguments. */
+  /** Appends more argument text to the call. */
   extend(call: Beginning, bytes: Uint8Array, from: number, to: number): void {
-    if (!this.#own(call, to - from)) return
-    call.room.set(bytes.subarray(from, to), call.to)
+    if (!this.#copyArguments(call, to - from)) return
+    call.buffer.set(bytes.subarray(from, to), call.to)
     call.to += to - from
   }
 
@@ -93,7 +93,7 @@ export class UnfinishedCalls {
     return call?.isOpen === true ? call : undefined
   }
 
-  /** The open call of that name, whosever it is, once only few threads are left. */
+  /** Finds an open call with this name in any thread, provided that few threads are left. */
   named(called: CallName): Beginning | undefined {
     if (this.#threads.size > SILENT_THREADS_MAX) return undefined
     let found: Beginning | undefined
@@ -103,7 +103,7 @@ export class UnfinishedCalls {
     return found
   }
 
-  /** The call, if one is open, has no end, or none that will be told. */
+  /** Marks the thread's open call, if any, as one whose end the capture will never show. */
   abandon(tid: number): void {
     const call = this.#threads.get(tid)
     if (call?.isOpen !== true) return
@@ -111,17 +111,17 @@ export class UnfinishedCalls {
     this.#abandoned++
   }
 
-  /** The thread is gone. */
+  /** Removes a thread that has exited. */
   forget(tid: number): void {
     const call = this.#threads.get(tid)
     if (call === undefined) return
     if (call.isOpen) this.#abandoned++
     call.isOpen = false
-    this.#keptBytes -= call.room.length
+    this.#keptBytes -= call.buffer.length
     this.#threads.delete(tid)
   }
 
-  /** The thread has another's number from now on. */
+  /** Moves a thread's state to another thread id, as happens in execve. */
   rename(from: number, to: number): void {
     const call = this.#threads.get(from)
     this.forget(to)
@@ -138,48 +138,48 @@ export class UnfinishedCalls {
     }
     const call: Beginning = {
       tid,
-      called: NOBODY,
+      called: NO_NAME,
       startNs: Number.NaN,
-      bytes: NOTHING,
+      bytes: NO_BYTES,
       from: 0,
       to: 0,
       isOpen: false,
       isBorrowed: false,
-      room: NOTHING,
+      buffer: NO_BYTES,
     }
     this.#threads.set(tid, call)
     return call
   }
 
-  /** Moves the arguments to the call's own room, and makes sure of more; false when there is none to be had. */
-  #own(call: Beginning, moreBytes: number): boolean {
+  /** Copies the arguments into the call's own buffer, with space for `moreBytes`. Returns false if a size limit is reached. */
+  #copyArguments(call: Beginning, moreBytes: number): boolean {
     const length = call.to - call.from
-    if (!this.#makeRoom(call, length + moreBytes)) {
-      if (call.bytes !== call.room) call.from = call.to
+    if (!this.#growBuffer(call, length + moreBytes)) {
+      if (call.bytes !== call.buffer) call.from = call.to
       return false
     }
-    if (call.bytes !== call.room || call.from > 0) {
-      call.room.set(call.bytes.subarray(call.from, call.to))
-      call.bytes = call.room
+    if (call.bytes !== call.buffer || call.from > 0) {
+      call.buffer.set(call.bytes.subarray(call.from, call.to))
+      call.bytes = call.buffer
       call.from = 0
       call.to = length
     }
     return true
   }
 
-  #makeRoom(call: Beginning, length: number): boolean {
-    const before = call.room.length
+  #growBuffer(call: Beginning, length: number): boolean {
+    const before = call.buffer.length
     if (length <= before) return true
-    const size = Math.max(ROOM_BYTES, 2 * length)
+    const size = Math.max(BUFFER_BYTES, 2 * length)
     if (length > ARGS_BYTES_MAX || this.#keptBytes + size - before > KEPT_BYTES_MAX) return false
-    const room = new Uint8Array(size)
-    room.set(call.room)
-    if (call.bytes === call.room) call.bytes = room
+    const buffer = new Uint8Array(size)
+    buffer.set(call.buffer)
+    if (call.bytes === call.buffer) call.bytes = buffer
     this.#keptBytes += size - before
-    call.room = room
+    call.buffer = buffer
     return true
   }
 }
 
-const NOBODY = callName('')
-const NOTHING = new Uint8Array(0)
+const NO_NAME = callName('')
+const NO_BYTES = new Uint8Array(0)

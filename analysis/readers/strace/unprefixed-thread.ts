@@ -1,6 +1,6 @@
 /**
- * On stderr, `strace -f` prints `[pid N]` only while it traces more than one thread. This works out whose the lines
- * without that prefix are: those at the start, and those after all threads but one have exited.
+ * On stderr, `strace -f` prints `[pid N]` only while it traces more than one thread. This identifies the thread of the
+ * lines without that prefix: those at the start, and those after all threads but one have exited.
  */
 
 const ATTACHED = /\bProcess (\d+) attached\b/
@@ -14,7 +14,7 @@ export class UnprefixedThread {
   #hasUnprefixed = false
   #hasAnnouncements = false
 
-  /** Until this holds, `prefixed` need not be called. */
+  /** `prefixed` needs to be called only while this is true. */
   get isSearching(): boolean {
     return this.#hasUnprefixed && this.first === undefined
   }

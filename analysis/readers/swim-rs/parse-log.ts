@@ -1,7 +1,6 @@
 /**
- * Reads log files of swim-rs: RTTs of single probes, its own statistics, and its verdicts on members.
- * Never throws; lines that say nothing of interest are counted, those that look like ours and cannot
- * be read are problems.
+ * Parses swim-rs logs: the RTT of each probe, the statistics that swim-rs prints, and member state changes. It never
+ * throws. Irrelevant lines are counted, and relevant lines that cannot be parsed are reported as problems.
  */
 import { type LineProblem, ProblemList } from '../../records/csv.ts'
 import { linesOf } from '../../records/text-lines.ts'
@@ -35,7 +34,7 @@ type SwimRsState = {
 type SwimRsTick = {
   readonly atS: number
   readonly count: number
-  /** By swim-rs's names: min, max, mean, p50, p95, p99, jitter. */
+  /** Keyed by the names that swim-rs uses: min, max, mean, p50, p95, p99, jitter. */
   readonly seconds: Readonly<Record<string, number>>
 }
 
@@ -46,13 +45,13 @@ const ACK = /Received ACK seq=(\d+) from (\S+) \(RTT: ([^()]*)\)/
 const STATE = /Member (\S+) is now (ALIVE|SUSPECT|DEAD)\b/
 const TICK_START = 'RTT: min='
 const TICK = /^RTT: (min=.*) \(n=(\d+)\)/
-const FIGURE = /^([a-z]\w*)=(.+)$/
+const STATISTIC = /^([a-z]\w*)=(.+)$/
 const DURATION = /^(\d+(?:\.\d+)?)(ns|µs|μs|us|ms|s)$/
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = {
   ns: 1e-9,
   µs: 1e-6,
-  // The Greek letter, where the other is the micro sign: both occur and look the same.
+  // This is the Greek letter mu, and the key above is the micro sign. Both occur in logs and look the same.
   μs: 1e-6,
   us: 1e-6,
   ms: 1e-3,
@@ -93,7 +92,7 @@ type Read =
   | { readonly kind: 'state'; readonly state: SwimRsState }
   | { readonly kind: 'tick'; readonly tick: SwimRsTick }
 
-/** Undefined when the message is of no interest, a reason when it should be and cannot be read. */
+/** Returns undefined for an irrelevant message, and the reason for a relevant one that cannot be parsed. */
 function readMessage(message: string, atS: number): Read | string | undefined {
   const ack = ACK.exec(message)
   if (ack !== null) {
@@ -114,7 +113,7 @@ function readMessage(message: string, atS: number): Read | string | undefined {
     const [, figures = '', count = ''] = tick
     const seconds: Record<string, number> = {}
     for (const figure of figures.split(/\s+/)) {
-      const [, name = '', value = ''] = FIGURE.exec(figure) ?? []
+      const [, name = '', value = ''] = STATISTIC.exec(figure) ?? []
       const read = parseDuration(value)
       if (read === undefined) return `"${figure}" is not a valid name=duration pair`
       seconds[name] = read

@@ -1,4 +1,4 @@
-/** Logs of swim-rs as the tables that charts are drawn from. */
+/** Converts swim-rs logs to the tables that charts are drawn from. */
 import type { ProbeTable } from '../../records/probe-table.ts'
 import { ProbeTableBuilder } from '../../records/probe-table-builder.ts'
 import type { ViewChange } from '../../records/view-change.ts'
@@ -37,13 +37,13 @@ export function swimRsTables(
   const builder = new ProbeTableBuilder()
   const changes: ViewChange[] = []
   for (const { agent, log } of logs) {
-    const met = new Set<string>()
+    const seen = new Set<string>()
     for (const { atS, from, rttS } of log.samples) {
       const sentAtS = atS - rttS - startS
       const cycle = { agent, target: from, intendedAtS: sentAtS, sentAtS, answerS: rttS }
       builder.append({ ...cycle, outcome: 'acked' })
-      if (met.has(from)) continue
-      met.add(from)
+      if (seen.has(from)) continue
+      seen.add(from)
       changes.push(change(agent, from, atS - startS, 'alive'))
     }
     for (const { atS, member, status } of log.states) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { CaptureHeader } from '../../../analysis/readers/capture-header.ts'
 
-test('the header of a capture says what calls and descriptors are', () => {
+test('the capture header supplies call names and descriptor descriptions', () => {
   const header = new CaptureHeader()
   const lines = [
     '# swimbench bpftrace 2 clock=boot',
@@ -25,7 +25,7 @@ test('the header of a capture says what calls and descriptors are', () => {
   assert.equal(header.onlyPid, undefined)
 })
 
-test('a line that is none of ours is refused, and no line takes more than its room', () => {
+test('foreign lines are rejected, and the header stays within its size limits', () => {
   const header = new CaptureHeader()
   for (const line of ['# calls x', '# fd 1 2', '# fd a 2 x', '# something else']) {
     assert.equal(header.take(line), false, line)

@@ -3,7 +3,7 @@ import { constants } from 'node:os'
 import { test } from 'node:test'
 import { errnoName } from '../../../analysis/readers/errno-names.ts'
 
-test('errors are called as the system calls them', {
+test('error names match those of the operating system', {
   skip: process.platform !== 'linux' && 'the numbers are those of Linux',
 }, () => {
   const byNumber = Map.groupBy(Object.entries(constants.errno), ([, number]) => number)
@@ -13,7 +13,7 @@ test('errors are called as the system calls them', {
   }
 })
 
-test('what nobody has a name for keeps its number, and what the kernel says to itself has a name', () => {
+test('an unknown error keeps its number, and kernel-internal restart codes have names', () => {
   assert.equal(errnoName(999), 'ERRNO_999')
   assert.equal(errnoName(41), 'ERRNO_41')
   assert.equal(errnoName(512), 'ERESTARTSYS')

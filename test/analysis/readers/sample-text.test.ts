@@ -4,19 +4,19 @@ import fc from 'fast-check'
 import { parseSampleText } from '../../../analysis/readers/sample-text.ts'
 
 describe('plain samples', () => {
-  test('are one number a line, whatever ends the lines', () => {
+  test('are one number per line, with any line ending', () => {
     for (const text of ['1\n2.5\n-3e-2\n', '1\r\n2.5\r\n-3e-2', '\ufeff1\r2.5\r-3e-2\r']) {
       const { shape, lists, bad } = parseSampleText(text)
       assert.deepEqual([shape, lists, bad], ['values', [[1, 2.5, -0.03]], 0])
     }
   })
 
-  test('pass over blank lines and comments', () => {
+  test('may contain blank lines and comments', () => {
     const { lists, bad } = parseSampleText('# seconds\n\n  1.5 # the first\n\t\n2\n')
     assert.deepEqual([lists, bad], [[[1.5, 2]], 0])
   })
 
-  test('count what is no number and name its line', () => {
+  test('have their invalid entries counted and reported by line', () => {
     const { lists, bad, problems } = parseSampleText(
       '1\nfast\n2\n1,5\n3ms\nNaN\n0x10\n1e999\n\n1 2',
     )
@@ -41,7 +41,7 @@ describe('plain samples', () => {
     assert.deepEqual([shape, lists], ['runs', [[1, 2], [3]]])
   })
 
-  test('say where in the JSON something is no number', () => {
+  test('have their invalid JSON entries reported by position', () => {
     const { lists, bad, problems } = parseSampleText('[[1, null, "2"], 7, [], [3]]')
     assert.deepEqual(lists, [[1], [], [3]])
     assert.equal(bad, 4)
@@ -53,14 +53,14 @@ describe('plain samples', () => {
     ])
   })
 
-  test('that are no JSON after all are a problem', () => {
+  test('in invalid JSON are reported as a problem', () => {
     for (const text of ['[1, 2', '{"samples": [1]}', '{}']) {
       const { lists, bad } = parseSampleText(text)
       assert.deepEqual([lists, bad], [[[]], 1])
     }
   })
 
-  test('are finite numbers or counted problems, whatever is in the file', () => {
+  test('are finite numbers or counted problems for any input', () => {
     const entry = fc.oneof(fc.double(), fc.string(), fc.constantFrom('', '[', '{', '#', 'null'))
     fc.assert(
       fc.property(fc.array(entry.map(String)), (lines) => {
@@ -71,7 +71,7 @@ describe('plain samples', () => {
     )
   })
 
-  test('come back as they were written', () => {
+  test('are read back unchanged', () => {
     const finite = fc.double({ noNaN: true, noDefaultInfinity: true })
     fc.assert(
       fc.property(fc.array(finite, { minLength: 1 }), (values) => {

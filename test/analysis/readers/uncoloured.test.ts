@@ -1,4 +1,4 @@
-/** Text is read without what a terminal is told. */
+/** Tests the removal of terminal control sequences. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -29,13 +29,13 @@ describe('coloured text', () => {
     )
   })
 
-  test('loses nothing to a command that is cut short', () => {
+  test('loses no text to an incomplete control sequence', () => {
     assert.equal(read(`${ESC}[3\nclose(3) = 0`, 4), '\nclose(3) = 0')
     assert.equal(read(`${ESC}close(3) = 0`, 4), 'close(3) = 0')
   })
 })
 
-test('a capture in colours, as of strace --color, is read as any other', () => {
+test('a capture from strace --color is parsed like a plain one', () => {
   const line = `${ESC}[33mclose${ESC}[0m(${ESC}[35m3${ESC}[0m)${ESC}[0m   ${ESC}[0m=${ESC}[0m ${ESC}[32m-1${ESC}[0m ${ESC}[31mEBADF${ESC}[0m ${ESC}[31m(Bad file descriptor)${ESC}[0m`
   const sink = new CollectedCalls()
   const parser = new StraceParser(sink)

@@ -60,7 +60,7 @@ describe('a capture of bpftrace', () => {
     sum(counts)
   })
 
-  test('names errors, and keeps results that only look like some', () => {
+  test('names errors, and keeps negative results that are not error codes', () => {
     const { calls } = parse(
       `${HEADER}@odd[12, 12, 44, 1, 2, -11, 30]: 1\n@odd[12, 12, 3, 3, 4, -140737488355328, 4294967295]: 1\n`,
     )
@@ -73,7 +73,7 @@ describe('a capture of bpftrace', () => {
     )
   })
 
-  test('has datagrams with peers and bytes, several of one call in their order', () => {
+  test('has datagrams with peers and payloads, in order within a call', () => {
     const call = '12, 13, 299, 10, 20, 2, 30'
     const { calls, outcome } = parse(
       `${HEADER}@even_data[${call}, 1, 1400, ${PEER}, ${PING}]: 1\n@even_data[${call}, 0, 9, ${PEER}, ${PING}]: 1\n@seen: 1\n`,
@@ -103,7 +103,7 @@ describe('a capture of bpftrace', () => {
     )
   })
 
-  test('is put into the order of time within a turn, whatever order a map is printed in', () => {
+  test('is sorted by time within a batch, whatever order a map is printed in', () => {
     const line = (parity: string, startNs: number) =>
       `@${parity}[12, 12, 3, ${startNs}, ${startNs + 1}, 0, 4]: 1\n`
     const { calls } = parse(
@@ -115,7 +115,7 @@ describe('a capture of bpftrace', () => {
     )
   })
 
-  test('counts a turn once that is printed once more at the end', () => {
+  test('counts a batch once if it is printed again on exit', () => {
     const turn = (parity: string, startNs: number) =>
       `@${parity}[12, 12, 3, ${startNs}, ${startNs + 1}, 0, 4]: 1\n`
     const text = `${HEADER}${turn('odd', 10)}${turn('even', 20)}${turn('odd', 10)}@seen: 2\n`
@@ -124,12 +124,12 @@ describe('a capture of bpftrace', () => {
     assert.deepEqual([outcome.counts.calls, outcome.counts.continuations, outcome.lost], [2, 1, 0])
   })
 
-  test('tells how many calls there was no room for', () => {
+  test('reports the number of calls that did not fit into the maps', () => {
     const { outcome } = parse(`${HEADER}@even[12, 12, 3, 1, 2, 0, 4]: 1\n@seen: 10\n`)
     assert.equal(outcome.lost, 9)
   })
 
-  test('forgets what a descriptor was when it is closed', () => {
+  test('forgets a descriptor when it is closed', () => {
     const { calls } = parse(
       `${HEADER}@even[12, 12, 3, 1, 2, 0, 30]: 1\n@even[12, 12, 44, 3, 4, -9, 30]: 1\n`,
     )
@@ -139,7 +139,7 @@ describe('a capture of bpftrace', () => {
     )
   })
 
-  test('accounts for every line, whatever the bytes and however they are cut', () => {
+  test('accounts for every line, for any input and chunk size', () => {
     const bits = fc.constantFrom(
       '@even[12, 12, 3, 1, 2, 0, 4]: 1\n',
       `@odd_data[12, 13, 299, 10, 20, 1, 30, 0, 9, ${PEER}, ${PING}]: 1\n`,
@@ -166,7 +166,7 @@ describe('a capture of bpftrace', () => {
   })
 })
 
-test('restores time order when bpftrace prints the last two turns swapped', () => {
+test('restores time order when bpftrace prints the last two batches swapped', () => {
   const starts: number[] = []
   const parser = new BpftraceParser({ call: ({ startNs }) => void starts.push(startNs) })
   const line = (map: string, ns: number) => `@${map}[1, 1, 3, ${ns}, ${ns + 1}, 0, 5]: 1\n`

@@ -22,7 +22,7 @@ function peerOf(family: number, port: number, address: readonly number[]): strin
   return message.peer
 }
 
-test('the peer of a datagram reads as the agent writes addresses', () => {
+test('the peer of a datagram is formatted like the addresses that the agent prints', () => {
   const u16 = fc.integer({ min: 0, max: 0xffff })
   const bytes = (count: number) =>
     fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 0, max: 255 })), {
@@ -46,7 +46,7 @@ test('the peer of a datagram reads as the agent writes addresses', () => {
   assert.equal(peerOf(10, 9000, mapped), '[::ffff:127.0.0.1]:9000')
 })
 
-test('a socket of another kind has no peer, save where it is connected', () => {
+test('a non-IP socket has no peer unless it is connected', () => {
   const words = [...wordsOf(Uint8Array.of(1, 0, 47), 3), ...wordsOf(Uint8Array.of(), 16)]
   assert.equal(readMessage({ index: 0, sizeBytes: 0, words }, '').peer, '')
   assert.equal(readMessage({ index: 0, sizeBytes: 0, words }, '10.0.0.1:1').peer, '10.0.0.1:1')

@@ -15,8 +15,8 @@ const PING = {
 const names = Object.keys(DATAGRAMS) as (keyof typeof DATAGRAMS)[]
 const some = fc.constantFrom(...names).map(datagram)
 
-describe('a datagram of memberlist', () => {
-  test('is read, whichever message it is', () => {
+describe('a memberlist datagram', () => {
+  test('is parsed for every message type', () => {
     assert.deepEqual(read(datagram('ping')), { messages: [PING] })
     assert.deepEqual(read(datagram('ack')), { messages: [{ kind: 'ack', sequence: 556 }] })
     assert.deepEqual(read(datagram('nack')), { messages: [{ kind: 'nack', sequence: 555 }] })
@@ -28,20 +28,20 @@ describe('a datagram of memberlist', () => {
     assert.deepEqual(read(datagram('compressed')), { messages: [{ kind: 'ack', sequence: 99 }] })
   })
 
-  test('gives all its messages in their order, and those that are whole when it was cut off', () => {
+  test('yields its messages in order, and only the complete ones if it was truncated', () => {
     const both = compound([datagram('ping'), compound([datagram('user'), datagram('nack')])])
     const nack = { kind: 'nack', sequence: 555 } as const
     assert.deepEqual(read(both).messages, [PING, { kind: 'user' }, nack])
     assert.deepEqual(read(both.subarray(0, 100)), { messages: [PING], problem: 'cut off' })
   })
 
-  test('is read behind a label, which is not part of it', () => {
+  test('is parsed after its label is removed', () => {
     const label = Buffer.from('blue')
     const labelled = Buffer.concat([Uint8Array.of(244, label.length), label, datagram('nack')])
     assert.equal(read(labelled).messages[0]?.kind, 'nack')
   })
 
-  test('is opened with its key, and called encrypted without', () => {
+  test('is decrypted with its key, and reported as encrypted without it', () => {
     for (const version of [0, 1]) {
       const label = Buffer.from('green')
       const nonce = Buffer.alloc(12, 5)
@@ -66,7 +66,7 @@ describe('a datagram of memberlist', () => {
     }
   })
 
-  test('that is damaged or strange is a problem with a name', () => {
+  test('is reported with a reason if it is damaged or of an unknown type', () => {
     const damaged = datagram('alive')
     damaged[20] = 0
     assert.deepEqual(read(damaged), { messages: [], problem: 'wrong checksum' })
@@ -76,7 +76,7 @@ describe('a datagram of memberlist', () => {
     assert.equal(read(datagram('compressed').subarray(0, -2)).problem, 'wrongly compressed')
   })
 
-  test('never throws, whatever is in it', () => {
+  test('never throws for any input', () => {
     fc.assert(
       fc.property(some, fc.nat(80), fc.integer({ min: 0, max: 255 }), (bytes, at, value) => {
         const changed = Uint8Array.from(bytes)
@@ -90,7 +90,7 @@ describe('a datagram of memberlist', () => {
     fc.assert(fc.property(fc.uint8Array(), (bytes) => void read(bytes)))
   })
 
-  test('cannot exhaust its reader by parts in parts, or lists in lists', () => {
+  test('cannot exhaust the parser with deeply nested compound messages or lists', () => {
     const depth = 16_000
     const nested = Buffer.alloc(4 * depth)
     for (let level = 0; level < depth; level++) {

@@ -5,7 +5,7 @@ import { unpackLzw } from '../../../../analysis/readers/memberlist/lzw.ts'
 
 const CODES_MAX = 4096
 
-/** Packs as Go does: the lowest bits first, and from the beginning again when all codes are in use. */
+/** Compresses as Go does: least significant bits first, resetting the table when all codes are in use. */
 function pack(bytes: Uint8Array): Uint8Array {
   const packed: number[] = []
   let bits = 0
@@ -53,8 +53,8 @@ function pack(bytes: Uint8Array): Uint8Array {
   return Uint8Array.from(packed)
 }
 
-describe('what was packed with LZW', () => {
-  test('is the same when it is unpacked', () => {
+describe('LZW decompression', () => {
+  test('restores the original data', () => {
     const bytes = fc.array(fc.constantFrom(0, 1, 65, 255), { maxLength: 3000 })
     fc.assert(
       fc.property(bytes, (some) => {
@@ -63,12 +63,12 @@ describe('what was packed with LZW', () => {
     )
   })
 
-  test('may be long enough to use all codes, several times', () => {
+  test('handles input that fills the code table several times', () => {
     const long = Uint8Array.from({ length: 60_000 }, (_, at) => (at * at) % 251)
     assert.deepEqual(unpackLzw(pack(long), 60_000), long)
   })
 
-  test('is refused where it becomes too long, and where it ends too early', () => {
+  test('rejects oversized output and truncated input', () => {
     const packed = pack(new Uint8Array(10_000))
     assert.equal(unpackLzw(packed, 9999), undefined)
     assert.equal(unpackLzw(packed.subarray(0, -2), 10_000), undefined)

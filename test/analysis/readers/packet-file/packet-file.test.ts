@@ -20,13 +20,13 @@ function read(file: Uint8Array, pieceBytes = file.length) {
   return { seen: packets, ...parser.end() }
 }
 
-/** As text: a difference between thousands of values takes minutes to be shown. */
+/** Compared as text, because printing a diff of thousands of values takes minutes. */
 const textOf = ({ seen }: ReturnType<typeof read>) =>
   seen.map(({ atS, text }) => `${atS} ${text}`).join('\n')
 
-describe('a capture of a network', () => {
+describe('a packet capture', () => {
   for (const name of ['packets.pcapng.gz', 'tcpdump-any.pcap.gz', 'tcpdump-lo.pcap.gz']) {
-    test(`${name} yields its IP packets, in whatever pieces it comes`, () => {
+    test(`${name} yields its IP packets for any chunk size`, () => {
       const whole = read(fixture(name))
       assert.ok(whole.seen.length > 50)
       assert.deepEqual([whole.others, whole.damage], [0, undefined])
@@ -38,21 +38,21 @@ describe('a capture of a network', () => {
     })
   }
 
-  test('of the same traffic is the same from all interfaces and from one', () => {
+  test('yields the same packets whether it was taken on all interfaces or on one', () => {
     const [all, one] = ['any', 'lo'].map((where) =>
       textOf(read(fixture(`tcpdump-${where}.pcap.gz`))),
     )
     assert.ok(all === one)
   })
 
-  test('that ends in the middle has what came before', () => {
+  test('yields the complete packets if it is truncated', () => {
     const file = fixture('tcpdump-lo.pcap.gz')
     const { seen, damage } = read(file.subarray(0, -5))
     assert.equal(seen.length, read(file).seen.length - 1)
     assert.match(damage ?? '', /middle of a packet/)
   })
 
-  test('written the other way round is read as well', () => {
+  test('is also read in the opposite byte order', () => {
     const header = Buffer.alloc(24 + 16 + 20)
     header.writeUInt32BE(0xa1b2c3d4)
     header.writeUInt32BE(101, 20)
@@ -67,7 +67,7 @@ describe('a capture of a network', () => {
     )
   })
 
-  test('is told from everything else by its beginning', () => {
+  test('is recognized by its signature', () => {
     for (const text of ['', 'ab', '2026-12-17T16:24:39Z [INFO]', '{"a":1}']) {
       assert.equal(isPacketFile(Buffer.from(text)), false)
     }

@@ -21,7 +21,7 @@ const counter: fc.Arbitrary<PerfCounter> = fc
     countedShare: value === null ? 0 : share,
   }))
 
-test('a sum is that of its parts, in any order; what nobody counted stays without a value', () => {
+test('counters add up in any order, and an event that was never counted has no value', () => {
   fc.assert(
     fc.property(fc.array(counter), (counters) => {
       for (const order of [counters, counters.toReversed()]) {
@@ -42,7 +42,7 @@ test('a sum is that of its parts, in any order; what nobody counted stays withou
   )
 })
 
-test('that the machine cannot count says more than that a thread did not run', () => {
+test('the status not-supported takes precedence over not-counted', () => {
   const none = {
     event: 'cycles',
     unit: 'count',

@@ -5,7 +5,7 @@ import { parsePerfStat } from '../../../../analysis/readers/perf-stat/parse-perf
 import { perfStatReport } from '../../../../analysis/records/perf-stat-report.ts'
 import { PERF_STAT_CSV } from '../../../support/sample-perf-stat.ts'
 
-/** The counter of an event, of a single line. */
+/** Parses a single line and returns the counter of its event. */
 function only(line: string) {
   const { counters, unrecognized } = parsePerfStat(line)
   assert.equal(unrecognized.count, 0, line)
@@ -13,8 +13,8 @@ function only(line: string) {
   return counters[0]
 }
 
-describe('what perf stat writes', () => {
-  test('is added up over the threads, those that ran the busiest first', () => {
+describe('perf stat output', () => {
+  test('is summed over threads, and lists the threads that ran, busiest first', () => {
     const { counters, threads, threadsIdle, unrecognized } = parsePerfStat(PERF_STAT_CSV)
     assert.deepEqual(
       counters.map(({ event, value, status }) => [event, value, status]),
@@ -43,13 +43,13 @@ describe('what perf stat writes', () => {
     assert.deepEqual([counters.length, threads], [1, []])
   })
 
-  test('says how much of the time was really counted', () => {
+  test('reports the fraction of time for which each counter ran', () => {
     assert.equal(only('100,,cycles,500,25.00,,')?.countedShare, 0.25)
     const [cycles] = parsePerfStat(PERF_STAT_CSV).counters.filter(({ event }) => event === 'cycles')
     assert.equal(cycles?.countedShare, (3 * 0.5 + 1) / 4)
   })
 
-  test('never counts as zero what was not counted', () => {
+  test('never reports an uncounted event as zero', () => {
     for (const [text, status] of [
       ['<not supported>', 'not-supported'],
       ['<not counted>', 'not-counted'],
@@ -59,18 +59,18 @@ describe('what perf stat writes', () => {
     }
   })
 
-  test('of a user who may not look into the kernel is marked', () => {
+  test('is marked as user-only if kernel counting is not permitted', () => {
     const switches = only('0,,context-switches:u,86069,100.00,,')
     assert.deepEqual([switches?.event, switches?.status], ['context-switches', 'not-permitted'])
     const faults = only('5,,page-faults:u,86069,100.00,,')
     assert.deepEqual([faults?.event, faults?.value, faults?.isUserOnly], ['page-faults', 5, true])
-    // perf's own clock runs on in the kernel.
+    // perf's clock includes kernel time even with the `u` modifier.
     const clock = only('1.50,msec,task-clock:u,86069,100.00,,')
     assert.deepEqual([clock?.event, clock?.value, clock?.isUserOnly], ['task-clock', 1.5, false])
     assert.equal(only('5,,cycles:uk,86069,100.00,,')?.isUserOnly, false)
   })
 
-  test('of a hybrid CPU is added up over its kinds of cores', () => {
+  test('is summed over the core types of a hybrid CPU', () => {
     const text = '10,,cpu_core/cycles/,5,100.00,,\n5,,cpu_atom/cycles/u,5,100.00,,'
     const { counters } = parsePerfStat(text)
     assert.deepEqual(
@@ -79,14 +79,14 @@ describe('what perf stat writes', () => {
     )
   })
 
-  test('may name threads anything', () => {
+  test('may contain arbitrary thread names', () => {
     for (const name of ['a,b-c', '-', '', '<not counted>,-1', '7,,cycles,1,100.00', '</script>']) {
       const { threads } = parsePerfStat(`${name}-77,12,,page-faults,5,100.00,0.0,/sec`)
       assert.deepEqual([threads[0]?.tid, threads[0]?.name], [77, name])
     }
   })
 
-  test('that is not understood is counted, and the first lines are kept', () => {
+  test('has its unrecognized lines counted, and the first few kept', () => {
     const junk = Array.from({ length: 9 }, (_, at) => `line ${at} ${'x'.repeat(500)}`)
     const { unrecognized, counters } = parsePerfStat(
       ['1,,cycles,5,100.00,,', ...junk, ''].join('\n'),
@@ -95,7 +95,7 @@ describe('what perf stat writes', () => {
     assert.ok(unrecognized.first.every((line) => line.length <= 160))
   })
 
-  test('is read without an exception, whatever it is, and every line is accounted for', () => {
+  test('never causes an exception, and every line is accounted for', () => {
     const line = fc.oneof(
       fc.string(),
       fc.string({ unit: 'binary' }),

@@ -43,7 +43,7 @@ LOST 17 events!
 `
 
 describe('the output of perf trace', () => {
-  test('is understood line by line', () => {
+  test('is parsed line by line', () => {
     const { calls, outcome } = parse(REAL)
     assert.deepEqual(outcome.unrecognized, [])
     assert.deepEqual(outcome.counts, {
@@ -76,7 +76,7 @@ describe('the output of perf trace', () => {
     )
   })
 
-  test('tells when a call began, and how long it took', () => {
+  test('gives the start time and duration of each call', () => {
     const [under, received, ...rest] = parse(REAL).calls
     assert.deepEqual([under?.startNs, under?.durationNs], [Number.NaN, Number.NaN])
     assert.deepEqual([received?.startNs, received?.durationNs], [22_620_076_426_000, 26_000])
@@ -97,7 +97,7 @@ describe('the output of perf trace', () => {
     assert.equal(outcome.unfinished, 1)
   })
 
-  test('accounts for every line, whatever the bytes and however they are cut', () => {
+  test('accounts for every line, for any input and chunk size', () => {
     const lines = fc.constantFrom(...REAL.split('\n').map((line) => `${line}\n`))
     const cut = lines.chain((line) =>
       fc.integer({ min: 0, max: line.length }).map((at) => line.slice(at)),

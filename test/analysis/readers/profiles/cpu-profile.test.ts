@@ -29,7 +29,7 @@ const TIMES = { startTime: 1_000_000, endTime: 1_010_000 }
 const parse = (value: unknown) =>
   parseCpuProfile(JSON.stringify(value), { thread: 'protocol', tid: 7 })
 
-describe('a CPU profile of V8', () => {
+describe('a V8 CPU profile', () => {
   test('weighs each sample by the time until the next', () => {
     const profile = parse({
       nodes: NODES,
@@ -51,13 +51,13 @@ describe('a CPU profile of V8', () => {
     assert.deepEqual([ms(busy), ms(waiting)], [9, 1])
   })
 
-  test('names files from the project’s folder on, and lines as editors count them', () => {
+  test('has file names relative to the project, and line numbers that start at 1', () => {
     const { frames } = parse({ nodes: NODES, ...TIMES, samples: [4], timeDeltas: [0] })
     const handle = frames.find(({ name }) => name === 'handle')
     assert.equal(`${handle?.file}:${handle?.line}`, 'agent/protocol/swim.ts:20')
   })
 
-  test('of an older V8 has parents instead of children, and only hits', () => {
+  test('from an older V8 is read from parent links and hit counts', () => {
     const nodes = [
       { id: 1, callFrame: frame('(root)') },
       { id: 2, callFrame: frame('f', 'f.js', 0), parent: 1, hitCount: 3 },
@@ -72,12 +72,12 @@ describe('a CPU profile of V8', () => {
     assert.equal(parse({ nodes }).unit, 'samples')
   })
 
-  test('is also read as the inspector answers with it', () => {
+  test('is also read from an inspector response', () => {
     const profile = { nodes: NODES, ...TIMES, samples: [4], timeDeltas: [0] }
     assert.deepEqual(parse({ id: 3, result: { profile } }), parse(profile))
   })
 
-  test('counts samples that go back in time or belong to nothing', () => {
+  test('counts samples that are out of order or refer to a missing node', () => {
     const { problems } = parse({
       nodes: [...NODES, { callFrame: frame('lost') }],
       ...TIMES,
@@ -91,7 +91,7 @@ describe('a CPU profile of V8', () => {
     ])
   })
 
-  test('whose nodes call each other in a circle comes to an end', () => {
+  test('with a cycle among its nodes is parsed without looping forever', () => {
     const nodes = [
       { id: 1, callFrame: frame('f'), children: [2], hitCount: 1 },
       { id: 2, callFrame: frame('g'), children: [1], hitCount: 1 },
@@ -99,7 +99,7 @@ describe('a CPU profile of V8', () => {
     assert.equal(summarizeProfile(parse({ nodes })).samples, 2)
   })
 
-  test('is read whatever it is', () => {
+  test('is parsed without an exception for any input', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
         assert.equal(parseCpuProfile(text, { thread: 'x' }).kind, 'wall')
@@ -113,7 +113,7 @@ describe('a CPU profile of V8', () => {
 
   test('of our own code shows its functions and layers by name', async () => {
     const profile = parseCpuProfile(await sampledCluster(), { thread: 'test' })
-    // V8 itself gives a sample an older time now and then.
+    // V8 occasionally emits a sample with an earlier timestamp.
     const problems = profile.problems.filter(({ what }) => !/out of time order/.test(what))
     assert.deepEqual(problems, [])
     const { functions, layers, busySamples } = summarizeProfile(profile)
@@ -132,7 +132,7 @@ function ms(seconds: number): number {
   return Math.round(seconds * 1e6) / 1000
 }
 
-test('calls through koffi are not called by the name that V8 has for all of them', () => {
+test('calls through koffi get a generic name instead of the misleading one from V8', () => {
   const frame = (functionName: string, url: string) => ({ functionName, url, lineNumber: 1 })
   const at = (file: string) => `file:///srv/agent/transport/linux/${file}`
   const text = JSON.stringify({

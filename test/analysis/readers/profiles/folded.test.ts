@@ -17,7 +17,7 @@ function readBack(profile: Profile): Profile {
 }
 
 describe('folded stacks', () => {
-  test('say thread, functions, files and samples', () => {
+  test('contain the thread, functions, files and sample count', () => {
     const profile = profileFrom({ 'protocol;#run;handle@agent/protocol/swim.ts': 4, 'main;gc': 1 })
     assert.equal(
       foldedStacks(profile),
@@ -25,7 +25,7 @@ describe('folded stacks', () => {
     )
   })
 
-  test('read back as what was written, whatever the names', () => {
+  test('are read back unchanged for any names', () => {
     fc.assert(
       fc.property(arbitraryProfile(), (profile) => {
         const back = readBack(profile)
@@ -36,19 +36,19 @@ describe('folded stacks', () => {
     )
   })
 
-  test('of time off the CPU count microseconds', () => {
+  test('count microseconds for off-CPU time', () => {
     const profile = profileFrom({ 'main;wait': 5 }, { kind: 'off-cpu' })
     assert.equal(foldedStacks(profile), 'main;wait 5000\n')
     assert.equal(readBack(profile).threads[0]?.tree.self[1], 0.005)
   })
 
-  test('weigh seconds when it is known how often was sampled', () => {
+  test('are weighted in seconds if the sampling frequency is known', () => {
     const { unit, threads } = parseFolded('main;f 50\n', { ...OPTIONS, frequencyHz: 100 })
     assert.equal(unit, 'seconds')
     assert.deepEqual(threads[0]?.tree.self, [0, 0.5])
   })
 
-  test('of other tools are understood', () => {
+  test('from other tools are parsed', () => {
     const text = [
       'node-4711;LazyCompile:*handle /srv/agent/protocol/swim.ts:20;entry_[k] 3',
       'node-4711;*handle file:///srv/agent/protocol/swim.ts:20:1;std::map<int>::at_[i] 2',
@@ -68,7 +68,7 @@ describe('folded stacks', () => {
     assert.deepEqual([threads[0]?.name, threads[0]?.tid, threads.length], ['node', 4711, 1])
   })
 
-  test('without threads are all of one', () => {
+  test('without thread names belong to one thread', () => {
     const { threads } = parseFolded('a;b 1\nc;d 2', { ...OPTIONS, hasThreads: false })
     assert.deepEqual(
       threads.map(({ tree }) => tree.parents),
@@ -76,7 +76,7 @@ describe('folded stacks', () => {
     )
   })
 
-  test('that are none are counted, and never refused', () => {
+  test('have their invalid lines counted instead of being rejected', () => {
     const { problems, threads } = parseFolded('nonsense\n\na;b x\na;b 1\n', OPTIONS)
     assert.deepEqual(problems, [
       { what: 'lines skipped: not a stack followed by a whole number', count: 2 },
@@ -88,7 +88,7 @@ describe('folded stacks', () => {
   })
 })
 
-/** Every stack with its count, in no order; layers and waiting follow from name, file and kind. */
+/** Every stack with its count, unordered. Layers and waiting are omitted, as they follow from name, file and kind. */
 function stacksOf({ threads, frames, kind }: Profile): string[] {
   return threads
     .flatMap(({ name, tid, tree }) =>

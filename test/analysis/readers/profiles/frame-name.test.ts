@@ -25,12 +25,12 @@ describe('a file', () => {
     })
   }
 
-  test('that was replaced while it ran is still called what it was', () => {
+  test('that was replaced while it ran keeps its original name', () => {
     assert.equal(objectName('/usr/lib/libc.so.6 (deleted)'), 'libc.so.6')
   })
 })
 
-describe('what V8 tells perf', () => {
+describe('a V8 symbol in perf output', () => {
   const symbols = {
     "JS:+'#turn file:///srv/agent/transport/linux/native-loop.ts:128:8": [
       '#turn',
@@ -57,12 +57,12 @@ describe('what V8 tells perf', () => {
     'RegExp:^a b$': ['RegExp: a b$', '', 0, 'baseline'],
   }
   for (const [symbol, [name, file, line, tier]] of Object.entries(symbols)) {
-    test(`is understood: ${symbol}`, () => {
+    test(`is parsed: ${symbol}`, () => {
       assert.deepEqual(scriptSymbol(symbol), { name, file, line, tier })
     })
   }
 
-  test('of other code is not taken for JavaScript', () => {
+  test('is not confused with a native symbol', () => {
     for (const symbol of [
       'uv__io_poll',
       'Builtins_JSEntry',
@@ -75,7 +75,7 @@ describe('what V8 tells perf', () => {
   })
 })
 
-describe('a name of C++, Rust or Go', () => {
+describe('a C++, Rust or Go name', () => {
   const names = {
     'v8::internal::(anonymous namespace)::Invoke(v8::internal::Isolate*, Foo const&)':
       'v8::internal::Invoke',
@@ -104,11 +104,11 @@ describe('a name of C++, Rust or Go', () => {
     'main.(*Server).Serve': 'main.(*Server).Serve',
   }
   for (const [given, plain] of Object.entries(names)) {
-    test(`is made short: ${plain}`, () => assert.equal(nativeName(given), plain))
+    test(`is shortened: ${plain}`, () => assert.equal(nativeName(given), plain))
   }
 })
 
-test('no name is too odd', () => {
+test('arbitrary names are handled without an exception', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary-ascii' }), (text) => {
       assert.equal(typeof nativeName(text), 'string')

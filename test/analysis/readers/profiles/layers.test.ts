@@ -61,12 +61,12 @@ for (const [layer, name, file] of EXAMPLES) {
   })
 }
 
-test('every layer has colours of its own on which the label can be read', () => {
+test('every layer has distinct colours on which its label is readable', () => {
   const rows = Object.entries(LAYERS)
   for (const scheme of ['light', 'dark'] as const) {
     assert.equal(new Set(rows.map(([, row]) => row[scheme])).size, rows.length)
     for (const [layer, row] of rows) {
-      // Waiting is pale on purpose in the dark, where it is shown only on demand.
+      // In the dark theme, Waiting has low contrast on purpose. It is shown only on request.
       const least = layer === 'waiting' && scheme === 'dark' ? 2.5 : 4.5
       assert.ok(contrast(row[scheme], '#14181c') >= least, `${scheme} ${layer}`)
     }
@@ -78,7 +78,7 @@ function contrast(one: string, other: string): number {
   return (light + 0.05) / (dark + 0.05)
 }
 
-/** As WCAG 2 defines it. */
+/** The WCAG 2 definition. */
 function luminance(color: string): number {
   const [red = 0, green = 0, blue = 0] = [1, 3, 5]
     .map((at) => Number.parseInt(color.slice(at, at + 2), 16) / 255)

@@ -13,7 +13,7 @@ const KERNEL = '([kernel.kallsyms])'
 const MAP = '(/tmp/perf-7.map)'
 const SCRIPT = 'file:///srv/agent'
 
-/** As perf 6.1 printed it, addresses and paths apart. */
+/** Output of perf 6.1, with only addresses and paths changed. */
 const ON_CPU = `protocol 7/8 22758.241396:    1003009 cpu-clock:ppp:${' '}
 \t         16949c4 Builtins_DefineKeyedOwnIC ${NODE}
 \t    7f8ee01a9d8e JS:+'openHeader ${SCRIPT}/wire/codec.ts:109:27 ${MAP}
@@ -68,8 +68,8 @@ const only = (text: string): Profile => {
   return profile
 }
 
-describe('samples of perf', () => {
-  test('show JavaScript by its functions, without how V8 gets there', () => {
+describe('perf samples', () => {
+  test('show JavaScript functions without the trampolines of V8', () => {
     assert.deepEqual(foldedStacks(only(ON_CPU)).split('\n'), [
       'protocol-8;start_thread (libc.so.6);v8::internal::Invoke (node);datagram (agent/runtime/agent-host.ts:87);openHeader (agent/wire/codec.ts:109) 1',
       'protocol-8;start_thread (libc.so.6);v8::internal::Invoke (node);datagram (agent/runtime/agent-host.ts:87);openHeader (agent/wire/codec.ts:109);Builtins_DefineKeyedOwnIC (node) 1',
@@ -78,21 +78,21 @@ describe('samples of perf', () => {
     ])
   })
 
-  test('weigh seconds, and cover the time from the first to the last', () => {
+  test('are weighted in seconds, and span the time from the first to the last', () => {
     const { kind, unit, durationS, threads } = only(ON_CPU)
     assert.deepEqual([kind, unit], ['on-cpu', 'seconds'])
     assert.ok(Math.abs((durationS ?? 0) - 0.002) < 1e-6)
     assert.deepEqual(threads[1]?.tree.self.at(-1), 0.001003009)
   })
 
-  test('keep how V8 ran a function', () => {
+  test('keep the JIT tier of each function', () => {
     const tiers = Object.fromEntries(only(ON_CPU).frames.map(({ name, tiers }) => [name, tiers]))
     assert.deepEqual(tiers['openHeader'], { maglev: 1, turbofan: 1 })
     assert.deepEqual(tiers['datagram'], { interpreted: 1, baseline: 1 })
     assert.deepEqual(tiers['start_thread'], {})
   })
 
-  test('of events that are no clock are counted, or weighed by the frequency', () => {
+  test('of events other than clocks are counted, or weighted by the frequency', () => {
     const text = ON_CPU.replaceAll('cpu-clock:ppp', 'cycles:P')
     assert.equal(only(text).unit, 'samples')
     const [profile] = parsePerfScript(text, { title: '', frequencyHz: 100 })
@@ -100,7 +100,7 @@ describe('samples of perf', () => {
     assert.equal(profile?.threads[1]?.tree.self.at(-1), 0.01)
   })
 
-  test('whose functions are interpreted without a name say so', () => {
+  test('in unnamed interpreted functions are attributed to the interpreter', () => {
     const profile = only(`node 7 1.0: 1 cpu-clock:
 \t 16949c4 Builtins_LdaNamedPropertyHandler ${NODE}
 \t 16949c4 Builtins_InterpreterEntryTrampoline ${NODE}
@@ -110,7 +110,7 @@ describe('samples of perf', () => {
     assert.equal(profile.frames.at(-1)?.layer, 'v8')
   })
 
-  test('are understood in perf’s other shapes', () => {
+  test('are parsed in the other output formats of perf', () => {
     const heads = [
       'my thread  7/8 [001] 1.500000:    250000 task-clock:u: ',
       'my thread     8 [001]     1.500000:    250000 task-clock:u:',
@@ -123,7 +123,7 @@ describe('samples of perf', () => {
     }
   })
 
-  test('of a kernel that hides its symbols are still the kernel’s', () => {
+  test('are attributed to the kernel even if it hides its symbols', () => {
     const { frames } = only('a 1 1.0: 5 cpu-clock: \n\tffffffff81000130 [unknown] ([unknown])\n')
     assert.deepEqual(
       frames.map(({ name, layer }) => [name, layer]),
@@ -135,7 +135,7 @@ describe('samples of perf', () => {
 describe('context switches', () => {
   const off = only(OFF_CPU)
 
-  test('say how long a thread was off the CPU, and in which stack', () => {
+  test('give the off-CPU time of a thread and the stack in which it waited', () => {
     assert.equal(off.kind, 'off-cpu')
     assert.deepEqual(foldedStacks(off).split('\n').filter(Boolean), [
       'protocol-8;epoll_pwait2 (libc.so.6);do_epoll_wait ([kernel]);__schedule ([kernel]) 40000',
@@ -144,12 +144,12 @@ describe('context switches', () => {
     ])
   })
 
-  test('tell waiting for work from being held up', () => {
+  test('distinguish idle time from being blocked', () => {
     const waiting = off.frames.filter(({ isWaiting }) => isWaiting).map(({ name }) => name)
     assert.deepEqual(waiting, ['do_epoll_wait'])
   })
 
-  test('whose ends were not recorded are said to be bounds', () => {
+  test('with no recorded end are reported as upper bounds', () => {
     const { problems } = only(OFF_CPU.replaceAll(/^.*PERF_RECORD_SWITCH.*\n/gm, ''))
     assert.deepEqual(
       problems.map(({ count }) => count),
@@ -164,7 +164,7 @@ describe('context switches', () => {
 })
 
 describe('the text of perf script', () => {
-  test('reads the same in whatever pieces it comes', () => {
+  test('is parsed the same for any chunk size', () => {
     const whole = parse(ON_CPU + OFF_CPU)
     fc.assert(
       fc.property(fc.array(fc.nat(400)), (sizes) => {
@@ -180,7 +180,7 @@ describe('the text of perf script', () => {
     )
   })
 
-  test('may be anything: what is no sample is counted', () => {
+  test('may be arbitrary, and unrecognized lines are counted', () => {
     const { problems, threads } = only('# captured on: x\nnonsense\n\t 12 f (x)\n')
     assert.deepEqual(problems, [{ what: 'unrecognized lines', count: 2 }])
     assert.deepEqual(threads, [])

@@ -79,7 +79,7 @@ test('a file that is cut anywhere is refused', () => {
     assert.equal(parsePprof(CPU.subarray(0, size), '').ok, false, `${size} bytes`)
 })
 
-test('pprof is told from text formats', () => {
+test('pprof is distinguished from text formats', () => {
   assert.ok(isPprof(CPU))
   for (const name of ['stacks.folded', 'perf-script.txt', 'main.cpuprofile'])
     assert.equal(isPprof(sample(name)), false, name)

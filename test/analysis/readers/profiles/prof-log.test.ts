@@ -1,4 +1,4 @@
-/** Ticks of `--prof`, as 0x works with them. */
+/** Tests the parser for the preprocessed `--prof` ticks that 0x uses. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import * as fc from 'fast-check'
@@ -51,13 +51,13 @@ describe('a log of --prof', () => {
     )
   })
 
-  test('gives each tick the time until the next, but no gap to anybody', () => {
+  test('gives each tick the time until the next, except for long gaps', () => {
     const { threads } = parse([tick(0, [2]), tick(1500, [2]), tick(900_000, [2])])
     const [self = 0] = (threads[0]?.tree.self ?? []).slice(1)
     assert.ok(Math.abs(self - (0.0015 + 0.01 + 0.001)) < 1e-9, `${self}`)
   })
 
-  test('is cut to the moment that was watched', () => {
+  test('is limited to the requested time range', () => {
     const { threads } = parse([tick(1e6, [2]), tick(2e6, [2]), tick(3e6, [2])], {
       fromS: 1.5,
       toS: 2.5,
@@ -65,13 +65,13 @@ describe('a log of --prof', () => {
     assert.deepEqual(threads[0]?.tree.samples, [0, 1])
   })
 
-  test('names what V8 did besides running code', () => {
+  test('names the V8 states other than running code', () => {
     assert.deepEqual(stackOf(parse([tick(0, [2], 1)])), ['#turn', '(garbage collector)'])
     assert.deepEqual(stackOf(parse([tick(0, [-1], 8)])), ['(idle)'])
     assert.deepEqual(stackOf(parse([tick(0, [-1])])), ['[unknown]'])
   })
 
-  test('that is none is a problem and no exception', () => {
+  test('reports invalid input as a problem instead of throwing', () => {
     for (const text of ['', '[]', '{"code":1}', 'null', '{"code":[],"ticks":{}}']) {
       assert.equal(parseProfLog(text, OPTIONS).problems.length, 1, text)
     }
@@ -80,7 +80,7 @@ describe('a log of --prof', () => {
     ])
   })
 
-  test('never throws, whatever is in it', () => {
+  test('never throws for any input', () => {
     fc.assert(
       fc.property(fc.array(fc.anything()), fc.array(fc.anything()), (code, ticks) => {
         const text = JSON.stringify({ code, ticks }, (_, value) =>

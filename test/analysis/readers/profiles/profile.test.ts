@@ -9,7 +9,7 @@ import {
 import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profile.ts'
 
 describe('a profile', () => {
-  test('weighs as a whole what its stacks weigh by themselves', () => {
+  test('has a total weight equal to the sum of its self weights', () => {
     fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
@@ -22,7 +22,7 @@ describe('a profile', () => {
     )
   })
 
-  test('has each stack once, callers before what they call', () => {
+  test('stores each stack once, with callers before callees', () => {
     fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
@@ -40,7 +40,7 @@ describe('a profile', () => {
   })
 })
 
-test('what a waiting function calls is waiting, too', () => {
+test('the callees of a waiting function also count as waiting', () => {
   const { threads, frames } = profileFrom(
     { 'main;run;wait@agent/transport/linux/epoll.ts;native': 5, 'main;run;native': 1 },
     { kind: 'wall' },

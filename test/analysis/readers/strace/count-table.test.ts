@@ -11,7 +11,7 @@ const TABLE = `% time     seconds  usecs/call     calls    errors syscall
 `
 
 describe('the table of strace -c', () => {
-  test('is told by its columns, of which some may be blank', () => {
+  test('is parsed by column, and cells may be blank', () => {
     const { countedByStrace, counts } = parseStrace(TABLE)
     assert.deepEqual(countedByStrace, [
       { name: 'wait4', calls: 30, errors: 6, seconds: 0.002533 },
@@ -29,7 +29,7 @@ describe('the table of strace -c', () => {
     ])
   })
 
-  test('ends at its totals, or where a line is no row of it', () => {
+  test('ends at its totals, or at a line that is not a row', () => {
     const { calls, counts } = parseStrace(
       `${TABLE}close(3) = 0\n${TABLE.split('\n').slice(0, 3).join('\n')}\n4021  close(4) = 0\n`,
     )
@@ -37,7 +37,7 @@ describe('the table of strace -c', () => {
     assert.equal(counts.unrecognized, 0)
   })
 
-  test('comes once for each kind of process that there was', () => {
+  test('may appear once for each process personality', () => {
     const { countedByStrace, counts } = parseStrace(
       `System call usage summary for 64 bit mode:\n${TABLE}System call usage summary for 32 bit mode:\n${TABLE}`,
     )

@@ -8,7 +8,7 @@ const V6 =
 const HEX = '"\\x31\\x32\\x37\\x2e\\x30\\x2e\\x30\\x2e\\x31"'
 const TWO = '[{iov_base="one", iov_len=3}, {iov_base="two\\n", iov_len=50}], msg_iovlen=2'
 
-/** A call, and `peer size bytes` of what it carried. */
+/** A call, and its expected messages as `peer size bytes`. */
 const CALLS: readonly (readonly [line: string, messages: readonly string[]])[] = [
   [`sendto(4, "ping", 4, 0, ${V4}, 16) = 4`, ['127.0.0.1:9001 4 ping']],
   [`sendto(4, "ping", 4, 0, ${V6}, 28) = 4`, ['[::1]:9001 4 ping']],
@@ -59,7 +59,7 @@ const CALLS: readonly (readonly [line: string, messages: readonly string[]])[] =
   ['read(3<pipe:[12]>, "x", 1) = 1', []],
 ]
 
-describe('what a call carried:', () => {
+describe('the messages of a call:', () => {
   for (const [line, expected] of CALLS) {
     test(line, () => {
       const { calls, unrecognized } = parseStrace(`${line}\n`)
@@ -74,7 +74,7 @@ describe('what a call carried:', () => {
 })
 
 describe('a descriptor', () => {
-  test('is the first argument, of calls that take one', () => {
+  test('is the first argument of a call that takes one', () => {
     const fds = (line: string) => parseStrace(`${line}\n`).calls[0]?.fd
     assert.equal(fds('close(3) = 0'), 3)
     assert.equal(fds('close(fd=9) = 0'), 9)
@@ -85,7 +85,7 @@ describe('a descriptor', () => {
     assert.equal(fds('kill(4021, SIGTERM) = 0'), -1)
   })
 
-  test('is what the capture decodes it to', () => {
+  test('has the description that strace decoded', () => {
     const is = (line: string) => parseStrace(`${line}\n`).calls[0]?.descriptor
     assert.equal(is('close(3) = 0'), '')
     assert.equal(is('close(3</srv/log>) = 0'), '/srv/log')

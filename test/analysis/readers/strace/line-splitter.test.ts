@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { LineSplitter } from '../../../../analysis/readers/strace/line-splitter.ts'
 
-test('lines are what stands between line breaks, however the bytes come', () => {
+test('input is split at line breaks for any chunk size', () => {
   const piece = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), maxLength: 40 })
   fc.assert(
     fc.property(fc.array(piece), (pieces) => {
@@ -14,7 +14,7 @@ test('lines are what stands between line breaks, however the bytes come', () => 
   )
 })
 
-test('of a line that is too long the middle is dropped, in whatever pieces it comes', () => {
+test('an overlong line loses its middle for any chunk size', () => {
   const whole = `head${'-'.repeat(3_000_000)}tail`
   for (const size of [40_000, 700_000, 5_000_000]) {
     const pieces: string[] = []

@@ -9,7 +9,7 @@ import type { LineCounts } from '../../../../analysis/readers/syscall.ts'
 import { Uncoloured } from '../../../../analysis/readers/uncoloured.ts'
 import { accounted, parseStrace } from '../../../support/parse-strace.ts'
 
-/** A line, what it has to count as, and what its calls are in short. */
+/** A line, its expected kind, and a summary of its expected calls. */
 type Form = readonly [line: string, kind: keyof LineCounts, calls?: readonly string[]]
 
 const FORMS: readonly Form[] = [
@@ -111,7 +111,7 @@ const FORMS: readonly Form[] = [
   ['[ Process PID=4021 runs in 32 bit mode. ]', 'notices'],
 ]
 
-/** Leaders, and the thread and the time that they tell. */
+/** Leaders with their expected thread and time. */
 const LEADERS: readonly (readonly [leader: string, tid: number, startNs: number])[] = [
   ['', 0, Number.NaN],
   ['4021  ', 4021, Number.NaN],
@@ -148,21 +148,21 @@ describe('a line of strace', () => {
         assert.equal(accounted(counts), 1)
         assert.deepEqual(found.map(shortForm), calls, leader)
         const [call] = found
-        // One without a beginning began as long ago as it took.
+        // If the beginning of a call is missing, its start time is derived from its duration.
         if (call === undefined || line.startsWith('<')) continue
         assert.deepEqual([call.tid, call.startNs], [tid, startNs], leader)
       }
     })
   }
 
-  test('may end with a carriage return, or begin behind a hole', () => {
+  test('may end with a carriage return, or begin after NUL bytes', () => {
     const text = `\r\n81234 close(3) = 0\r\n${'\0'.repeat(300)}81234 close(4) = 0\n\0\0\n`
     const { counts, calls } = parseStrace(text)
     assert.deepEqual(calls.map(shortForm), ['close 0', 'close 0'])
     assert.deepEqual([counts.lines, counts.calls, counts.continuations], [4, 2, 2])
   })
 
-  test('may be longer than what is kept of a line', () => {
+  test('may exceed the line length limit', () => {
     const big = `write(1, "${'\\x41'.repeat(700_000)}", 700000) = 700000 <0.25>`
     const { calls, counts } = parseStrace(`4021  ${big}\nclose(1) = 0\n`, { pieceBytes: 65_536 })
     assert.deepEqual(calls.map(shortForm), ['write 700000 250000000', 'close 0'])
@@ -184,7 +184,7 @@ describe('a line of strace', () => {
     assert.deepEqual([counts.calls, counts.continuations, counts.unrecognized], [1, 5, 0])
   })
 
-  test('that is nothing known is counted and shown', () => {
+  test('that is not recognized is counted and shown', () => {
     const { counts, unrecognized } = parseStrace('close(3) = 0\nSegmentation fault \x07\n')
     assert.equal(counts.unrecognized, 1)
     assert.deepEqual(unrecognized, [{ line: 2, text: 'Segmentation fault \x07' }])
@@ -192,17 +192,17 @@ describe('a line of strace', () => {
 })
 
 describe('a capture', () => {
-  test('of one thread says whose it is by the name of its file', () => {
+  test('of one thread takes the thread id from its file name', () => {
     const { calls } = parseStrace('close(3) = 0\n', { tid: 4021 })
     assert.equal(calls[0]?.tid, 4021)
   })
 
-  test('goes on after midnight', () => {
+  test('continues past midnight', () => {
     const { calls } = parseStrace('23:59:59.5 close(3) = 0\n00:00:00.5 close(3) = 0\n')
     assert.equal((calls[1]?.startNs ?? 0) - (calls[0]?.startNs ?? 0), 1e9)
   })
 
-  test('with gaps only is timed by their sum, which makes whole seconds finer', () => {
+  test('with relative times is timed by their sum, which also refines whole seconds', () => {
     const gaps = parseStrace('     0.000000 a() = 0\n     0.25 b() = 0\n     0.5 c() = 0\n')
     assert.deepEqual(
       gaps.calls.map(({ startNs }) => startNs),
@@ -217,7 +217,7 @@ describe('a capture', () => {
     )
   })
 
-  test('has a last line that may stop anywhere', () => {
+  test('may have its last line cut off anywhere', () => {
     const line = '4021  1795398046.222025 write(3, "hi", 2) = 2 <0.000012>'
     for (let length = 0; length < line.length; length++) {
       const cut = `${line}\n${line.slice(0, length)}`
@@ -234,7 +234,7 @@ describe('a capture', () => {
   test('of a Go program with many threads agrees with what strace counted', () => {
     const { calls, counts, countedByStrace, unfinished } = parseStrace(go)
     assert.deepEqual([counts.unrecognized, unfinished, accounted(counts)], [0, 0, counts.lines])
-    // strace counts those that returned.
+    // strace counts only the calls that returned.
     const returned = calls.filter(({ result, errno }) => !Number.isNaN(result) || errno !== '')
     assert.ok(countedByStrace.length > 30)
     for (const counted of countedByStrace) {
@@ -244,12 +244,12 @@ describe('a capture', () => {
     }
   })
 
-  test('of a shell and its children, from stderr, has no line that is not known', () => {
+  test('of a shell and its children, from stderr, has no unrecognized lines', () => {
     const { counts, unfinished } = parseStrace(stderr)
     assert.deepEqual([counts.unrecognized, unfinished, accounted(counts)], [0, 0, counts.lines])
   })
 
-  test('reads the same in pieces of any size', () => {
+  test('is parsed the same for any chunk size', () => {
     for (const whole of [go.subarray(0, 40_000), stderr.subarray(0, 40_000)]) {
       const expected = parseStrace(whole)
       for (const pieceBytes of [1, 2, 3, 61, 97, 4099]) {
@@ -259,7 +259,7 @@ describe('a capture', () => {
   })
 })
 
-describe('whatever the bytes,', () => {
+describe('for arbitrary input,', () => {
   const lines = FORMS.map(([line]) => line)
   const leaders = LEADERS.map(([leader]) => leader)
   const line = fc
@@ -297,7 +297,7 @@ describe('whatever the bytes,', () => {
     }
   })
 
-  test('a line that opens much and closes nothing is read in the time of any other', () => {
+  test('a line with many unclosed brackets takes no longer than other lines', () => {
     for (const piece of [
       '<a',
       '"',

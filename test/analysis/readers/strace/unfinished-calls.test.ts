@@ -23,7 +23,7 @@ describe('a call in two lines', () => {
     assert.deepEqual(second?.messages, [{ peer: '10.0.0.1:9', text: 'you', sizeBytes: 3 }])
   })
 
-  test('goes on in the process when its thread called execve', () => {
+  test('continues under the pid of the process after its thread called execve', () => {
     const { calls, unfinished } = parseStrace(
       `4021  pause( <unfinished ...>
 4022  1795398046.5 execve("/bin/true", ["true"], 0x7f /* 3 vars */ <pid changed to 4021 ...>
@@ -55,7 +55,7 @@ close(3) = 0
     assert.equal(unfinished, 0)
   })
 
-  test("is whole again behind strace's own words, and behind what the program wrote there", () => {
+  test('is rejoined across messages from strace and output from the program', () => {
     const { calls, counts, unrecognized } = parseStrace(
       `newfstatat(3, "", strace: Process 52 attached
 {st_mode=S_IFREG|0644}, AT_EMPTY_PATH) = 0
@@ -79,7 +79,7 @@ write(2, "Killed\\n", 7Killed
   })
 })
 
-test('what is kept of calls that never end is bounded', () => {
+test('the memory used for calls that never end is bounded', () => {
   const bytes = 4_000_000
   const lines = Array.from(
     { length: 100_000 },

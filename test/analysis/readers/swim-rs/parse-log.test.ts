@@ -8,7 +8,7 @@ const at = (second: number, message: string) =>
 const START_S = Date.UTC(2026, 10, 22, 10) / 1000
 
 describe('a log of swim-rs', () => {
-  test('gives RTTs, verdicts and the statistics it prints itself', () => {
+  test('gives RTTs, state changes and the statistics that swim-rs prints', () => {
     const text = [
       at(0, 'Starting node on 127.0.0.1:9000'),
       at(1, 'Received ACK seq=5 from 127.0.0.1:9001 (RTT: 234.56µs)'),
@@ -43,7 +43,7 @@ describe('a log of swim-rs', () => {
     assert.deepEqual(log.problems, [])
   })
 
-  test('is read with colours, line ends of another system and any unit', () => {
+  test('is parsed with colour codes, Windows line endings and any unit', () => {
     for (const [duration, seconds] of [
       ['250ns', 250e-9],
       ['1.5us', 1.5e-6],
@@ -59,7 +59,7 @@ describe('a log of swim-rs', () => {
     }
   })
 
-  test('says which lines look right and cannot be read', () => {
+  test('reports relevant lines that cannot be parsed', () => {
     const text = [
       at(1, 'Received ACK seq=5 from 127.0.0.1:9001 (RTT: 3 parsecs)'),
       'Received ACK seq=5 from 127.0.0.1:9001 (RTT: 3ms)',
@@ -77,7 +77,7 @@ describe('a log of swim-rs', () => {
     assert.equal(log.samples.length, 0)
   })
 
-  test('may hold anything', () => {
+  test('may contain arbitrary text', () => {
     fc.assert(fc.property(fc.string({ unit: 'binary' }), (text) => void parseSwimRsLog(text)))
   })
 })

@@ -7,7 +7,7 @@ const line = (second: number, message: string) =>
   `2026-11-22T10:00:0${second}Z  INFO swim_rs::protocol::node: ${message}\n`
 
 describe('logs of swim-rs as tables', () => {
-  test('count from the earliest moment of all of them', () => {
+  test('have times relative to the earliest timestamp of all logs', () => {
     const first = parseSwimRsLog(
       line(2, 'Received ACK seq=1 from b:1 (RTT: 500ms)') +
         line(3, 'Received ACK seq=2 from b:1 (RTT: 250ms)') +
@@ -32,7 +32,7 @@ describe('logs of swim-rs as tables', () => {
     )
   })
 
-  test('of nothing are empty', () => {
+  test('are empty for empty input', () => {
     const { probes, changes, durationS } = swimRsTables([{ agent: 'a', log: parseSwimRsLog('') }])
     assert.equal(probes.length, 0)
     assert.deepEqual(changes, [])
