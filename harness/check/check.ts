@@ -40,7 +40,7 @@ type Results = readonly TrialResult<CaseTrial>[]
 
 /** Saves `check.json` after each run, or each simulated case. Throws if the program or the virtual network cannot be started at all. */
 export async function performCheck(plan: CheckPlan, context: Context): Promise<WrittenCheck> {
-  const { cases, limits, notGuaranteed, attempts, simulation, resumed, request } = plan
+  const { cases, limits, notGuaranteed, attempts, simulation, resumed } = plan
   const { program, simulator: _, ...settings } = plan.run
   const { observer } = context
   const before = resumed === undefined ? undefined : await readCheck(join(resumed, CHECK_FILE))
@@ -52,7 +52,7 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   const programs = { [subject.name]: await fingerprintOf(subject) }
   const pinned = { ...settings, subject: subject.name, cases, attempts, limits, notGuaranteed }
   const seeds = simulation && { runs: simulation.runs }
-  await pinConditions(folder, { programs, settings: { ...pinned, ...seeds }, request }, observer)
+  await pinConditions(folder, { programs, settings: { ...pinned, ...seeds } }, context)
   const finished: Finished = new Map()
   const resultSoFar = (): CheckResult => ({
     ...summarize(plan, finished, folder),

@@ -6,7 +6,6 @@ import {
 } from '../../analysis/conformance/guarantees.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { Jobs } from '../experiment/executors.ts'
-import type { Values } from '../experiment/storage.ts'
 import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { LibrarySimulator } from '../subjects/simulator.ts'
@@ -28,8 +27,6 @@ export type CheckPlan = {
   readonly tracesDir: string
   /** The shell command for this plan on real processes, without its cases and seed. */
   readonly command: string
-  /** The caller's options, for `storedRequest`. */
-  readonly request?: Values
   /** The folder of the check to resume. */
   readonly resumed?: string | undefined
 }

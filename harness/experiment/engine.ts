@@ -9,7 +9,7 @@ import { type Partner, rendezvous } from '../run/rendezvous.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import { type ExperimentObserver, type Position, roughly, type StepView } from './progress.ts'
-import { readAttempt, storedAttempts } from './storage.ts'
+import { type MeasurementOwner, readAttempt, storedAttempts } from './storage.ts'
 import { type Attempt, SCRIPTED, type Trial, type TrialResult } from './trial.ts'
 
 /** What every experiment gets from its caller. Tests pass their own executor. */
@@ -17,6 +17,7 @@ export type Context = {
   readonly signal: AbortSignal
   readonly observer: ExperimentObserver
   readonly executor?: Executor | undefined
+  readonly owner?: MeasurementOwner | undefined
 }
 
 export type Plan<T extends Trial> = {

@@ -1,23 +1,23 @@
 /**
  * What makes an experiment resumable. Its run folders show which trials are finished, and `experiment.json` pins the
- * programs, machine and settings that all its runs must share.
+ * programs, machine and settings that all its runs must share, with the arguments and options that started it.
  */
 
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { z } from 'zod'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { MASK, maskCommand } from '../machine/credentials.ts'
+import { maskCommand } from '../machine/credentials.ts'
 import { readMachine } from '../machine/environment.ts'
 import { refuse } from '../machine/option.ts'
 import { readPlan, writeStored } from '../records/store/json-files.ts'
-import { findMeasurement, recordedFolders } from '../records/store/recorded-folders.ts'
+import { recordedFolders } from '../records/store/recorded-folders.ts'
 import { resolveRun } from '../records/store/store.ts'
 import type { RunObserver } from '../run/run-options.ts'
 import { isScenarioFile } from '../run/scenarios/find-scenario.ts'
 import { changedFiles, type Fingerprint, fingerprintOfFiles } from '../subjects/fingerprint.ts'
 
-const MANIFEST_FILE = 'experiment.json'
+export const MANIFEST_FILE = 'experiment.json'
 
 const values = z.record(z.string(), z.unknown())
 const fingerprints = z.record(z.string(), z.record(z.string(), z.string()))
@@ -29,7 +29,9 @@ const manifest = z.object({
   /** The fingerprint of each scenario file, by its path as given. */
   scenarios: fingerprints.default({}),
   settings: values,
-  /** The caller's options, for kinds that have no plan file of their own. */
+  /** The command's arguments. Earlier releases did not store them. */
+  args: z.array(z.string()).optional(),
+  /** The command's options. Without `args`, they are in the form of an earlier release. */
   request: values.optional(),
 })
 
@@ -39,18 +41,31 @@ export type Conditions = {
   readonly settings: Values
   /** Names or files. */
   readonly scenarios?: readonly string[]
-  readonly request?: Values | undefined
   /** Replaces what an abandoned experiment left in the folder. */
   readonly isRestart?: boolean
 }
 
-/** Records the conditions of a new experiment. For one that is resumed, refuses any that have changed. */
+/** A command's arguments, and its options as they were given. */
+export type Invocation = { readonly args: readonly string[]; readonly input: Values }
+
+/** The call that performs a measurement. */
+export type MeasurementOwner = {
+  readonly invocation: Invocation
+  /** Throws if another call is measuring into the folder. The lock lasts until this call ends. */
+  lock(folder: string): Promise<void>
+}
+
+/** Locks the folder and records the conditions of a new experiment. For a resumed one, refuses any that have changed. */
 export async function pinConditions(
   folder: string,
   conditions: Conditions,
-  observer: Pick<RunObserver, 'note'>,
+  {
+    observer,
+    owner,
+  }: { observer: Pick<RunObserver, 'note'>; owner?: MeasurementOwner | undefined },
 ): Promise<void> {
-  const { programs, settings, request } = storable(conditions)
+  await owner?.lock(folder)
+  const { programs, settings } = storable(conditions)
   const isPinned = !conditions.isRestart && existsSync(join(folder, MANIFEST_FILE))
   const before = isPinned ? await readPlan(join(folder, MANIFEST_FILE), manifest) : undefined
   const machine = readMachine()
@@ -70,9 +85,10 @@ export async function pinConditions(
       'Warning: an earlier release started this measurement without recording its program files and machine. Resume it only if they are unchanged.',
     )
   }
-  const pinned = { schemaVersion: 1, machine, scenarios, settings, request, ...before }
+  const pinned = { schemaVersion: 1, machine, scenarios, settings, ...before }
   await writeStored(folder, MANIFEST_FILE, {
     ...pinned,
+    ...(owner && storable({ args: owner.invocation.args, request: owner.invocation.input })),
     programs: { ...before?.programs, ...programs },
   })
 }
@@ -101,17 +117,12 @@ function edited(
   })
 }
 
-/** Finds an experiment by id, prefix, path or `latest`, with the options that started it. `marker` is a file of its kind. */
+/** The stored arguments and options, with their credentials masked. Earlier releases stored some or none of them. */
 export async function storedRequest(
-  name: string,
-  resultsDir: string,
-  marker = MANIFEST_FILE,
-): Promise<{ readonly folder: string; readonly request: Values }> {
-  const folder = await findMeasurement(name, resultsDir, marker)
-  const { request = {} } = await readPlan(join(folder, MANIFEST_FILE), manifest)
-  // Credentials are not stored, so the caller has to repeat the options that had some.
-  const usable = Object.entries(request).filter(([, one]) => !JSON.stringify(one).includes(MASK))
-  return { folder, request: Object.fromEntries(usable) }
+  folder: string,
+): Promise<Pick<z.infer<typeof manifest>, 'args' | 'request'>> {
+  const path = join(folder, MANIFEST_FILE)
+  return existsSync(path) ? await readPlan(path, manifest) : {}
 }
 
 export function refuseChanges(id: string, changes: readonly string[]): void {

@@ -6,7 +6,6 @@ import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
 import type { CheckPlan } from '../check/plan.ts'
-import { storedRequest } from '../experiment/storage.ts'
 import { closest } from '../machine/closest.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
 import { writeWhole } from '../machine/files/write.ts'
@@ -26,16 +25,17 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
-import { CHECK_FILE } from '../records/store/recorded-folders.ts'
+import { CHECK_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
 import { directOptions } from '../run/run-options.ts'
 import type { Adapter } from '../subjects/adapter.ts'
 import { leaveSignalOf } from '../subjects/from-adapter.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
 import type { Subject } from '../subjects/subject.ts'
 import { swimGuarantees } from '../subjects/swim-guarantees.ts'
+import { Measurement, type MeasurementKind } from './measurement.ts'
 import { jobs, out } from './options/common.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
-import { flagWords, setIn } from './options/recorded-command.ts'
+import { flagWords } from './options/recorded-command.ts'
 import type { Session } from './session.ts'
 import { openMeasured } from './subject.ts'
 
@@ -104,20 +104,23 @@ export const checkOptions = {
 type CheckedSubject = Subject & { readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'> }
 type Asked = Given<typeof checkOptions>
 
+const CHECK: MeasurementKind = {
+  command: 'check',
+  options: checkOptions,
+  find: (name, resultsDir) => findMeasurement(name, resultsDir, CHECK_FILE),
+}
+
 export async function performCheck(
   named: string | undefined,
   asked: Input,
   session: Session,
 ): Promise<WrittenCheck> {
-  const { resume, out } = withDefaults(checkOptions, readOptions(checkOptions, asked))
-  const folders = foldersOf(out)
-  const stored =
-    resume === undefined ? undefined : await storedRequest(resume, folders.resultsDir, CHECK_FILE)
-  const { subject: storedSpec, ...storedInput } = stored?.request ?? {}
-  const spec = named ?? (storedSpec as string | undefined)
-  const input = { ...storedInput, ...setIn(asked), resume: undefined }
+  await using owner = await Measurement.open(CHECK, named === undefined ? [] : [named], asked)
+  const [spec] = owner.args
+  const { input } = owner
   const given = readOptions(checkOptions, input)
-  const { junit, seed, jobs, attempts } = withDefaults(checkOptions, given)
+  const { junit, seed, jobs, attempts, out } = withDefaults(checkOptions, given)
+  owner.pin({ seed })
   if (CASE_NAMES.some((name) => name === spec)) {
     refuse(`${spec} is a case, not an implementation`, `Did you mean --case ${spec}?`)
   }
@@ -137,13 +140,12 @@ export async function performCheck(
     jobs,
     simulation,
     run: { ...subject.run, seed, warmupMs },
-    ...folders,
+    ...foldersOf(out),
     command: suiteCommand(real, input),
-    resumed: stored?.folder,
-    request: { ...input, subject: spec, seed, junit: undefined, out: undefined },
+    resumed: owner.resumed?.folder,
   }
   const suite = await import('../check/check.ts')
-  const written = await suite.performCheck(plan, await session.experimentContext())
+  const written = await suite.performCheck(plan, { ...(await session.experimentContext()), owner })
   if (junit !== undefined)
     await writeWhole(dirname(junit), basename(junit), junitXml(written.result))
   return written
@@ -180,7 +182,7 @@ async function openChecked(
 
 /** Without the options that the command for repeating one case replaces, or does not need. */
 function suiteCommand(spec: string | undefined, input: Input): string {
-  const { case: _, seed, jobs, attempts, simulate, runs, junit, out, ...kept } = input
+  const { case: _, seed, jobs, attempts, simulate, runs, junit, out, resume, ...kept } = input
   return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, kept)]
     .flat()
     .map(shellWord)

@@ -1,6 +1,5 @@
 /** `compare`: its options, and the function that gives a verdict on two sides, or a sweep over more. */
 import { currentName } from '../../analysis/records/former-names.ts'
-import { storedRequest } from '../experiment/storage.ts'
 import { UserError } from '../machine/errors.ts'
 import {
   choice,
@@ -8,6 +7,7 @@ import {
   type Given,
   type Input,
   integer,
+  type OptionTable,
   readOptions,
   refuse,
   text,
@@ -19,18 +19,23 @@ import { isParallel, refuseParallel } from '../measurements/blocks/block-run-opt
 import type { CompareRequest } from '../measurements/comparison/compare.ts'
 import type { SweepPoint } from '../measurements/sweep/sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
-import { BLOCKS_FILE } from '../records/store/recorded-folders.ts'
-import type { StoredSurvey } from '../records/store/survey-store.ts'
+import {
+  BLOCKS_FILE,
+  findMeasurement,
+  holding,
+  SURVEY_FILE,
+} from '../records/store/recorded-folders.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { implementationNamed } from '../subjects/registry.ts'
 import { chooseSettings } from '../subjects/settings.ts'
+import { Measurement, type MeasurementKind } from './measurement.ts'
 import {
   interleavedOptions,
   interleavedRuns,
   methodOptions,
   sizingFrom,
 } from './options/interleaved.ts'
-import { flagWords, resumedOptions, setIn } from './options/recorded-command.ts'
+import { flagWords, refuseChangedOptions } from './options/recorded-command.ts'
 import { withScenario } from './options/scenario.ts'
 import { sweep, variationsOf } from './options/sweep.ts'
 import type { ComparisonOutcome, Session, SweepOutcome } from './session.ts'
@@ -77,6 +82,18 @@ export const compareOptions = {
 
 type Asked = Given<typeof compareOptions>
 
+const COMPARE: MeasurementKind = {
+  command: 'compare',
+  options: compareOptions,
+  hasOwnPlan: true,
+  async find(name, resultsDir) {
+    const { holdsSurvey, findSurvey } = await import('../records/store/survey-store.ts')
+    if (!(await holdsSurvey(name, resultsDir)))
+      return findMeasurement(name, resultsDir, BLOCKS_FILE)
+    return (await findSurvey(name, resultsDir, 'compare')).folder
+  },
+}
+
 /** `needsVerdict` names a flag of the caller's that a sweep cannot serve. */
 export async function performCompare(
   sides: readonly string[],
@@ -84,35 +101,23 @@ export async function performCompare(
   session: Session,
   needsVerdict?: string,
 ): Promise<ComparisonOutcome | SweepOutcome> {
-  const { resume, out } = withDefaults(
-    compareOptions,
-    readOptions(compareOptions, { resume: asked['resume'], out: asked['out'] }),
-  )
-  const { resultsDir } = foldersOf(out)
-  const stored = await sweepToResume(resume, resultsDir)
-  const input = {
-    ...(!stored && resume && (await methodToResume(resume, resultsDir))),
-    ...setIn(asked),
-  }
+  await using owner = await Measurement.open(COMPARE, sides, asked)
+  const { input, resumed } = owner
   const table = await withScenario(compareOptions, input['scenario'])
   const given = readOptions(table, input)
-  if (stored !== undefined || sides.length > 2 || given.sweep !== undefined) {
+  const isStoredSweep = resumed !== undefined && holding(SURVEY_FILE)(resumed.folder)
+  if (isStoredSweep || sides.length > 2 || given.sweep !== undefined) {
     const conflict =
       ['aa', 'budget', 'primary', 'normalize', 'csv'].find((name) => name in given) ?? needsVerdict
     if (conflict !== undefined) refuse(`--${conflict} requires exactly two sides and no --sweep`)
     if (given.measure === false)
       refuse('--no-measure cannot be used with --sweep or more than two sides')
-    const args = [...sides, ...flagWords(table, input)]
-    const repeated = { ...given, ...(stored && sides.length > 0 && { sides }) }
-    const plan = stored
-      ? await resumedOptions(table, stored.plan, repeated, ['jobs', 'html', 'markdown', 'measure'])
-      : { sides, given }
-    const recorded = { args, request: { sides, input } }
-    return await performSweep({ ...plan, recorded, stored }, given, session)
+    if (resumed !== undefined && !isStoredSweep)
+      refuse('a comparison of two sides cannot be resumed as a sweep', 'Leave out --resume.')
+    return await performSweep(owner, table, given, session)
   }
   const { margin, seed, html, markdown, csv, normalize: normalizeBy } = given
   const values = valuesFor(given)
-  const method = Object.entries(input).filter(([name]) => name in given && isMethod(name))
   const conflict = given.blocks !== undefined ? 'blocks' : isParallel(values) ? 'jobs' : undefined
   if (given.budget !== undefined && conflict !== undefined)
     refuse(`--budget cannot be used with --${conflict}`, 'Remove one of the two flags.')
@@ -122,16 +127,17 @@ export async function performCompare(
   const baseline =
     normalizeBy !== undefined || primary?.some((id) => id.startsWith('bareRtt.')) === true
   const request = {
+    // Without `sides`, a resumed comparison keeps its stored commits, although their branches may have moved.
     ...questionFrom(sides, given),
     ...runs,
     sizing: sizingFrom(runs.runOptions, given, { baseline, page: session.isLive }),
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
-    blocks: values.blocks,
+    blocks: await plannedBlocks(owner, asked, values.blocks),
     seed,
-    resumeFrom: resume,
+    resumeFrom: resumed?.folder,
     explains: values.explain,
-    isParticular: method.length > 0,
-    method: Object.fromEntries(method),
+    isParticular: Object.keys(given).some(isMethod),
+    owner,
     ...(await session.experimentContext()),
   }
   const { compare } = await import('../measurements/comparison/compare.ts')
@@ -152,13 +158,15 @@ function isMethod(name: string): boolean {
   )
 }
 
-/** Earlier releases stored no options as given, and those with credentials must be repeated. */
-async function methodToResume(name: string, resultsDir: string): Promise<Input> {
-  const stored = await storedRequest(name, resultsDir, BLOCKS_FILE).catch(() => undefined)
-  if (stored?.request['blocks'] === undefined) return stored?.request ?? {}
-  // The plan says how many blocks there are to be.
+/** Unless the caller sets `blocks`, a resumed comparison has as many as its plan says. */
+async function plannedBlocks(
+  { resumed }: Measurement,
+  asked: Input,
+  blocks: number,
+): Promise<number> {
+  if (resumed === undefined || asked['blocks'] !== undefined) return blocks
   const { storedPlan } = await import('../measurements/blocks/block-set.ts')
-  return { ...stored.request, blocks: (await storedPlan(name, resultsDir)).set.planned }
+  return (await storedPlan(resumed.folder, resumed.folder)).set.planned
 }
 
 /** What is compared with what, and whether it may be measured. */
@@ -178,45 +186,32 @@ export function questionFrom(
   return { base, candidate, measure: measure === false ? 'never' : 'needed' }
 }
 
-/** Undefined without `resume`, and when it names a comparison of two sides. */
-async function sweepToResume(
-  resume: string | undefined,
-  resultsDir: string,
-): Promise<StoredSurvey | undefined> {
-  if (resume === undefined) return undefined
-  const { holdsSurvey, findSurvey } = await import('../records/store/survey-store.ts')
-  return (await holdsSurvey(resume, resultsDir))
-    ? findSurvey(resume, resultsDir, 'compare')
-    : undefined
-}
-
-type Sweep = {
-  readonly sides: readonly string[]
-  readonly given: Asked
-  readonly recorded: Pick<StoredSurvey['plan'], 'args' | 'request'>
-  readonly stored: StoredSurvey | undefined
-}
-
 async function performSweep(
-  { sides, given, recorded, stored }: Sweep,
-  asked: Asked,
+  owner: Measurement,
+  table: OptionTable,
+  given: Asked,
   session: Session,
 ): Promise<SweepOutcome> {
   const { blocks, jobs, out } = valuesFor(given)
-  const points = await pointsFrom(sides, given, session)
-  const original = stored && (await resumedOptions(compareOptions, stored.plan, {}, [])).given
-  if (original && isParallel(original) !== isParallel({ jobs })) {
-    refuse(
-      'a sweep cannot mix serial and parallel runs',
-      'Resume it without --jobs, or start again without --resume.',
-    )
+  const { readSurvey } = await import('../records/store/survey-store.ts')
+  const resumed = owner.resumed && (await readSurvey(owner.resumed.folder))
+  if (owner.resumed && resumed) {
+    refuseChangedOptions(table, resumed.plan, owner.resumed, owner.invocation, ['jobs'])
+    if (isParallel(readOptions(table, owner.resumed.input)) !== isParallel({ jobs })) {
+      refuse(
+        'a sweep cannot mix serial and parallel runs',
+        'Resume it without --jobs, or start again without --resume.',
+      )
+    }
   }
+  const points = await pointsFrom(owner.args, given, session)
   for (const { runOptions } of points)
     await refuseParallel(runOptions, { metrics: [], hasLivePage: session.isLive })
   const { finishSweep, measureSweep } = await import('../measurements/sweep/sweep.ts')
-  const plan = { ...recorded, seed: given.seed, rounds: blocks, resumed: stored, ...foldersOf(out) }
+  const args = [...owner.args, ...flagWords(table, owner.input)]
+  const plan = { args, seed: given.seed, rounds: blocks, resumed, owner, ...foldersOf(out) }
   const measured = await measureSweep(points, { ...plan, ...(await session.experimentContext()) })
-  return await finishSweep(measured, { ...asked, isInterrupted: session.signal.aborted })
+  return await finishSweep(measured, { ...given, isInterrupted: session.signal.aborted })
 }
 
 /** Every side with every swept combination. A swept value that a side does not support is skipped with a note. */

@@ -19,10 +19,11 @@ import { directOptions, type RunOptions } from '../run/run-options.ts'
 import { plannedScenario } from '../run/scenarios/planned-scenario.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { chooseSettings } from '../subjects/settings.ts'
+import { Measurement, type MeasurementKind } from './measurement.ts'
 import { conditionOptions, out, readThreshold, threshold, warmup } from './options/common.ts'
 import { ownSettings, readOwnSettings } from './options/own-settings.ts'
 import { protocolOptions, settingsRequest } from './options/protocol.ts'
-import { flagWords, resumedOptions } from './options/recorded-command.ts'
+import { flagWords, refuseChangedOptions } from './options/recorded-command.ts'
 import { scenarioOptions, withScenario, workloadFrom } from './options/scenario.ts'
 import { sweep, variationsOf } from './options/sweep.ts'
 import type { RunOutcome, Session, SweepOutcome } from './session.ts'
@@ -77,6 +78,15 @@ export const simulateOptions = {
   out,
 }
 
+const SIMULATE: MeasurementKind = {
+  command: 'simulate',
+  options: simulateOptions,
+  async find(name, resultsDir) {
+    const { findSurvey } = await import('../records/store/survey-store.ts')
+    return (await findSurvey(name, resultsDir, 'simulate')).folder
+  },
+}
+
 /** `spec`: a library whose own code is simulated. Default: the built-in agent. */
 export async function performSimulate(
   input: Input,
@@ -84,21 +94,18 @@ export async function performSimulate(
   spec?: string,
 ): Promise<RunOutcome | SweepOutcome> {
   const { signal } = session
-  const table = await withScenario(simulateOptions, input['scenario'])
-  const asked = readOptions(table, input)
-  const { findSurvey } = await import('../records/store/survey-store.ts')
-  const folders = foldersOf(asked.out ?? out.default)
-  const stored =
-    asked.resume === undefined
-      ? undefined
-      : await findSurvey(asked.resume, folders.resultsDir, 'simulate')
   const named = spec === undefined || spec === swimbench.name ? [] : [spec]
-  const { sides, given } = stored
-    ? await resumedOptions(table, stored.plan, { ...asked, ...(spec && { sides: named }) }, [
-        'runs',
-      ])
-    : { sides: named, given: asked }
-  const [subject] = sides
+  await using owner = await Measurement.open(SIMULATE, named, input)
+  const table = await withScenario(simulateOptions, owner.input['scenario'])
+  const given = readOptions(table, owner.input)
+  const askedRuns = input['runs'] === undefined ? undefined : given.runs
+  const { readSurvey } = await import('../records/store/survey-store.ts')
+  const stored = owner.resumed && (await readSurvey(owner.resumed.folder))
+  if (owner.resumed && stored) {
+    const now = { ...owner.invocation, ...(spec && { args: named }) }
+    refuseChangedOptions(table, stored.plan, owner.resumed, now, ['runs'])
+  }
+  const [subject] = owner.args
   const conflict = ['sweep', 'threshold', 'set', ...Object.keys(protocolOptions)].find(
     (name) => name in given,
   )
@@ -134,12 +141,12 @@ export async function performSimulate(
   const { advise, simulateSweep } = await import('../measurements/sweep/simulate-sweep.ts')
   const { finishSweep } = await import('../measurements/sweep/sweep.ts')
   const request = {
-    args: [...sides, ...flagWords(table, input)],
-    request: { sides: [...sides], input },
+    args: [...owner.args, ...flagWords(table, owner.input)],
+    owner,
     seed: given.seed,
     resumed: stored,
-    ...folders,
-    rounds: asked.runs ?? stored?.plan.rounds ?? rounds,
+    ...foldersOf(given.out ?? out.default),
+    rounds: askedRuns ?? stored?.plan.rounds ?? rounds,
     ...(await session.experimentContext()),
   }
   if (wish && subject !== undefined) {
@@ -148,7 +155,7 @@ export async function performSimulate(
       const set = Object.entries(own).map((pair) => pair.join('='))
       return planSimulation(subject, valuesOf({ ...given, set }), session)
     }
-    const sizes = { durationMs: given.duration, runs: asked.runs }
+    const sizes = { durationMs: given.duration, runs: askedRuns }
     const search = { wish, spec: subject, options: first, optionsFor, ...sizes }
     return await finishSweep(await adviseSubject(search, request), {
       isInterrupted: signal.aborted,

@@ -22,6 +22,11 @@ export function maskCommand(command: string): string {
     .replace(SECRET_OPTION, `$1${MASK}`)
 }
 
+/** Whether a stored value, of any type, had credentials. */
+export function isMasked(value: unknown): boolean {
+  return JSON.stringify(value).includes(MASK)
+}
+
 /** strace cannot name the protocol of a socket in another network namespace; an export is then known by its `POST`. */
 const STREAM_DATA = /^[^"]*\b(?:readv?|writev?|send\w*|recv\w*)\(\d+<(?:TCP|socket[^"]*"POST )/
 const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g

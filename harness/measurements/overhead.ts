@@ -11,7 +11,7 @@ import type { Overhead } from '../../analysis/reports/overhead-document.ts'
 import { type Context, expectedMs, runPlan } from '../experiment/engine.ts'
 import { clusterExecutor } from '../experiment/executors.ts'
 import { type Position, roughly, timeLeft } from '../experiment/progress.ts'
-import { pinConditions, storedRequest, type Values } from '../experiment/storage.ts'
+import { MANIFEST_FILE, pinConditions } from '../experiment/storage.ts'
 import {
   adviceFor,
   seedOf,
@@ -26,6 +26,7 @@ import { userCache } from '../machine/files/user-cache.ts'
 import { removeFolder } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
+import { findMeasurement } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
 import { openSubject } from '../subjects/subject.ts'
 import { ARMS, type Arm } from './overhead-arms.ts'
@@ -40,9 +41,7 @@ export type OverheadOptions = Pick<
   readonly preset: string
   /** Where to keep the runs. Without it, they are deleted when the measurement is complete. */
   readonly keepDir: string | undefined
-  /** The caller's options, for `storedOverhead`. */
-  readonly request?: Values
-  /** The folder from `storedOverhead`. */
+  /** The folder from `findOverhead`. */
   readonly resumed?: string | undefined
 }
 
@@ -53,13 +52,13 @@ function unfinishedDir(): string {
   return join(userCache(), 'overhead')
 }
 
-export function storedOverhead(name: string): ReturnType<typeof storedRequest> {
-  return storedRequest(name, unfinishedDir())
+export function findOverhead(name: string): Promise<string> {
+  return findMeasurement(name, unfinishedDir(), MANIFEST_FILE)
 }
 
 /** An interruption keeps the finished runs. A trial without a usable run is left out, with a warning. */
 export async function measureOverhead(
-  { request, resumed, ...options }: OverheadOptions,
+  { resumed, ...options }: OverheadOptions,
   context: Context,
 ): Promise<Overhead> {
   const { signal, observer } = context
@@ -77,7 +76,7 @@ export async function measureOverhead(
     refuse(`run ${taken.name} already exists in ${resultsDir}`, suggestion)
   }
   const programs = { swimbench: await (await openSubject()).fingerprint() }
-  await pinConditions(folder, { programs, settings: options, request }, observer)
+  await pinConditions(folder, { programs, settings: options }, context)
   observer.note(
     `${plural(trials.length, 'run')}, about ${roughly(expectedMs(trials))}; seed ${seed}`,
   )

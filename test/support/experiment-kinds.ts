@@ -1,16 +1,12 @@
 /** A small call of each kind of experiment, for a mock executor. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { bisectRequestFrom } from '../../harness/cli/commands/bisect.ts'
-import { overheadOptionsFrom } from '../../harness/cli/commands/overhead.ts'
+import { performBisect } from '../../harness/library/bisect.ts'
 import { performCheck } from '../../harness/library/check.ts'
 import { performCompare } from '../../harness/library/compare.ts'
+import { performField } from '../../harness/library/field.ts'
+import { performOverhead } from '../../harness/library/overhead.ts'
 import { performSimulate } from '../../harness/library/simulate.ts'
-import { bisect } from '../../harness/measurements/bisect/bisect.ts'
-import { measureField } from '../../harness/measurements/field/measure-field.ts'
-import { DESIGN } from '../../harness/measurements/field/scenarios.ts'
-import { measureOverhead, storedOverhead } from '../../harness/measurements/overhead.ts'
-import { foldersOf } from '../../harness/records/store/out-folders.ts'
 import { FIELD_RUN, type mockContext, type Script, withRtt } from './mock-executor.ts'
 
 export type Mock = ReturnType<typeof mockContext>
@@ -64,52 +60,31 @@ export const experimentKinds = (repositoryFolder: string): Record<string, Kind> 
   bisect: {
     trials: 12,
     changed: /nodes: 4, now 5/,
-    async run({ out, context, resume, isChanged }) {
-      const request = await bisectRequestFrom({
-        serial: true,
-        out,
-        resume,
-        start: adapter(out),
-        nodes: isChanged ? 5 : 4,
-      })
-      return bisect({
-        ...request,
-        ...context,
-        good: 'main~1',
-        bad: 'main',
-        repositoryFolder,
-      })
+    async run(call) {
+      const options = input(call, { serial: true, start: adapter(call.out) }, { nodes: 5 })
+      const cwd = process.cwd()
+      process.chdir(repositoryFolder)
+      const ends = call.resume ? [] : ['main~1', 'main']
+      const done = performBisect(ends, { ...options, explain: false }, session(call.context))
+      return (await done.finally(() => process.chdir(cwd))).result
     },
   },
   field: {
     trials: 4,
     changed: /nodes: 8, now 5/,
-    run: ({ out, context, isChanged }) =>
-      measureField({
-        sides: [adapter(out)],
-        rounds: 1,
-        jobs: 1,
-        timeLimitMs: undefined,
-        design: { ...DESIGN, nodes: isChanged ? 5 : 8 },
-        ...foldersOf(out),
-        ...context,
-      }),
+    async run(call) {
+      const options = input(call, { rounds: 1, jobs: 1, nodes: 8, name: 'mine' }, { nodes: 5 })
+      const sides = call.resume ? [] : [adapter(call.out)]
+      return (await performField(sides, options, session(call.context))).result
+    },
   },
   overhead: {
     trials: 4,
     changed: /nodes: 4, now 5/,
     isOurAgent: true,
-    async run({ context, resume, isChanged }) {
-      const options = overheadOptionsFrom({
-        arm: ['spans-on'],
-        rounds: 2,
-        seed: 1,
-        nodes: isChanged ? 5 : 4,
-      })
-      return measureOverhead(
-        { ...options, resumed: resume && (await storedOverhead(resume)).folder },
-        context,
-      )
+    run(call) {
+      const { out: _, ...options } = input(call, { arm: 'spans-on', rounds: 2 }, { nodes: 5 })
+      return performOverhead(options, session(call.context))
     },
   },
   check: {

@@ -1,4 +1,4 @@
-/** Base of `run`, `simulate` and `compare`: calls a library function, prints its report and sets the exit code. */
+/** The base of the commands that call a library function. It parses their options and connects them to the terminal. */
 import { join } from 'node:path'
 import { withScenario } from '../../library/options/scenario.ts'
 import type { ComparisonOutcome, RunOutcome, Session, SweepOutcome } from '../../library/session.ts'
@@ -19,14 +19,27 @@ export abstract class LibraryCommand extends ReportCommand {
     const at = this.argv.findLastIndex((word) => /^--scenario(=|$)/.test(word))
     const scenario =
       at < 0 ? undefined : (/=(.*)/.exec(this.argv[at] ?? '')?.[1] ?? this.argv[at + 1])
-    const all = await withScenario({ ...table, ...terminalOptions }, scenario)
+    const known = { ...table, ...terminalOptions }
+    const all = table['scenario'] ? await withScenario(known, scenario) : known
     const { args, baseFlags } = this.ctor
-    const flags = { ...flagsOf(all), ...this.ctor.flags }
+    const added = Object.entries(all).filter(([name]) => !(name in known))
+    const flags = { ...flagsOf(Object.fromEntries(added)), ...this.ctor.flags }
     const parsed = await this.parse({ args, baseFlags, flags, enableJsonFlag: true })
     const words = Object.values<string | string[]>(parsed.args).flat()
     return { args: words, flags: parsed.flags, input: inputOf(all, parsed.flags) }
   }
 
+  /** Calls a library function that has no live page. The caller prints the report. */
+  protected async measure<Result>(
+    { open, quiet, ...input }: Input,
+    perform: (input: Input, session: Session) => Promise<Result>,
+  ): Promise<Result> {
+    const { TerminalSession } = await import('./terminal-session.ts')
+    await using session = new TerminalSession(this.id ?? '', { quiet: quiet === true })
+    return await perform(input, session).finally(() => session.closeDisplay())
+  }
+
+  /** Calls `run`, `simulate` or `compare`, prints its report and sets the exit code. */
   protected async perform(
     { open, ui, uiAt, quiet, ...input }: Input,
     perform: (input: Input, session: Session) => Promise<Outcome>,

@@ -53,11 +53,6 @@ export class TerminalSession implements Session, AsyncDisposable {
     return { signal: this.signal, observer: await this.#show(display) }
   }
 
-  /** Runs an experiment that has no library function of its own. */
-  async experiment<Result>(perform: (context: Context) => Promise<Result>): Promise<Result> {
-    return await perform(await this.experimentContext()).finally(() => this.closeDisplay())
-  }
-
   /** Clears the progress lines, so that a report or an error can follow. */
   closeDisplay(): void {
     this.#display.close()

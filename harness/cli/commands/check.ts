@@ -5,9 +5,9 @@ import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
 import type { CaseResult, CheckResult } from '../../../analysis/conformance/result.ts'
 import { checkOptions, performCheck } from '../../library/check.ts'
 import { toggle } from '../../machine/option.ts'
-import { ReportCommand } from '../command-line/base-command.ts'
 import { checkExitCode } from '../command-line/exit-codes.ts'
-import { flagsOf, inputOf, valuesOf } from '../flags/option-flags.ts'
+import { LibraryCommand } from '../command-line/library-command.ts'
+import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 
 type CaseList = { readonly cases: readonly Pick<CaseResult, 'name' | 'summary'>[] }
@@ -15,7 +15,7 @@ type CaseList = { readonly cases: readonly Pick<CaseResult, 'name' | 'summary'>[
 const { open, quiet } = terminalOptions
 const ownOptions = { list: toggle('List the cases without running them.'), open, quiet }
 
-export default class Check extends ReportCommand {
+export default class Check extends LibraryCommand {
   static override summary = 'Test a membership implementation for correctness.'
   static override description =
     'Runs each case on a small cluster in a virtual network, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive; with --simulate, one that cannot be modelled is not-simulated. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
@@ -47,14 +47,13 @@ export default class Check extends ReportCommand {
   static override flags = flagsOf({ ...checkOptions, ...ownOptions })
 
   override async run(): Promise<CheckResult | CaseList> {
-    const { args, flags } = await this.parse(Check)
-    const { list, open, quiet, junit } = valuesOf({ ...checkOptions, ...ownOptions }, flags)
+    const { args, flags, input } = await this.parseOptions(checkOptions)
+    const { list, open, junit } = valuesOf({ ...checkOptions, ...ownOptions }, flags)
     if (list) return await this.#list()
-    const { TerminalSession } = await import('../command-line/terminal-session.ts')
     const { checkDocument } = await import('../../../analysis/reports/check/check-document.ts')
-    await using session = new TerminalSession('check', { quiet })
-    const checked = performCheck(args.what, inputOf(checkOptions, flags), session)
-    const { result, page } = await checked.finally(() => session.closeDisplay())
+    const { result, page } = await this.measure(input, (options, session) =>
+      performCheck(args[0], options, session),
+    )
     const files = junit === undefined ? [] : [{ label: 'JUnit', path: junit, isInSummary: true }]
     await this.show(checkDocument(result), [{ label: 'Report', path: page }, ...files])
     process.exitCode = checkExitCode(result)

@@ -19,6 +19,10 @@ export const out = text('Folder that holds results/ and traces/.', {
   placeholder: '<folder>',
 })
 
+export const resume = text('Continue an interrupted measurement: its id, or `latest`.', {
+  placeholder: '<id>',
+})
+
 export const warmup = duration('Warm-up time before measuring. 0 measures a cold start.', {
   default: '2s',
 })

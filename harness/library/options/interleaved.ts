@@ -15,7 +15,7 @@ import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
-import { conditionOptions, hostsFrom, hostsOptions, jobs, out, warmup } from './common.ts'
+import { conditionOptions, hostsFrom, hostsOptions, jobs, out, resume, warmup } from './common.ts'
 import { protocolOptions, settingsRequest } from './protocol.ts'
 import { scenarioOptions, workloadFrom } from './scenario.ts'
 
@@ -80,9 +80,7 @@ export const interleavedOptions = {
     description: 'The default is 1. Parallel runs do not measure RTT or CPU use.',
   },
   seed,
-  resume: text('Continue an interrupted measurement: its id, or `latest`.', {
-    placeholder: '<id>',
-  }),
+  resume,
   out,
 }
 

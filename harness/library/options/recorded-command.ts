@@ -1,15 +1,20 @@
-/** Results record the command that would repeat them: `args` in survey.json and `command` in check.json. */
+/**
+ * Converts between options and the command lines that results record: `args` in survey.json and `command` in
+ * check.json. It also reads the options that earlier releases stored, in a different form for each command.
+ */
 import { isDeepStrictEqual } from 'node:util'
+import { type Invocation, storable } from '../../experiment/storage.ts'
 import {
   flagName,
-  type Given,
   type Input,
   type OptionTable,
+  optionName,
   readOptions,
   refuse,
   setOptions,
   withDefaults,
 } from '../../machine/option.ts'
+import { holding, SURVEY_FILE } from '../../records/store/recorded-folders.ts'
 import type { SurveyPlan } from '../../records/store/survey-store.ts'
 import { withScenario } from './scenario.ts'
 
@@ -21,43 +26,51 @@ export function flagWords(table: OptionTable, input: Input): string[] {
   })
 }
 
-/** Without the options that are not set, so that they do not hide stored ones. */
-export function setIn(input: Input): Input {
-  return Object.fromEntries(Object.entries(input).filter(([, value]) => value !== undefined))
-}
-
-/** The sides and options of a stored sweep. `asked` may repeat them, but may change only those in `changeable`. */
-export async function resumedOptions<Table extends OptionTable>(
-  base: Table,
-  { args, request, seed, rounds }: SurveyPlan,
-  asked: Given<Table>,
+/** A resumed sweep may repeat its sides and options, but may change only the options in `changeable`. */
+export function refuseChangedOptions(
+  table: OptionTable,
+  { seed, rounds }: Pick<SurveyPlan, 'seed' | 'rounds'>,
+  stored: Invocation,
+  now: Invocation,
   changeable: readonly string[],
-): Promise<{ readonly sides: readonly string[]; readonly given: Given<Table> }> {
-  const stored = (table: OptionTable) => request ?? migratedRequest(table, args)
-  const table = await withScenario(base, stored(base).input['scenario'])
-  const { sides, input } = stored(table)
-  const given = readOptions(table, input)
-  const before: Input = { ...withDefaults(table, given as never), sides, seed, blocks: rounds }
-  const changed = Object.keys(asked).find(
-    (name) =>
-      !['resume', 'out', ...changeable].includes(name) &&
-      !isDeepStrictEqual(asked[name], before[name]),
+): void {
+  const defaulted = withDefaults(table, readOptions(table, stored.input))
+  const before: Input = storable({ ...defaulted, sides: stored.args, seed, blocks: rounds })
+  const after: Input = storable({ sides: now.args, ...readOptions(table, now.input) })
+  const changed = Object.keys(after).find(
+    (name) => !changeable.includes(name) && !isDeepStrictEqual(after[name], before[name]),
   )
-  if (changed === undefined) return { sides, given: { ...given, out: undefined, ...asked } }
-  return refuse(
+  if (changed === undefined) return
+  refuse(
     `${changed === 'sides' ? 'the sides' : `--${flagName(changed)}`} cannot be changed with --resume`,
     'Leave it out, or start again without --resume.',
   )
 }
 
+/** The arguments and options of a measurement from an earlier release. `request` is from its `experiment.json`. */
+export async function formerInvocation(
+  folder: string,
+  table: OptionTable,
+  request: Input | undefined,
+): Promise<Invocation | undefined> {
+  if (holding(SURVEY_FILE)(folder)) {
+    const { plan } = await (await import('../../records/store/survey-store.ts')).readSurvey(folder)
+    if (plan.request) return { args: plan.request.sides, input: plan.request.input }
+    const { scenario } = parseCommandLine(table, plan.args).input
+    return parseCommandLine(await withScenario(table, scenario), plan.args)
+  }
+  if (request === undefined) return undefined
+  // `check` stored its argument as `subject`, and `overhead` stored its options by their flag names.
+  const { subject, ...options } = request
+  const entries = Object.entries(options).map(([name, value]) => [optionName(name), value])
+  return { args: typeof subject === 'string' ? [subject] : [], input: Object.fromEntries(entries) }
+}
+
 /** Flags that earlier releases recorded too, although they affect only the output. */
 const OUTPUT_FLAGS = /^(?:-q|--(?:quiet|open|ui|json|full))$/
 
-/** Earlier releases stored only the command line, as it was typed. */
-function migratedRequest(
-  table: OptionTable,
-  args: readonly string[],
-): { sides: string[]; input: Input } {
+/** The oldest sweeps stored only the command line, as it was typed. */
+export function parseCommandLine(table: OptionTable, args: readonly string[]): Invocation {
   const sides: string[] = []
   const input: Record<string, unknown> = {}
   const words = [...args]
@@ -84,5 +97,5 @@ function migratedRequest(
         input[name] = option?.kind === 'repeatable' ? [input[name] ?? [], text].flat() : text
     }
   }
-  return { sides, input }
+  return { args: sides, input }
 }

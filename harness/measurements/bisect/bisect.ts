@@ -121,7 +121,7 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
     observer.note(stepLine(step, bisection))
   }
   if (bisection.outcome === 'interrupted') {
-    observer.note(`Interrupted. To continue, repeat the command with --resume ${id}`)
+    observer.note(`Interrupted. To continue, run swimbench bisect --resume ${id}`)
   }
   if (request.explains) await explainCulprit(search)
   return bisection
@@ -213,7 +213,7 @@ async function openSearch(asked: BisectRequest): Promise<Search> {
   await pinConditions(
     folder,
     { programs, settings: { ...base.settings }, scenarios: [runOptions.scenario] },
-    observer,
+    asked,
   )
   await writeStored(folder, BISECTION_FILE, bisection)
   const { isDefaultWarmup } = asked.runOptions

@@ -7,15 +7,9 @@ import { formatDurationShort, plural } from '../../../analysis/formatting/format
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { type Context, expectedMs } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
-import {
-  differences,
-  pinConditions,
-  refuseChanges,
-  storable,
-  type Values,
-} from '../../experiment/storage.ts'
+import { differences, pinConditions, refuseChanges, storable } from '../../experiment/storage.ts'
+import { isMasked, maskCommand } from '../../machine/credentials.ts'
 import { refuse } from '../../machine/option.ts'
-import { refuseMasked } from '../../records/store/json-files.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { checkContract } from '../building/check-contract.ts'
@@ -58,82 +52,44 @@ export type MeasureRequest = Context & {
   readonly settings?: SettingsRequest | undefined
   /** The user set a measurement option, so `blocks`, `runOptions` and `settings` are not merely defaults. */
   readonly isParticular?: boolean
-  /** Those options as the user gave them, to be stored for a resume that repeats only some. */
-  readonly method?: Values
   readonly resumed?: StoredBlocks | undefined
   readonly criteria?: BlockSet['criteria']
+}
+
+type PreparedSides = Sides & {
+  /** The expected duration of a block. */
+  readonly blockMs: number
+  readonly isSized: boolean
+  /** Sizing has just run both sides, so they need no warm-up run. */
+  readonly isWarm: boolean
 }
 
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
 export async function measureBlocks(
   request: MeasureRequest,
 ): Promise<MeasuredBlocks & { readonly pairing: Pairing }> {
-  const { resumed, signal, observer, criteria } = request
+  const { resumed, observer } = request
   const note = (text: string): void => observer.note(text)
-  const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
-  const { builds, settings } = await buildSides(request, sizing !== undefined)
-  const sides = SIDES.map((side) => builds[side])
-  const asked = withWarmup(
-    sizing && !request.runOptions.isSized
-      ? beforeSizing(request.runOptions, sizing, settings)
-      : request.runOptions,
-    sides.map(({ program }) => program),
-    note,
-  )
-  const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
-  const check = async (): Promise<void> => {
-    for (const one of isSelf ? sides.slice(0, 1) : sides) await checkContract(one, asked, signal)
-  }
-  if (resumed === undefined) await check()
-  const sized =
-    sizing &&
-    !resumed &&
-    (await sizeRuns({ builds, runOptions: asked }, sizing, criteria?.primary ?? [], request))
-  const runOptions = sized
-    ? sized.runOptions
-    : asSizedBefore(asked, sizing ?? [], resumed?.set.options ?? {})
-  const blockMs = sized ? sized.blockMs : blockMsOf({ builds, runOptions })
-  const id = resumed?.set.id ?? newId('compare')
-  const set: BlockSet = storable({
-    schemaVersion: 1,
-    id,
-    startedAt: resumed?.set.startedAt ?? new Date().toISOString(),
-    seed: request.seed ?? resumed?.set.seed ?? randomInt(2 ** 32),
-    ...planOf(request, blockMs, { isSelf, isSized: sizing !== undefined }),
-    base: builds.base.revision,
-    candidate: builds.candidate.revision,
-    options: storedOptions(runOptions),
-    criteria,
-    settings: Object.fromEntries(
-      SIDES.flatMap((side) => {
-        const { settings, changed = [] } = builds[side]
-        return settings === undefined ? [] : [[side, { ...settings, turned: [...changed] }]]
-      }),
-    ),
-    blocks: resumed?.set.blocks ?? [],
-  })
+  const sides = await prepareSides(request)
+  const { builds, runOptions, blockMs, isWarm } = sides
+  const set = blockSetOf(sides, request)
   if (resumed !== undefined) {
-    refuseChanges(id, changesTo(resumed.set, set))
-    await check()
+    refuseChanges(set.id, changesTo(resumed.set, set))
+    await checkContracts(sides, request.signal)
     // Other criteria may need more blocks.
     const isSettled =
       resumed.set.stopped === 'budget' || isDeepStrictEqual(resumed.set.criteria, set.criteria)
     if (isSettled) set.stopped = resumed.set.stopped
   }
+  const { id } = set
   const folder = resumed?.folder ?? join(runOptions.resultsDir, id)
-  const programs = Object.fromEntries(sides.map((one) => [one.revision.name, one.fingerprint]))
-  await pinConditions(
-    folder,
-    {
-      programs,
-      settings: { ...set.settings },
-      request: request.method,
-      scenarios: [runOptions.scenario],
-    },
-    observer,
+  const programs = Object.fromEntries(
+    SIDES.map((side) => [builds[side].revision.name, builds[side].fingerprint]),
   )
+  const scenarios = [runOptions.scenario]
+  await pinConditions(folder, { programs, settings: { ...set.settings }, scenarios }, request)
   const tracesDir = join(runOptions.tracesDir, id)
-  const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm: Boolean(sized) }
+  const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm }
   note(describePlan(pairing, blockMs))
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
@@ -145,6 +101,62 @@ export async function measureBlocks(
     note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
   }
   return { ...measured, pairing }
+}
+
+/** Builds both sides and chooses the options of their runs. A resumed measurement keeps the options that it chose. */
+async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
+  const { resumed, signal, observer, criteria } = request
+  const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
+  const isSized = sizing !== undefined
+  const { builds, settings } = await buildSides(request, isSized)
+  const asked = withWarmup(
+    sizing && !request.runOptions.isSized
+      ? beforeSizing(request.runOptions, sizing, settings)
+      : request.runOptions,
+    SIDES.map((side) => builds[side].program),
+    (text) => observer.note(text),
+  )
+  if (resumed === undefined) {
+    const sides = { builds, runOptions: asked }
+    await checkContracts(sides, signal)
+    const sized = sizing && (await sizeRuns(sides, sizing, criteria?.primary ?? [], request))
+    if (sized) return { ...sized, builds, isSized, isWarm: true }
+  }
+  const runOptions = asSizedBefore(asked, sizing ?? [], resumed?.set.options ?? {})
+  return { builds, runOptions, blockMs: blockMsOf({ builds, runOptions }), isSized, isWarm: false }
+}
+
+function isSelf({ builds }: Sides): boolean {
+  return builds.base.revision.checkout === builds.candidate.revision.checkout
+}
+
+async function checkContracts(sides: Sides, signal: AbortSignal): Promise<void> {
+  for (const side of isSelf(sides) ? SIDES.slice(0, 1) : SIDES)
+    await checkContract(sides.builds[side], sides.runOptions, signal)
+}
+
+/** The contents of `blocks.json` at the start of this call. */
+function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
+  const { builds } = sides
+  const stored = request.resumed?.set
+  return storable({
+    schemaVersion: 1,
+    id: stored?.id ?? newId('compare'),
+    startedAt: stored?.startedAt ?? new Date().toISOString(),
+    seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
+    ...planOf(request, sides),
+    base: builds.base.revision,
+    candidate: builds.candidate.revision,
+    options: storedOptions(sides.runOptions),
+    criteria: request.criteria,
+    settings: Object.fromEntries(
+      SIDES.flatMap((side) => {
+        const { settings, changed = [] } = builds[side]
+        return settings === undefined ? [] : [[side, { ...settings, turned: [...changed] }]]
+      }),
+    ),
+    blocks: stored?.blocks ?? [],
+  })
 }
 
 /** Faster probes have shorter RTTs, so the sides get them only if both can. */
@@ -172,8 +184,7 @@ function blockMsOf(sides: Sides): number {
 /** Scenarios with faults have long runs, and keep their number of blocks unless there is a budget. */
 function planOf(
   { blocks, budget, resumed }: MeasureRequest,
-  blockMs: number,
-  { isSelf, isSized }: { readonly isSelf: boolean; readonly isSized: boolean },
+  sides: PreparedSides,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   // A resumed measurement keeps the level of its earlier looks, even with --blocks.
   if (budget === undefined) return { planned: blocks, sequential: resumed?.set.sequential }
@@ -186,7 +197,8 @@ function planOf(
       'Start a new measurement with --measure.',
     )
   }
-  if (isSized || budget.ms !== undefined) return planWithin(budget.ms, blockMs, isSelf)
+  if (sides.isSized || budget.ms !== undefined)
+    return planWithin(budget.ms, sides.blockMs, isSelf(sides))
   return { planned: blocks, sequential: { looks: [blocks] } }
 }
 
@@ -212,17 +224,24 @@ export function isAsRequested(request: MeasureRequest, set: BlockSet): boolean {
   return isEnough && differences(decisiveOptions(options), wanted).length === 0
 }
 
-/** Fills in from the stored plan what the user did not set, so that `--resume` needs no other argument. */
+/** Fills in the choices that the first call made. For an earlier release, these are all the options that it stored. */
 export function withStoredPlan<R extends MeasureRequest>(request: R, resumed: StoredBlocks): R {
   const { set } = resumed
   const { base, isParticular } = request
   const jobs = request.runOptions.jobs ?? (set.options['jobs'] as BlockRunOptions['jobs'])
   const runOptions = { ...request.runOptions, jobs }
-  if (base === undefined) refuseMasked(set.id, [set.base.name, set.candidate.name])
+  const hasCredentials =
+    (base === undefined && isMasked([set.base.name, set.candidate.name])) ||
+    (!isParticular && isMasked(set.options))
+  if (hasCredentials) {
+    refuse(
+      `${set.id} cannot be resumed from its id, because the credentials in its commands are not stored`,
+      `Repeat the original command and add --resume ${set.id}.`,
+    )
+  }
   if (isParticular === true) {
     return { ...request, resumed, runOptions: withStoredWarmup(runOptions, set.options) }
   }
-  refuseMasked(set.id, set.options)
   const hasOthers = set.options['project'] || !set.base.commit || !set.candidate.commit
   if (base === undefined && set.settings === undefined && hasOthers) {
     refuse(
@@ -269,7 +288,7 @@ function changesTo(before: BlockSet, now: BlockSet): string[] {
     ...decisiveOptions(options),
   })
   return [
-    ...SIDES.filter((side) => before[side].checkout !== now[side].checkout).map(
+    ...SIDES.filter((side) => maskCommand(before[side].checkout) !== now[side].checkout).map(
       (side) =>
         `the ${side} changed from ${describeRevision(before[side])} to ${describeRevision(now[side])}`,
     ),

@@ -1,4 +1,4 @@
-/** The trials of a field comparison. `field.json` is saved after each, and running the command again resumes it. */
+/** The trials of a field comparison. `field.json` is saved after each, and `--resume` or running the command again continues it. */
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -145,7 +145,7 @@ export async function measureField(options: FieldOptions): Promise<Field> {
   return field
 }
 
-async function openField({ sides, design, observer, signal, resultsDir }: FieldOptions) {
+async function openField({ sides, design, observer, signal, resultsDir, owner }: FieldOptions) {
   const note = (text: string): void => observer.note(text)
   const path = join(resultsDir, FIELD_FILE)
   const stored = existsSync(path) ? await readField(path) : undefined
@@ -170,7 +170,11 @@ async function openField({ sides, design, observer, signal, resultsDir }: FieldO
   }
   const field = stored?.runs.some(hasValues) ? resumeField(stored, fresh) : fresh
   const programs = Object.fromEntries(entrants.map(({ entry, files }) => [entry.name, files]))
-  await pinConditions(resultsDir, { programs, settings: {}, isRestart: field === fresh }, observer)
+  await pinConditions(
+    resultsDir,
+    { programs, settings: {}, isRestart: field === fresh },
+    { observer, owner },
+  )
   return { entrants, field }
 }
 

@@ -73,7 +73,7 @@ export type SweepPoint = {
 }
 
 export type SweepRequest = Context &
-  Pick<SurveyPlan, 'args' | 'request'> & {
+  Pick<SurveyPlan, 'args'> & {
     /** Default: the stored seed, or a random one. */
     readonly seed: number | undefined
     readonly rounds: number
@@ -147,7 +147,7 @@ export async function measureSweep(
 /** Writes the plan of a new sweep, or checks that a resumed one still has its sides, seed and conditions. */
 export async function openSweep(
   own: Pick<SurveyPlan, 'command' | 'points' | 'wish' | 'search'>,
-  { args, request, seed, rounds, resumed, resultsDir, observer }: SweepRequest,
+  { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,
 ): Promise<StoredSurvey> {
   const id = resumed?.plan.id ?? newId(own.command === 'simulate' ? 'simulate' : 'survey')
@@ -156,14 +156,16 @@ export async function openSweep(
     id,
     startedAt: resumed?.plan.startedAt ?? new Date().toISOString(),
     args: resumed?.plan.args ?? args,
-    request: resumed ? resumed.plan.request : request,
+    request: resumed
+      ? resumed.plan.request
+      : owner && { sides: owner.invocation.args, input: owner.invocation.input },
     seed: seed ?? resumed?.plan.seed ?? randomInt(2 ** 32),
     rounds,
     ...own,
   })
   if (resumed !== undefined) refuseChanges(id, changesTo(resumed.plan, plan))
   const survey = { folder: resumed?.folder ?? join(resultsDir, id), plan }
-  await pinConditions(survey.folder, conditions, observer)
+  await pinConditions(survey.folder, conditions, { observer, owner })
   await writeSurveyPlan(survey)
   return survey
 }

@@ -2,11 +2,9 @@
 
 import type { z } from 'zod'
 import { parseStored } from '../../../analysis/records/parse-stored.ts'
-import { MASK } from '../../machine/credentials.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
-import { refuse } from '../../machine/option.ts'
 
 export type Parsed<T> =
   | (T & { readonly ok: true })
@@ -45,13 +43,4 @@ export function writeStored(folder: string, file: string, value: unknown): Promi
   const written = writing.then(() => writeWhole(folder, file, text))
   writing = written.catch(() => {})
   return written
-}
-
-/** `commands` are the parts of a stored plan that resuming would run. Their credentials are masked. */
-export function refuseMasked(id: string, commands: unknown): void {
-  if (!JSON.stringify(commands).includes(MASK)) return
-  refuse(
-    `${id} cannot be resumed from its id: its commands had credentials, which are not stored`,
-    'For two sides, repeat the full command with --resume. For a sweep, start again and pass credentials in the environment.',
-  )
 }

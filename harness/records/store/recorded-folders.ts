@@ -1,7 +1,7 @@
 /** Which folders of `results/` hold what, and which of them a person means. Only reads. */
 
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { systemCode, UserError } from '../../machine/errors.ts'
@@ -141,7 +141,11 @@ export async function findMeasurement(
 ): Promise<string> {
   const accepts = holding(file)
   const latest = async () => {
-    const last = (await recordedFolders(resultsDir, accepts)).at(-1)
+    const names = await recordedFolders(resultsDir, accepts)
+    // A field comparison has a name instead of a date.
+    const savedMs = (name: string) => statSync(join(resultsDir, name, file)).mtimeMs
+    if (!names.some(isDated)) names.sort((one, other) => savedMs(one) - savedMs(other))
+    const last = names.at(-1)
     return last === undefined ? undefined : join(resultsDir, last)
   }
   const wanted = { noun: 'measurement', files: [file], among: accepts, latest }

@@ -9,7 +9,7 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { STAGES } from '../../../analysis/searches/advising/library-search.ts'
 import type { SurveyPoint } from '../../../analysis/searches/survey.ts'
 import { refuse } from '../../machine/option.ts'
-import { readPlan, refuseMasked, writeStored } from './json-files.ts'
+import { readPlan, writeStored } from './json-files.ts'
 import {
   BLOCKS_FILE,
   findMeasurement,
@@ -26,7 +26,7 @@ const surveyPlan = z.object({
   command: z.enum(['simulate', 'compare']),
   /** The equivalent command line. */
   args: z.array(z.string()),
-  /** What a resumed sweep starts from. Earlier releases stored only `args`. */
+  /** The arguments and options that started it. `--resume` reads them here only if `experiment.json` has none. */
   request: z
     .object({ sides: z.array(z.string()).readonly(), input: z.record(z.string(), z.unknown()) })
     .optional(),
@@ -89,7 +89,6 @@ export async function findSurvey(
   }
   const survey = await readSurvey(await findMeasurement(argument, resultsDir, SURVEY_FILE))
   const { id, command: own } = survey.plan
-  if (own === command) refuseMasked(id, [survey.plan.args, survey.plan.request])
   if (command === undefined || own === command) return survey
   refuse(`${id} was started by ${own}`, `To continue it: swimbench ${own} --resume ${id}`)
 }

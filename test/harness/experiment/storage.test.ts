@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { parseCheck } from '../../../analysis/conformance/result.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
-import { bisectRequestFrom } from '../../../harness/cli/commands/bisect.ts'
+import { bisectRequestFrom } from '../../../harness/library/bisect.ts'
 import { performCheck } from '../../../harness/library/check.ts'
 import { performCompare } from '../../../harness/library/compare.ts'
 import { performSimulate } from '../../../harness/library/simulate.ts'
@@ -101,6 +101,23 @@ describe('experiments', () => {
           new Set(context.measured().map(({ warmupMs }) => warmupMs)),
           new Set([7000]),
         )
+    })
+
+    test(`${name} cannot be resumed while it is running, and leaves no lock behind`, async () => {
+      await using folder = await temporaryFolder()
+      const out = folder.path
+      process.env['XDG_CACHE_HOME'] = join(out, 'cache')
+      const second = mockContext(usual)
+      let refusal: unknown
+      const first: Mock = mockContext(async (options) => {
+        if (first.measured().length === 4)
+          refusal = await resume(kind, out, { context: second }).catch((error) => error)
+        return usual(options)
+      })
+      await kind.run({ out, context: first })
+      assert.match(String(refusal), new RegExp(`still running, in process ${process.pid}$`))
+      assert.deepEqual([first.measured().length, second.measured().length], [kind.trials, 0])
+      assert.deepEqual(globSync(join(out, '**/.lock-*')), [])
     })
 
     test(`${name} repeats invalid runs, and counts them`, async () => {

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
-import Bisect, { bisectRequestFrom } from '../../../../harness/cli/commands/bisect.ts'
+import Bisect from '../../../../harness/cli/commands/bisect.ts'
+import { inputOf } from '../../../../harness/cli/flags/option-flags.ts'
+import { bisectOptions, bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 
 async function requestOf(...argv: readonly string[]) {
   const { flags } = await Parser.parse([...argv], { flags: Bisect.flags })
-  return bisectRequestFrom(flags)
+  return bisectRequestFrom(inputOf(bisectOptions, flags))
 }
 
 describe('the flags of bisect', () => {

@@ -2,12 +2,14 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
 import { configFrom } from '../../../../agent/index.ts'
-import Overhead, { overheadOptionsFrom } from '../../../../harness/cli/commands/overhead.ts'
+import Overhead from '../../../../harness/cli/commands/overhead.ts'
+import { inputOf } from '../../../../harness/cli/flags/option-flags.ts'
+import { overheadOptions, overheadOptionsFrom } from '../../../../harness/library/overhead.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 
 async function options(...argv: string[]) {
   const { flags } = await Parser.parse(argv, { flags: Overhead.flags })
-  return overheadOptionsFrom(flags)
+  return overheadOptionsFrom(inputOf(overheadOptions, flags))
 }
 
 describe('the flags of overhead', () => {

@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { compareOptions } from '../../../../harness/library/compare.ts'
-import { flagWords, resumedOptions } from '../../../../harness/library/options/recorded-command.ts'
+import {
+  flagWords,
+  parseCommandLine,
+  refuseChangedOptions,
+} from '../../../../harness/library/options/recorded-command.ts'
+import { readOptions } from '../../../../harness/machine/option.ts'
 
-function resumed(plan: object, asked = {}) {
-  return resumedOptions(
-    compareOptions,
-    { args: [], seed: 7, rounds: 10, ...plan } as never,
-    asked,
-    ['jobs'],
-  )
+function parsed(words: readonly string[]) {
+  const { args, input } = parseCommandLine(compareOptions, words)
+  return { sides: args, given: readOptions(compareOptions, input) }
 }
 
 const EXPECTED = {
@@ -21,37 +22,33 @@ const EXPECTED = {
     bareRtt: false,
     noLifeguard: true,
     sweep: ['loss=0,5%', 'relays=1,2'],
-    out: undefined,
+    out: 'x',
   },
 }
 
-test('a sweep of an earlier release resumes from its command line, however that was typed', async () => {
+test('a sweep of an earlier release resumes from its command line, however that was typed', () => {
   const args =
     'serf -qm -n8 --json foca -d=5s --no-floor --no-lifeguard --sweep loss=0,5% --sweep=relays=1,2 --ui-at :80 --out x --'
-  assert.deepEqual(
-    await resumed({ args: [...args.split(' '), './mine --bind {address}'] }),
-    EXPECTED,
-  )
+  assert.deepEqual(parsed([...args.split(' '), './mine --bind {address}']), EXPECTED)
 })
 
-test('stored options, and the command that is shown for them, say the same', async () => {
-  const { sides, given: input } = EXPECTED
-  assert.deepEqual(await resumed({ request: { sides, input } }), EXPECTED)
-  assert.deepEqual(
-    await resumed({ args: [...sides, ...flagWords(compareOptions, input)] }),
-    EXPECTED,
-  )
+test('the recorded command line parses back to the same options', () => {
+  const { sides, given } = EXPECTED
+  assert.deepEqual(parsed([...sides, ...flagWords(compareOptions, given)]), EXPECTED)
 })
 
-test('options may be repeated on resume, but a changed one is named', async () => {
-  const plan = { request: { sides: ['a'], input: { nodes: '8' } } }
-  const same = { nodes: 8, duration: 10_000, seed: 7, jobs: 2, sides: ['a'] }
-  assert.partialDeepStrictEqual((await resumed(plan, same)).given, same)
-  for (const [asked, message] of [
-    [{ nodes: 4 }, /^--nodes/],
-    [{ seed: 8 }, /^--seed/],
-    [{ sides: ['b'] }, /^the sides/],
-  ] as const) {
-    await assert.rejects(resumed(plan, asked), { exitCode: 2, message })
-  }
+test('options may be repeated on resume, but a changed one is named', () => {
+  const stored = { args: ['a'], input: { nodes: '8' } }
+  const resume = (input: object, args = ['a']) =>
+    refuseChangedOptions(
+      compareOptions,
+      { seed: 7, rounds: 10 },
+      stored,
+      { args, input: { ...input } },
+      ['jobs'],
+    )
+  assert.doesNotThrow(() => resume({ nodes: 8, duration: 10_000, seed: 7, jobs: 2 }))
+  assert.throws(() => resume({ nodes: 4 }), { exitCode: 2, message: /^--nodes/ })
+  assert.throws(() => resume({ seed: 8 }), { exitCode: 2, message: /^--seed/ })
+  assert.throws(() => resume({}, ['b']), { exitCode: 2, message: /^the sides/ })
 })

@@ -2,11 +2,13 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { performCompare } from '../../../../harness/library/compare.ts'
 import { storedOptions } from '../../../../harness/measurements/blocks/block-run-options.ts'
 import { describeRevision } from '../../../../harness/measurements/building/revision.ts'
 import { resolveSide } from '../../../../harness/measurements/building/side.ts'
 import { openSweep } from '../../../../harness/measurements/sweep/sweep.ts'
 import { findSurvey } from '../../../../harness/records/store/survey-store.ts'
+import { session } from '../../../support/experiment-kinds.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -39,5 +41,6 @@ test('credentials in a command are neither stored nor shown, and a masked plan i
     assert.match(JSON.stringify(kept), /@collector/)
     assert.doesNotMatch(JSON.stringify(kept), /hunter2/)
   }
-  await assert.rejects(findSurvey('latest', folder.path, 'compare'), { exitCode: 2 })
+  const resumed = performCompare([], { resume: sweep.folder }, session(mockContext()))
+  await assert.rejects(resumed, { exitCode: 2, message: /without its arguments/ })
 })

@@ -1,0 +1,96 @@
+/** `bisect`: its options, and the function behind the command. */
+import { join } from 'node:path'
+import { BLOCKS_MIN } from '../../analysis/metrics/comparison/judge.ts'
+import { METRICS, type Metric, usualMetrics } from '../../analysis/metrics/comparison/metrics.ts'
+import type { Bisection } from '../../analysis/records/bisection.ts'
+import { currentName } from '../../analysis/records/former-names.ts'
+import {
+  choice,
+  type Input,
+  integer,
+  readOptions,
+  refuse,
+  withDefaults,
+} from '../machine/option.ts'
+import type { BisectRequest } from '../measurements/bisect/bisect.ts'
+import { ableToMeasure, refuseParallel } from '../measurements/blocks/block-run-options.ts'
+import { BISECTION_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
+import { findScenario } from '../run/scenarios/find-scenario.ts'
+import { explainOption } from './compare.ts'
+import { Measurement, type MeasurementKind } from './measurement.ts'
+import { interleavedOptions, interleavedRuns, sizingFrom } from './options/interleaved.ts'
+import { withScenario } from './options/scenario.ts'
+import type { Session } from './session.ts'
+
+const metric = choice(
+  METRICS.map(({ id }) => id),
+  currentName,
+)
+
+export const bisectOptions = {
+  metric: metric('Metric to bisect (default: rtt.p50, or detection.first if members crash).', {
+    char: 'm',
+    placeholder: '<metric>',
+  }),
+  // The default resolves 10 % at a usual spread, with the confidence that a whole bisection needs.
+  blocks: integer(`Maximum number of blocks per commit. Each commit starts with ${BLOCKS_MIN}.`, {
+    default: 24,
+    min: BLOCKS_MIN,
+    max: 1000,
+  }),
+  explain: {
+    ...explainOption,
+    summary: 'Trace and profile the commit that is found, and its parent, to name what changed.',
+  },
+  ...interleavedOptions,
+}
+
+const BISECT: MeasurementKind = {
+  command: 'bisect',
+  options: bisectOptions,
+  hasOwnPlan: true,
+  find: (name, resultsDir) => findMeasurement(name, resultsDir, BISECTION_FILE),
+}
+
+/** `ends` are GOOD and BAD. Without them, a resumed bisection keeps its commits, although their branches may have moved. */
+export async function performBisect(
+  ends: readonly string[],
+  asked: Input,
+  session: Session,
+): Promise<{ readonly result: Bisection; readonly folder: string }> {
+  await using owner = await Measurement.open(BISECT, ends, asked)
+  const { bisect, readBisection } = await import('../measurements/bisect/bisect.ts')
+  const resumeFrom = owner.resumed?.folder
+  const stored = resumeFrom && ends.length === 0 ? await readBisection(resumeFrom) : undefined
+  const [good, bad] = stored ? [stored.good.sha, stored.bad.sha] : ends
+  if (good === undefined || bad === undefined)
+    refuse('bisect needs two commits, GOOD and BAD', 'Example: swimbench bisect v1.2 HEAD')
+  const request = { ...(await bisectRequestFrom(owner.input)), good, bad, resumeFrom, owner }
+  const result = await bisect({ ...request, ...(await session.experimentContext()) })
+  return { result, folder: resumeFrom ?? join(request.runOptions.resultsDir, result.id) }
+}
+
+export async function bisectRequestFrom(
+  input: Input,
+): Promise<Omit<BisectRequest, 'good' | 'bad' | 'signal' | 'observer'>> {
+  const given = readOptions(await withScenario(bisectOptions, input['scenario']), input)
+  const values = { ...given, ...withDefaults(bisectOptions, given) }
+  const { margin, blocks, explain: explains } = values
+  const { crashMs } = await findScenario(values.scenario)
+  const [usual] = usualMetrics(crashMs !== undefined)
+  const metric = METRICS.find(({ id }) => id === (values.metric ?? usual)) as Metric
+  const runs = await interleavedRuns(values, given)
+  const runOptions = ableToMeasure(runs.runOptions, [metric.id])
+  await refuseParallel(runOptions, { metrics: [metric.id] })
+  const sizing = sizingFrom(runOptions, given, { baseline: metric.id.startsWith('bareRtt.') })
+  return {
+    ...runs,
+    runOptions,
+    sizing,
+    metric,
+    margin,
+    blocks,
+    seed: given.seed,
+    explains,
+  }
+}

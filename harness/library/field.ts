@@ -1,0 +1,152 @@
+/** `field`: its options, and the function behind the command. */
+import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
+import { basename, join, resolve } from 'node:path'
+import type { Field } from '../../analysis/records/field.ts'
+import type { Document, Link } from '../../analysis/reports/document.ts'
+import {
+  duration,
+  type Input,
+  integer,
+  optionType,
+  readOptions,
+  refuse,
+  share,
+  text,
+  toggle,
+  type Values,
+  withDefaults,
+} from '../machine/option.ts'
+import type { FieldOptions } from '../measurements/field/measure-field.ts'
+import { DESIGN, SIZES, USUAL_KINDS } from '../measurements/field/scenarios.ts'
+import { foldersOf } from '../records/store/out-folders.ts'
+import { FIELD_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
+import { Measurement, type MeasurementKind } from './measurement.ts'
+import { jobs, out, resume } from './options/common.ts'
+import type { Session } from './session.ts'
+
+const DEFAULT_SIDES = [
+  'swimbench',
+  'swimbench:resilient',
+  'memberlist@v0.7.0',
+  'serf@v0.11.0',
+  'foca',
+  'chitchat',
+  'kinship',
+  'scalecube',
+  'consul',
+  'alertmanager',
+  'valkey',
+  'dskit',
+]
+/** Under faults, a 16-member scalecube cluster uses two cores. A small machine cannot run it beside the others. */
+const SMALL_MACHINE = { coresMax: 3, nodesMax: new Map([['scalecube', 15]]) }
+const WEEK_MS = 7 * 86_400_000
+
+const size = integer('Members per cluster.', { min: 5, max: 32 })
+const sizes = optionType((list) => list.split(',').map((one) => size.parse([one.trim()])), {
+  placeholder: '<n>',
+})
+
+export const fieldOptions = {
+  rounds: integer('Runs per implementation and fault. Raise it to extend a comparison.', {
+    default: 3,
+    min: 1,
+    max: 100,
+  }),
+  timeLimit: duration('Stop after this long and report the finished runs.'),
+  jobs: { ...jobs, default: 'auto' },
+  nodes: sizes('Cluster sizes, separated by commas. Tuning and costs use the first.', {
+    char: 'n',
+    default: SIZES.join(','),
+  }),
+  crashes: integer('Failures of each kind per run.', { default: DESIGN.crashes, min: 1, max: 20 }),
+  outages: toggle('Also count false positives with short pauses and one-way loss.'),
+  defaultsOnly: toggle('Leave out the tuned settings.'),
+  target: duration('Full detection time to tune for.', { default: `${DESIGN.targetS}s` }),
+  loss: share('Packet loss in the loss phase.', { default: DESIGN.loss }),
+  name: text('Name of the comparison and its folder in results/.', {
+    default: 'field',
+    placeholder: '<name>',
+  }),
+  resume: {
+    ...resume,
+    summary: 'Continue a comparison with its original flags: its name, or `latest`.',
+  },
+  out,
+  from: text('Render this field.json instead of measuring.', { placeholder: '<file>' }),
+  publish: text('Write the Markdown page, its charts and the data to this folder.', {
+    placeholder: '<folder>',
+  }),
+}
+
+const FIELD: MeasurementKind = {
+  command: 'field',
+  options: fieldOptions,
+  find: (name, resultsDir) => findMeasurement(name, resultsDir, FIELD_FILE),
+}
+
+type FieldOutcome = {
+  readonly result: Field
+  readonly document: Document
+  readonly files: readonly Link[]
+  readonly isInterrupted: boolean
+}
+
+/** Repeating a command also continues its comparison, because the name determines the folder. */
+export async function performField(
+  sides: readonly string[],
+  asked: Input,
+  session: Session,
+): Promise<FieldOutcome> {
+  const conflict = ['name', 'from'].find((name) => asked[name] !== undefined)
+  if (asked['resume'] !== undefined && conflict !== undefined)
+    refuse(`--resume cannot be used with --${conflict}`, 'Remove one of the two flags.')
+  await using owner = await Measurement.open(FIELD, sides, asked)
+  const folder = owner.resumed?.folder
+  if (folder !== undefined) owner.pin({ name: basename(resolve(folder)) })
+  const values = withDefaults(fieldOptions, readOptions(fieldOptions, owner.input))
+  const options = { ...fieldOptionsFrom(owner.args, values), ...(folder && { resultsDir: folder }) }
+  const { measureField, readField, writeField } = await import(
+    '../measurements/field/measure-field.ts'
+  )
+  // The stored runs are read before the builds start, so they must not change from here on.
+  if (values.from === undefined && existsSync(options.resultsDir))
+    await owner.lock(options.resultsDir)
+  const result =
+    values.from === undefined
+      ? await measureField({ ...options, owner, ...(await session.experimentContext()) })
+      : await readField(values.from)
+  const written = await writeField(result, options.resultsDir, values.publish)
+  return { ...written, result, isInterrupted: session.signal.aborted }
+}
+
+function fieldOptionsFrom(
+  sides: readonly string[],
+  values: Values<typeof fieldOptions>,
+): Omit<FieldOptions, 'signal' | 'observer'> {
+  const { name, crashes, loss, target, rounds, jobs, timeLimit: timeLimitMs } = values
+  const [nodes = DESIGN.nodes, ...moreSizes] = values.nodes
+  if (!/^[a-z0-9][\w.-]*$/i.test(name))
+    refuse('--name must start with a letter or digit, followed by letters, digits, ".", "_" or "-"')
+  if (target < 1000 || target > 30_000) refuse('--target must be between 1s and 30s')
+  if (timeLimitMs !== undefined && (timeLimitMs < 60_000 || timeLimitMs > WEEK_MS))
+    refuse('--time-limit must be between 1m and 168h')
+  if (values.from !== undefined && sides.length > 0)
+    refuse('--from renders the whole file: leave out the implementations')
+  const { resultsDir, tracesDir } = foldersOf(values.out)
+  return {
+    sides: sides.length > 0 ? sides : DEFAULT_SIDES,
+    ...(sides.length === 0 &&
+      availableParallelism() <= SMALL_MACHINE.coresMax && { nodesMax: SMALL_MACHINE.nodesMax }),
+    design: { ...DESIGN, nodes, crashes, loss, targetS: target / 1000 },
+    kinds: values.outages ? [...USUAL_KINDS, 'outages'] : USUAL_KINDS,
+    variants: values.defaultsOnly ? ['defaults'] : ['defaults', 'tuned'],
+    moreSizes,
+    rounds,
+    jobs,
+    timeLimitMs,
+    resultsDir: join(resultsDir, name),
+    tracesDir: join(tracesDir, name),
+  }
+}

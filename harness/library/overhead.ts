@@ -1,0 +1,78 @@
+/** `overhead`: its options, and the function behind the command. */
+import { resolve } from 'node:path'
+import type { Overhead } from '../../analysis/reports/overhead-document.ts'
+import {
+  choice,
+  type Input,
+  integer,
+  readOptions,
+  refuse,
+  repeatable,
+  text,
+  withDefaults,
+} from '../machine/option.ts'
+import type { OverheadOptions } from '../measurements/overhead.ts'
+import { ARMS } from '../measurements/overhead-arms.ts'
+import { swimbench } from '../subjects/own-agent.ts'
+import { chooseSettings } from '../subjects/settings.ts'
+import { Measurement } from './measurement.ts'
+import { interleavedOptions } from './options/interleaved.ts'
+import { protocolOptions, settingsRequest } from './options/protocol.ts'
+import type { Session } from './session.ts'
+
+const { duration, warmup, nodes, seed, transport, resume } = interleavedOptions
+// The arms differ in whether trace context is sent.
+const { contextOnWire: _, ...settings } = protocolOptions
+const arm = choice(ARMS.map(({ name }) => name))
+
+export const overheadOptions = {
+  duration,
+  nodes,
+  seed,
+  transport,
+  resume,
+  warmup: { ...warmup, default: '1s' },
+  rounds: integer('Number of runs per arm. Fewer than 6 give wide confidence intervals.', {
+    default: 6,
+    min: 1,
+    max: 1000,
+  }),
+  arm: repeatable(arm('Measure only this configuration and the baseline. Repeatable.')),
+  keep: text('Save the runs in results/ and traces/ under this folder.', {
+    placeholder: '<folder>',
+  }),
+  ...settings,
+  // Enough probes for a p99 in a short run.
+  probeInterval: { ...settings.probeInterval, default: '100ms' },
+}
+
+export async function performOverhead(asked: Input, session: Session): Promise<Overhead> {
+  const { findOverhead, measureOverhead } = await import('../measurements/overhead.ts')
+  const kind = { command: 'overhead', options: overheadOptions, find: findOverhead }
+  await using owner = await Measurement.open(kind, [], asked)
+  const options = overheadOptionsFrom(owner.input)
+  owner.pin({ seed: options.seed, keep: options.keepDir })
+  const context = { ...(await session.experimentContext()), owner }
+  return await measureOverhead({ ...options, resumed: owner.resumed?.folder }, context)
+}
+
+export function overheadOptionsFrom(input: Input): OverheadOptions {
+  const { arm, rounds, nodes, duration, warmup, transport, seed, keep, ...rest } = withDefaults(
+    overheadOptions,
+    readOptions(overheadOptions, input),
+  )
+  if (duration <= 0) refuse('--duration must be above zero')
+  const { preset, protocol } = chooseSettings(swimbench, settingsRequest(rest))
+  return {
+    arms: arm,
+    rounds,
+    nodes,
+    preset,
+    protocol,
+    transport,
+    seed,
+    durationMs: duration,
+    warmupMs: warmup,
+    keepDir: keep && resolve(keep),
+  }
+}
