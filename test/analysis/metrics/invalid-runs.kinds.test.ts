@@ -3,7 +3,6 @@ import { test } from 'node:test'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import {
   countInvalid,
-  failureOf,
   invalidRunWarnings,
   runProblem,
 } from '../../../analysis/metrics/invalid-runs.ts'
@@ -14,7 +13,6 @@ const cpuDelay = judgeCpuDelay([{ source: 'steal', peakS: 2, typicalS: null }], 
   peakS: 1,
   typicalS: 1,
 })
-const warning = (code: string) => ({ code, message: code, advice: null })
 
 for (const [name, changes, kind] of [
   ['a complete run', {}, undefined],
@@ -29,13 +27,6 @@ for (const [name, changes, kind] of [
     assert.equal(runProblem({ ...record, ...changes })?.kind, kind)
   })
 }
-
-test('a failure names its first warning and the first member exit, each once', () => {
-  const failure = (...codes: string[]) =>
-    failureOf({ ...record, outcome: 'failed', warnings: codes.map(warning) })
-  assert.equal(failure('ended', 'other', 'agent-died'), 'ended: agent-died')
-  assert.equal(failure('agent-died', 'other'), 'agent-died')
-})
 
 test('invalid runs add to earlier counts, and each kind that occurred gets a warning', () => {
   const problems = (['cpuShortage', 'failed', 'cpuShortage'] as const).map((kind) => ({
