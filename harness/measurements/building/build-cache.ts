@@ -25,7 +25,7 @@ const MEASURING_MS_MAX = 10_000
 const mark = z.object({
   /** The checked-out commit. */
   checkout: z.string(),
-  /** The repository that the checkout is a worktree of. */
+  /** The repository that the checkout came from. */
   repository: z.string(),
   /** A digest of everything that decides what `npm ci` installs: equal digests mean equal `node_modules`. */
   installed: z.string(),
@@ -68,7 +68,7 @@ export async function listBuilds(cache: string): Promise<(BuildFolders & { mark:
   return whole.sort((a, b) => (a.mark.usedAt < b.mark.usedAt ? 1 : -1))
 }
 
-/** Also removes its entry from the repository's list of worktrees. */
+/** Builds of earlier releases are registered as worktrees of the repository, so that entry is removed too. */
 export async function removeBuild(
   { folder, tree }: BuildFolders,
   repository: string,

@@ -1,4 +1,4 @@
-/** Checks a commit out into its own git worktree, builds it there with a recipe, and caches the result. */
+/** Checks a commit out into a folder of its own, builds it there with a recipe, and caches the result. */
 
 import { delimiter, dirname, join } from 'node:path'
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
@@ -17,7 +17,8 @@ import {
   removeBuild,
   writeMark,
 } from './build-cache.ts'
-import { describeRevision, git, type Revision } from './revision.ts'
+import { checkOut } from './check-out.ts'
+import { describeRevision, type Revision } from './revision.ts'
 
 export type BuildOptions = {
   readonly signal: AbortSignal
@@ -75,8 +76,7 @@ async function make(
   await removeBuild(folders, repository)
   observer.note(`Building ${name}: ${revision.subject}`)
   const beganAtMs = performance.now()
-  const checkingOut = ['worktree', 'add', '--detach', '--force', tree, revision.checkout]
-  await git(repository, checkingOut)
+  await checkOut(repository, revision.checkout, tree)
   const steps = new BuildSteps(folders, { signal, observer })
   try {
     const installed = await recipe.make(steps, tree, name, cache)

@@ -27,7 +27,8 @@ import {
   type Recipe,
   UnmeasurableError,
 } from './build-checkout.ts'
-import { git, placeInTree, type Revision, repositoryAt, resolveRevision } from './revision.ts'
+import { checkOut } from './check-out.ts'
+import { placeInTree, type Revision, repositoryAt, resolveRevision } from './revision.ts'
 
 /** `--build` and `--start`. Both run in the checkout of each commit. */
 export type ProjectCommands = {
@@ -104,12 +105,8 @@ export async function buildSide(
   chooseSettings(library, settings)
   await using scratch = await temporaryFolder()
   const tree = join(scratch.path, 'tree')
-  await git(repository, ['worktree', 'add', '--detach', '--force', tree, revision.checkout])
-  try {
-    return await open(library.at(tree))
-  } finally {
-    await git(repository, ['worktree', 'remove', '--force', tree])
-  }
+  await checkOut(repository, revision.checkout, tree)
+  return await open(library.at(tree))
 }
 
 /** A built-in name must refer to something in the checkout, or every commit would run the same program. */
