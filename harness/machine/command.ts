@@ -8,7 +8,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { accessSync, constants } from 'node:fs'
 import type { Server, Socket } from 'node:net'
-import { delimiter, extname, join } from 'node:path'
+import { delimiter, extname, join, resolve as resolvePath } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
 import { fileURLToPath } from 'node:url'
@@ -278,8 +278,19 @@ const MARK = 'SWIMBENCH_STARTED_BY'
 let markOfOurs: string | undefined
 let guardInput: Socket | undefined
 
-function announceToGuard(found: ProcessInfo): void {
-  guardInput?.write(`${JSON.stringify(found)}\n`)
+/** A process for the guard to kill, or a change to the folders that it removes. */
+export type GuardMessage = ProcessInfo | { readonly folder: string; readonly exists: boolean }
+
+/** Has the guard remove a folder if this process is killed. Call the result once the folder is gone. */
+export function guardFolder(path: string): () => void {
+  const folder = resolvePath(path)
+  guarded()
+  announceToGuard({ folder, exists: true })
+  return () => announceToGuard({ folder, exists: false })
+}
+
+function announceToGuard(message: GuardMessage): void {
+  guardInput?.write(`${JSON.stringify(message)}\n`)
 }
 
 /**

@@ -1,10 +1,13 @@
 /**
  * A separate process that cleans up after the one that started it, however that one ends. It kills every process
- * that inherited a marker variable, and those announced on stdin (one `ProcessInfo` per line) with their
- * descendants, which may have cleared their environment. Stopped processes are killed too.
+ * that inherited a marker variable, and those announced on stdin (one `GuardMessage` per line) with their
+ * descendants, which may have cleared their environment. Stopped processes are killed too. It then removes
+ * the temporary folders that were announced and not withdrawn, because they can hold a cluster's key.
  */
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { GuardMessage } from './command.ts'
+import { removeFolder } from './files/write.ts'
 import {
   descendantsOf,
   isRunning,
@@ -25,11 +28,14 @@ const [name = '', value = ''] = (process.argv[2] ?? '').split('=')
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
 const announced = new Map<number, ProcessInfo>()
+const folders = new Set<string>()
 // Stdin closes when the guarded process ends.
 for await (const line of createInterface({ input: process.stdin })) {
   if (!line.endsWith('}')) continue
-  const one = JSON.parse(line) as ProcessInfo
-  announced.set(one.pid, one)
+  const message = JSON.parse(line) as GuardMessage
+  if ('pid' in message) announced.set(message.pid, message)
+  else if (message.exists) folders.add(message.folder)
+  else folders.delete(message.folder)
 }
 const running = [...announced.values()].filter(isRunning)
 for (const one of [...running, ...running.flatMap(({ pid }) => descendantsOf(pid))])
@@ -38,4 +44,6 @@ for (let scan = 0; scan < SCANS; scan++) {
   const marked = listPids().filter((pid) => readVariable(pid, name) === value)
   for (const one of marked.flatMap((pid) => readProcess(pid) ?? [])) killProcess(one)
   await sleep(SCAN_EVERY_MS)
+  // This is repeated because a process that was still running may have written to a folder again.
+  await Promise.allSettled([...folders].map(removeFolder))
 }

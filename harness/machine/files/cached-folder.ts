@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { cp, mkdtemp, readdir, rename, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
+import { guardFolder } from '../command.ts'
 import { writeFailure } from './capture.ts'
 import { makeFolder, removeFolder } from './write.ts'
 
@@ -40,6 +41,7 @@ async function create(path: string, fill: Fill): Promise<void> {
   const unfinished = await mkdtemp(join(cache, UNFINISHED)).catch((error: unknown) => {
     throw writeFailure(cache, error)
   })
+  const release = guardFolder(unfinished)
   try {
     const folders = { output: join(unfinished, 'output'), scratch: join(unfinished, 'scratch') }
     await Promise.all(Object.values(folders).map(makeFolder))
@@ -49,6 +51,7 @@ async function create(path: string, fill: Fill): Promise<void> {
     })
   } finally {
     await removeFolder(unfinished)
+    release()
   }
 }
 

@@ -4,8 +4,11 @@
  */
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { relative } from 'node:path'
 import { finished } from 'node:stream/promises'
 import { messageOf, systemCode, UserError } from '../errors.ts'
+import { userCache } from './user-cache.ts'
 
 const WAITING_BYTES_MAX = 1024 * 1024
 
@@ -59,20 +62,27 @@ export class Capture implements AsyncDisposable {
   }
 }
 
-/** What a person is told when `path` cannot be written. */
+/** The error for a path that cannot be written. Its advice names the setting that moves this kind of file. */
 export function writeFailure(path: string, error: unknown): UserError {
-  const suggestion = SUGGESTIONS[systemCode(error) ?? '']
+  const other = `choose another folder with ${settingFor(path)}.`
+  const remedy = REMEDIES[systemCode(error) ?? ''] ?? 'Check the path, or'
   return new UserError(`${path} cannot be written: ${messageOf(error)}`, {
-    suggestion: suggestion ?? 'Choose another folder with --out.',
+    suggestion: `${remedy} ${other}`,
     cause: error,
   })
 }
 
-const SUGGESTIONS: Readonly<Record<string, string>> = {
-  ENOSPC: 'The disk is full: free some space, or choose a folder on another disk with --out.',
-  EDQUOT:
-    'The disk quota is exceeded: free some space, or choose a folder on another disk with --out.',
-  EROFS: 'The file system is read-only: choose another folder with --out.',
-  EACCES: 'Change its permissions, or choose another folder with --out.',
-  ENOTDIR: 'A part of the path is a file: choose another folder with --out.',
+const REMEDIES: Readonly<Record<string, string>> = {
+  ENOSPC: 'The disk is full: free some space, or',
+  EDQUOT: 'The disk quota is exceeded: free some space, or',
+  EROFS: 'The file system is read-only:',
+  EACCES: 'Change the permissions of the folder, or',
+  ENOTDIR: 'A part of the path is a file:',
+}
+
+function settingFor(path: string): string {
+  if (path.startsWith(userCache())) return 'XDG_CACHE_HOME'
+  // The name of a temporary folder ends in six random characters.
+  const isTemporary = /^(?:swimbench-\w{6}(?:[/\\]|$)|$)/.test(relative(tmpdir(), path))
+  return isTemporary ? 'TMPDIR' : '--out'
 }

@@ -3,6 +3,7 @@ import { rmSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { guardFolder } from '../command.ts'
 import { writeFailure } from './capture.ts'
 
 const existing = new Set<string>()
@@ -11,7 +12,7 @@ function removeExisting(): void {
   for (const path of existing) rmSync(path, { recursive: true, force: true })
 }
 
-/** When it is disposed of, or this process exits, it is removed with everything in it. */
+/** The folder and its contents are removed on disposal, or when this process ends, even by SIGKILL on Linux. */
 export async function temporaryFolder(): Promise<AsyncDisposable & { readonly path: string }> {
   const parent = tmpdir()
   const path = await mkdtemp(join(parent, 'swimbench-')).catch((error: unknown) => {
@@ -19,12 +20,14 @@ export async function temporaryFolder(): Promise<AsyncDisposable & { readonly pa
   })
   if (existing.size === 0) process.on('exit', removeExisting)
   existing.add(path)
+  const release = guardFolder(path)
   return {
     path,
     async [Symbol.asyncDispose]() {
       existing.delete(path)
       if (existing.size === 0) process.off('exit', removeExisting)
       await rm(path, { recursive: true, force: true })
+      release()
     },
   }
 }

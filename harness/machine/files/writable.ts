@@ -1,9 +1,14 @@
-/** Checks an output path before long work, without touching a file that is already there. */
-import { stat } from 'node:fs/promises'
+/** Checks that output can be written: before long work, and after an external tool has failed. */
+import { stat, statfs } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { messageOf, systemCode, UserError } from '../errors.ts'
+import { writeFailure } from './capture.ts'
 import { removeLeftovers, writeWhole } from './write.ts'
 
+/** A tool that has just filled a disk may have removed a little again. */
+const FULL_BELOW_BYTES = 64 * 1024
+
+/** Does not touch a file that is already there. */
 export async function refuseUnwritable(path: string, flag: string): Promise<void> {
   const refusal = (problem: string) =>
     new UserError(`${flag} ${path}: ${problem}`, {
@@ -20,4 +25,13 @@ export async function refuseUnwritable(path: string, flag: string): Promise<void
     throw refusal(`cannot create a file in ${dirname(path)} (${code ?? messageOf(error)})`)
   }
   await removeLeftovers([join(dirname(path), probe)])
+}
+
+/** Throws if the disk that holds `path` is full. Tools report that in their own words, or just leave a truncated file. */
+export async function refuseFullDisk(path: string): Promise<void> {
+  const disk = await statfs(dirname(path)).catch(() => undefined)
+  // File systems without a size, such as /proc, report zero blocks.
+  if (disk === undefined || disk.blocks === 0 || disk.bavail * disk.bsize >= FULL_BELOW_BYTES)
+    return
+  throw writeFailure(path, Object.assign(new Error('no space left on device'), { code: 'ENOSPC' }))
 }

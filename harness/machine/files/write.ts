@@ -7,7 +7,7 @@ import { mkdir, open, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
-import { UserError } from '../errors.ts'
+import { systemCode, UserError } from '../errors.ts'
 import { writeFailure } from './capture.ts'
 
 /** Writes `folder/name` completely or not at all. Content that comes in chunks is gzipped. */
@@ -65,13 +65,28 @@ const OURS: ReadonlySet<string> = new Set(['results', 'traces'])
  * are large, and a working tree that is measured would change by being measured.
  */
 async function makeHidden(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true })
+  const first = await makeWithParents(path)
   if (first === undefined || !OURS.has(basename(first)) || !isInCheckout(dirname(resolve(first))))
     return
   await writeFile(
     join(first, '.gitignore'),
     '# Created by swimbench. Delete this file to track the folder in git.\n*\n',
   )
+}
+
+/** Returns the first folder that was created. */
+async function makeWithParents(path: string): Promise<string | undefined> {
+  try {
+    return await mkdir(path, { recursive: true })
+  } catch (error) {
+    if (systemCode(error) !== 'ENOENT') throw error
+    // Node reports a read-only or full file system as ENOENT here. Creating a single level gives the real error.
+    let missing = resolve(path)
+    while (!existsSync(dirname(missing)) && dirname(missing) !== missing) missing = dirname(missing)
+    await mkdir(missing)
+    await mkdir(path, { recursive: true })
+    return missing
+  }
 }
 
 function isInCheckout(folder: string): boolean {

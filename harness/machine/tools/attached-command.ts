@@ -9,6 +9,7 @@ import { type RunningCommand, startCommand } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
 import { isRegular } from '../files/read.ts'
 import { rewriteLines } from '../files/rewrite-lines.ts'
+import { refuseFullDisk } from '../files/writable.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
@@ -52,6 +53,7 @@ export async function attachCommand(
     await untilWatching(command, running, signal)
   } catch (error) {
     await attachment.stop()
+    await refuseFullDisk(capturePath)
     throw error
   }
   return attachment
@@ -103,7 +105,11 @@ class RunningAttachment implements Attachment {
   }
 
   stop(): Promise<readonly string[]> {
-    this.#stopped ??= this.#stop().then(async (problems) => [...problems, ...(await this.#mask())])
+    this.#stopped ??= this.#stop().then(async (problems) => [
+      ...problems,
+      ...(await this.#diskProblems()),
+      ...(await this.#mask()),
+    ])
     return this.#stopped
   }
 
@@ -113,6 +119,14 @@ class RunningAttachment implements Attachment {
 
   get #isAllGone(): boolean {
     return this.#pids.every((pid) => GONE.includes(stateOf(pid)))
+  }
+
+  /** Some tools keep running, and say nothing, when their writes fail. */
+  #diskProblems(): Promise<readonly string[]> {
+    return refuseFullDisk(this.#capturePath).then(
+      () => [],
+      () => [`the disk is full, so ${this.#capturePath} is incomplete`],
+    )
   }
 
   async #mask(): Promise<readonly string[]> {

@@ -6,6 +6,7 @@ import {
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import { decodeChunks } from '../../../../analysis/records/text-decoding.ts'
 import { UserError } from '../../../machine/errors.ts'
+import { refuseFullDisk } from '../../../machine/files/writable.ts'
 import { startPerfScript } from '../../../machine/tools/perf.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
 
@@ -25,7 +26,10 @@ export async function readPerfScript(
   return (await parsed(chunks, options)).end()
 }
 
-/** `fields` are arguments for `perf script`. With none, perf prints the fields that the recording has. */
+/**
+ * `fields` are arguments for `perf script`; they are left out for our own recordings. With an empty list, perf prints
+ * the fields that the recording has.
+ */
 export async function readPerfData(
   path: string,
   options: PerfScriptOptions & { readonly findBinary: FindBinary },
@@ -35,9 +39,12 @@ export async function readPerfData(
   const parser = await parsed(decodeChunks(script.stdout), options)
   const { code } = await script.exited
   if (code === 0) return symbolizedProfiles(parser, options.findBinary)
+  const isOurs = fields === undefined
+  if (isOurs) await refuseFullDisk(path)
   const reason = script.stderrTail.trim().split('\n').at(-1) ?? ''
   throw new UserError(`perf script could not read ${path}: ${reason}`, {
-    suggestion:
-      'The file may be truncated. If it comes from another machine, run perf script there and pass its output.',
+    suggestion: isOurs
+      ? 'The recording is incomplete. Record it again.'
+      : 'The file may be truncated. If it comes from another machine, run perf script there and pass its output.',
   })
 }
