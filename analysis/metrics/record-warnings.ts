@@ -65,11 +65,17 @@ export function recordWarnings(record: Unwarned): Warning[] {
 }
 
 function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
+  // A scenario can outlast --duration, and with --crashes the duration does not apply at all.
+  const hasPlannedEnd =
+    durationS < config.requestedDurationS && !('crashes' in config.scenarioOptions)
+  const planned = hasPlannedEnd ? ` of ${formatNumber(config.requestedDurationS)}` : ''
   return when(
     outcome !== 'complete',
     `run-${outcome}`,
-    `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)} of ${formatNumber(config.requestedDurationS)} s`,
-    'The results up to that point are valid. Run again for the full duration.',
+    `the run ${outcome === 'failed' ? 'failed' : 'was interrupted'} after ${formatNumber(durationS)}${planned} s`,
+    durationS > 0
+      ? 'The results cover the run up to that point. Run it again to its end for complete results.'
+      : 'There are no results. Run it again.',
   )
 }
 

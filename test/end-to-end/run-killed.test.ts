@@ -11,7 +11,7 @@ const FAST = '--warmup 0 --base-port 0 --no-bare-rtt'
 const PYTHON = 'python3 harness/subjects/examples/member.py --bind {address} --join {seeds}'
 
 for (const [name, subject, awaited] of [
-  ['our agent', PROBING.split(' '), /(?:checkpointNs.*){2}"event":"probes"/s],
+  ['our agent', PROBING.split(' '), /checkpointNs.*(?:"event":"stats".*){2}/s],
   ['another program', [PYTHON], /(?:checkpointNs.*){3}/s],
 ]) {
   test(`a killed run of ${name} is reported as incomplete`, async () => {

@@ -4,6 +4,7 @@
  * events that adapters and the packet observer derive.
  */
 import { join } from 'node:path'
+import { formatBytes } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { Capture } from '../../machine/files/capture.ts'
@@ -15,7 +16,7 @@ import type { RunFolders } from '../../records/store/store.ts'
 import type { MeasuredProcess } from '../recording/agent-life.ts'
 import type { RunFacts } from '../recording/build-record.ts'
 import type { Measurement } from '../recording/measurement.ts'
-import { TRACES_BYTES_MAX } from '../run-options.ts'
+import { type RunObserver, TRACES_BYTES_MAX } from '../run-options.ts'
 
 export const JOURNAL_VERSION = 1
 const CHECKPOINT_MS = 1000
@@ -47,6 +48,8 @@ export type JournalEntry =
   | { readonly faults: RunRecord['faults'] }
   /** Everything up to this time is on the lines above. */
   | { readonly checkpointNs: number; readonly convergenceS: number | null }
+  /** The last line of a journal that has reached this size limit. */
+  | { readonly limitBytes: number }
 
 export class Journal implements AsyncDisposable {
   readonly #run: Run
@@ -57,14 +60,21 @@ export class Journal implements AsyncDisposable {
   /** The last line about each subject, so that only changes are written. */
   readonly #latest = new Map<string | number, string>()
   /** A journal that reaches its limit stops, and recovery covers the run up to there. */
-  #bytesLeft: number
+  readonly #limitBytes: number
+  #bytes = 0
+  readonly #observer: Pick<RunObserver, 'note'>
 
-  constructor(run: Run, sampler: CostSampler, plan: Plan & { readonly folders: RunFolders }) {
+  constructor(
+    run: Run,
+    sampler: CostSampler,
+    plan: Plan & { readonly folders: RunFolders; readonly observer: Pick<RunObserver, 'note'> },
+  ) {
     this.#run = run
     this.#sampler = sampler
     this.#file = new Capture(join(plan.folders.traces, JOURNAL_FILE))
-    this.#bytesLeft = (plan.options.tracesBytesMax ?? TRACES_BYTES_MAX) / 4
-    this.#append(JSON.stringify(headerOf(plan)))
+    this.#observer = plan.observer
+    this.#limitBytes = (plan.options.tracesBytesMax ?? TRACES_BYTES_MAX) / 4
+    this.#write(JSON.stringify(headerOf(plan)))
     this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref()
     run.listener = (process, event) => {
       this.#writePhase()
@@ -109,10 +119,22 @@ export class Journal implements AsyncDisposable {
     this.#latest.set(subject, line)
   }
 
-  /** A failed write only ends the journal. The other captures report a full disk. */
   #append(line: string): void {
-    this.#bytesLeft -= line.length + 1
-    if (this.#bytesLeft >= 0) this.#file.append(line).catch(() => {})
+    if (this.#bytes > this.#limitBytes) return
+    this.#bytes += Buffer.byteLength(line) + 1
+    if (this.#bytes <= this.#limitBytes) {
+      this.#write(line)
+      return
+    }
+    this.#write(JSON.stringify({ limitBytes: this.#limitBytes } satisfies JournalEntry))
+    this.#observer.note(
+      `The journal has reached its limit of ${formatBytes(this.#limitBytes)}, a quarter of --traces-max. The run continues, but if swimbench is killed, only the part up to now can be recovered.`,
+    )
+  }
+
+  /** A failed write only ends the journal. The other captures report a full disk. */
+  #write(line: string): void {
+    this.#file.append(line).catch(() => {})
   }
 }
 

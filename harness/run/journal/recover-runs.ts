@@ -2,9 +2,13 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { formatBytes, formatNumber } from '../../../analysis/formatting/format.ts'
 import { isolationsOf } from '../../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../../analysis/metrics/detection/outages.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Fault } from '../../../analysis/records/fault.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'
 import { isRunning } from '../../machine/process-info.ts'
@@ -21,6 +25,11 @@ import {
   type ProcessState,
 } from './journal.ts'
 
+/** Our agents report at least every 15 s. A member that is further behind the others has stopped reporting. */
+const REPORT_LAG_NS_MAX = 20e9
+/** A smaller loss is covered by the general warning about a recovered run. */
+const MENTIONED_LOSS_S = 1
+
 /** Recovers every killed run. Returns the reasons for those that could not be recovered or saved. */
 export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promise<string[]> {
   const isUnfinished = (folder: string) =>
@@ -30,10 +39,8 @@ export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promis
   for (const id of await recordedFolders(tracesDir, isUnfinished)) {
     const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
     try {
-      const { warnings } = await keepRun(
-        folders,
-        await replay(id, join(folders.traces, JOURNAL_FILE)),
-      )
+      const facts = await recoveredFacts(id, join(folders.traces, JOURNAL_FILE))
+      const { warnings } = await keepRun(folders, facts)
       const unsaved = warnings.find(({ code }) => code === 'not-saved')
       if (unsaved) problems.push(`${id}: ${unsaved.message}. ${unsaved.advice}`)
     } catch (error) {
@@ -43,11 +50,9 @@ export async function recoverRuns({ resultsDir, tracesDir }: OutFolders): Promis
   return problems
 }
 
-async function replay(id: string, path: string): Promise<MeasuredFacts> {
-  const lines = linesIn(path)
-  await using _file = { [Symbol.asyncDispose]: async () => void (await lines.return()) }
-  const header = parsed<JournalHeader>((await lines.next()).value ?? '')
-  if (header?.schemaVersion !== JOURNAL_VERSION) throw new Error(`${path} is not a valid journal`)
+/** Reads the journal twice: first to find where its data ends, then to measure up to there. */
+async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> {
+  const header = await readHeader(path)
   if (isRunning(header.harness)) throw new Error('it is still running')
   const { program, scenario } = header
   // The header has the parts of the options and the scenario that a record is built from.
@@ -56,54 +61,23 @@ async function replay(id: string, path: string): Promise<MeasuredFacts> {
     report: false,
     program: program && { ...program, suspicionTimeoutMs: () => program.suspicionMs },
   } as unknown as MeasuredFacts['options']
-
-  let faults: RunRecord['faults'] = []
-  const processes = new Map<number, ProcessState & MeasuredProcess>()
-  const agents = () => [...new Set([...processes.values()].flatMap(({ addresses }) => addresses))]
-  const outages = () => [...outagesOf(faults), ...isolationsOf(faults, agents())]
-  const measurement = new Measurement({ agents, outages, oldNewsS: oldNewsS(options) })
-  let last = { checkpointNs: 0, convergenceS: null as number | null }
-  const apply = (entry: JournalEntry) => {
-    if ('checkpointNs' in entry) last = entry
-    else if ('faults' in entry) faults = entry.faults
-    else if ('phase' in entry) {
-      const { beganAtNs, endedAtNs, isFrozen } = entry.phase
-      if (beganAtNs !== undefined && measurement.beganAtNs === undefined)
-        measurement.begin(beganAtNs)
-      if (endedAtNs !== undefined) measurement.end(endedAtNs)
-      if (isFrozen) measurement.freeze()
-    } else if ('state' in entry) {
-      // The measurement tells processes apart by identity, so each keeps its object.
-      const state = { ...entry.state, describeEnd: () => entry.state.end }
-      processes.set(entry.process, Object.assign(processes.get(entry.process) ?? {}, state))
-    } else {
-      const process = processes.get(entry.process)
-      if (process !== undefined) measurement.take(process, entry.event)
-    }
-  }
-  const pending: JournalEntry[] = []
-  for await (const line of lines) {
-    const entry = parsed<JournalEntry>(line)
-    if (entry === undefined) break
-    pending.push(entry)
-    if ('checkpointNs' in entry) pending.splice(0).forEach(apply)
-  }
-  if (measurement.beganAtNs === undefined) throw new Error('it was killed before measuring began')
-  measurement.end(measurement.endedAtNs ?? last.checkpointNs)
-  const usageOf = (process: object) => (process as ProcessState).usage
+  const extent = await readExtent(path)
+  const replayed = await replay(path, options, extent.completeUntilNs)
   return {
     id,
     options,
-    measurement,
-    faults,
-    addresses: agents(),
+    ...replayed,
     outcome: 'interrupted',
     environment: header.environment,
     commit: header.commit,
-    convergenceS: last.convergenceS,
     startedAt: new Date(header.startedAt),
     scenario: scenario as MeasuredFacts['scenario'],
-    sampler: { start() {}, stop() {}, machine: undefined, usageOf },
+    sampler: {
+      start() {},
+      stop() {},
+      machine: undefined,
+      usageOf: (process) => (process as ProcessState).usage,
+    },
     bareRtt: null,
     networkUsage: undefined,
     witnessed: undefined,
@@ -112,8 +86,156 @@ async function replay(id: string, path: string): Promise<MeasuredFacts> {
     capturesLeftOut: 0,
     strangersRefused: 0,
     unaccounted: 0,
-    warnings: [],
+    warnings: extentWarnings(extent),
     isRecovered: true,
+  }
+}
+
+type Extent = {
+  /** The end of the measurement window, or else the last checkpoint. */
+  readonly endedAtNs: number
+  /** All probe cycles up to this time are in the journal. */
+  readonly completeUntilNs: number
+  /** Set if the journal stopped at its size limit. */
+  readonly limitBytes: number | undefined
+}
+
+/**
+ * Probe cycles arrive in batches, seconds after they ended: frequent reports would disturb the RTTs. The record must
+ * not claim the time whose cycles were still on their way.
+ */
+async function readExtent(path: string): Promise<Extent> {
+  const reports = new ReportTimes()
+  let phase: Partial<Extract<JournalEntry, { phase: unknown }>['phase']> = {}
+  let checkpointNs = 0
+  let limitBytes: number | undefined
+  for await (const entry of entriesOf(path)) {
+    if ('limitBytes' in entry) limitBytes = entry.limitBytes
+    else if ('checkpointNs' in entry) checkpointNs = entry.checkpointNs
+    else if ('phase' in entry) phase = entry.phase
+    else if ('event' in entry) reports.take(entry.process, entry.event)
+    else if ('state' in entry && entry.state.exit !== undefined) reports.forget(entry.process)
+  }
+  const { beganAtNs, endedAtNs = checkpointNs, isFrozen } = phase
+  if (beganAtNs === undefined) {
+    throw new Error(
+      limitBytes === undefined
+        ? 'it was killed before measuring began'
+        : 'its journal was full before measuring began. Raise --traces-max',
+    )
+  }
+  const reportedNs = isFrozen ? endedAtNs : Math.min(endedAtNs, reports.completeUntilNs)
+  return { endedAtNs, completeUntilNs: Math.max(beganAtNs, reportedNs), limitBytes }
+}
+
+/** Follows how far each source of probe cycles has reported. */
+class ReportTimes {
+  /** By process: the time of its latest probe cycles or counters. */
+  readonly #byProcess = new Map<number, number>()
+  readonly #exited = new Set<number>()
+  #source: RttSource = 'events'
+  #latestCycleNs = 0
+
+  take(process: number, event: HeardEvent): void {
+    if (event.event === 'probes') {
+      this.#source = event.source ?? 'events'
+      this.#latestCycleNs = Math.max(this.#latestCycleNs, event.timeNs)
+    } else if (event.event !== 'stats') return
+    this.#byProcess.set(process, event.timeNs)
+  }
+
+  /** A process that has exited will report nothing more. */
+  forget(process: number): void {
+    this.#exited.add(process)
+  }
+
+  get completeUntilNs(): number {
+    // A log line is read when it is written, and the packet observer reports for all members at once.
+    if (this.#source === 'log') return Number.POSITIVE_INFINITY
+    if (this.#source !== 'events') return this.#latestCycleNs
+    const timesNs = [...this.#byProcess].flatMap(([process, atNs]) =>
+      this.#exited.has(process) ? [] : [atNs],
+    )
+    const latestNs = Math.max(...timesNs)
+    return Math.min(...timesNs.filter((atNs) => latestNs - atNs <= REPORT_LAG_NS_MAX))
+  }
+}
+
+function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: Extent): Warning[] {
+  const warnings: Warning[] = []
+  const lostS = (endedAtNs - completeUntilNs) / 1e9
+  if (limitBytes !== undefined) {
+    warnings.push({
+      code: 'journal-full',
+      message: `the journal reached its limit of ${formatBytes(limitBytes)}, so the record ends earlier than the run did`,
+      advice: 'Raise --traces-max; the journal may use a quarter of it.',
+    })
+  }
+  if (lostS >= MENTIONED_LOSS_S) {
+    warnings.push({
+      code: 'end-left-out',
+      message: `the last ${formatNumber(lostS)} s are left out, because their probe cycles had not been reported yet`,
+      advice: 'To end a run early without losing data, use Ctrl-C or SIGTERM.',
+    })
+  }
+  return warnings
+}
+
+async function replay(path: string, options: MeasuredFacts['options'], untilNs: number) {
+  let faults: Fault[] = []
+  let convergenceS: number | null = null
+  const processes = new Map<number, ProcessState & MeasuredProcess>()
+  const agents = () => [...new Set([...processes.values()].flatMap(({ addresses }) => addresses))]
+  const outages = () => [...outagesOf(faults), ...isolationsOf(faults, agents())]
+  const measurement = new Measurement({ agents, outages, oldNewsS: oldNewsS(options) })
+  measurement.end(untilNs)
+  for await (const entry of entriesOf(path)) {
+    if ('checkpointNs' in entry) convergenceS = entry.convergenceS
+    else if ('faults' in entry) faults = faultsUntil(entry.faults, measurement.durationS)
+    else if ('phase' in entry) {
+      const { beganAtNs, isFrozen } = entry.phase
+      if (beganAtNs !== undefined && measurement.beganAtNs === undefined)
+        measurement.begin(beganAtNs)
+      if (isFrozen) measurement.freeze()
+    } else if ('state' in entry) {
+      // The measurement distinguishes processes by object identity, so each keeps its object.
+      const state = { ...entry.state, describeEnd: () => entry.state.end }
+      processes.set(entry.process, Object.assign(processes.get(entry.process) ?? {}, state))
+    } else if ('event' in entry) {
+      const process = processes.get(entry.process)
+      if (process !== undefined) measurement.take(process, entry.event)
+    }
+  }
+  return { measurement, faults, convergenceS, addresses: agents() }
+}
+
+/** The faults as they were known at `endS`. An unexpected exit is kept whenever it happened. */
+function faultsUntil(faults: readonly Fault[], endS: number): Fault[] {
+  const ifKnown = (atS: number | null) => (atS !== null && atS <= endS ? atS : null)
+  return faults
+    .filter(({ kind, startedAtS }) => startedAtS <= endS || kind === 'died')
+    .map((one) => ({ ...one, endedAtS: ifKnown(one.endedAtS), agreedAtS: ifKnown(one.agreedAtS) }))
+}
+
+async function readHeader(path: string): Promise<JournalHeader> {
+  for await (const line of linesIn(path)) {
+    const header = parsed<JournalHeader>(line)
+    if (header?.schemaVersion === JOURNAL_VERSION) return header
+    break
+  }
+  throw new Error(`${path} is not a valid journal`)
+}
+
+/** The entries up to the last checkpoint, followed by the mark of a full journal if there is one. */
+async function* entriesOf(path: string): AsyncGenerator<JournalEntry> {
+  const pending: JournalEntry[] = []
+  for await (const line of linesIn(path)) {
+    const entry = parsed<JournalEntry | JournalHeader>(line)
+    if (entry === undefined) return
+    if ('schemaVersion' in entry) continue
+    if ('limitBytes' in entry) yield entry
+    else pending.push(entry)
+    if ('checkpointNs' in entry) yield* pending.splice(0)
   }
 }
 

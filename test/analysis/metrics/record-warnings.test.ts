@@ -170,3 +170,14 @@ describe('a record is doubted', () => {
     assert.deepEqual(others, [])
   })
 })
+
+test('an interrupted run mentions the planned duration only if it was still ahead', () => {
+  const numbers = (durationS: number, scenarioOptions = {}) => {
+    const config = { ...quiet.config, requestedDurationS: 30, scenarioOptions }
+    const [warning] = recordWarnings({ ...quiet, outcome: 'interrupted', durationS, config })
+    return warning.message.match(/[\d.]+/g).map(Number)
+  }
+  assert.deepEqual(numbers(12), [12, 30])
+  assert.deepEqual(numbers(45.9), [45.9])
+  assert.deepEqual(numbers(12, { crashes: 5 }), [12])
+})

@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { configFrom } from '../../../../agent/index.ts'
+import { foldersOf } from '../../../../harness/records/store/out-folders.ts'
+import { Journal } from '../../../../harness/run/journal/journal.ts'
+import { recoverRuns } from '../../../../harness/run/journal/recover-runs.ts'
+import { faultOf } from '../../../support/fault-of.ts'
+import {
+  A,
+  B,
+  measuredProcess,
+  newMeasurement,
+  ns,
+  probes,
+  row,
+  stats,
+} from '../../../support/measured-agents.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+const { environment } = sampleRun({ agents: 2, durationS: 1 }).record
+const BEGAN_S = 100
+
+/** Journals a run that is killed after `killedS`. `eventsAt` gives the events of each second since measuring began. */
+async function recovered(context, killedS, eventsAt, { tracesBytesMax, faults = [] } = {}) {
+  context.mock.timers.enable({ apis: ['setInterval'] })
+  await using folder = await temporaryFolder()
+  const out = foldersOf(folder.path)
+  const traces = join(out.tracesDir, 'killed')
+  mkdirSync(traces, { recursive: true })
+  const processes = { [A]: measuredProcess(), [B]: measuredProcess({ name: B, addresses: [B] }) }
+  const notes = []
+  const run = { measurement: newMeasurement(), nowMs: 0, convergenceS: 1, faults: () => [] }
+  const journal = new Journal(
+    run,
+    { usageOf() {} },
+    {
+      startedAt: new Date(0),
+      environment,
+      commit: null,
+      scenario: { name: 'steady', scenario: {}, options: {}, endsRun: false, world: 'local' },
+      options: {
+        nodes: 2,
+        agentsPerProcess: 1,
+        durationMs: 600_000,
+        warmupMs: 0,
+        preset: 'default',
+        protocol: configFrom('default'),
+        seed: 1,
+        spans: false,
+        tracesBytesMax,
+      },
+      folders: { traces },
+      observer: { note: (text) => notes.push(text) },
+    },
+  )
+  for (const agent of [A, B]) run.listener(processes[agent], stats(agent, BEGAN_S - 0.01, {}))
+  run.measurement.begin(ns(BEGAN_S))
+  run.faults = () => faults
+  for (let second = 1; second <= killedS; second++) {
+    for (const event of eventsAt(second)) run.listener(processes[event.agent], event)
+    run.nowMs = (BEGAN_S + second) * 1000
+    context.mock.timers.tick(1000)
+  }
+  await journal[Symbol.asyncDispose]()
+  // A journal is recovered only if the process that wrote it has ended.
+  const path = join(traces, 'journal.jsonl')
+  writeFileSync(path, readFileSync(path, 'utf8').replace(/"pid":\d+/, '"pid":4194305'))
+  assert.deepEqual(await recoverRuns(out), [])
+  const record = JSON.parse(readFileSync(join(out.resultsDir, 'killed/record.json'), 'utf8'))
+  return { ...record, notes, codes: record.warnings.map(({ code }) => code) }
+}
+
+/** A report at `second` with one cycle for each of the last `count` seconds. */
+function batch(agent, second, count, source?) {
+  const rows = Array.from({ length: count }, (_, back) =>
+    row(second - back, BEGAN_S + second - back - 0.5, 0.001),
+  )
+  const event = probes(agent, BEGAN_S + second, agent === A ? B : A, ...rows)
+  return source
+    ? [{ ...event, source }]
+    : [event, stats(agent, BEGAN_S + second, { probesSent: second })]
+}
+
+test('the record ends at the last time for which every member has reported', async (context) => {
+  const faults = [faultOf('pause', B, 2, 7), faultOf('pause', A, 8)]
+  const events = (second) => (second === 5 ? batch(A, 5, 5) : second === 6 ? batch(B, 6, 6) : [])
+  const record = await recovered(context, 9, events, { faults })
+  assert.deepEqual([record.durationS, record.probes.acked, record.rtt.count], [5, 10, 10])
+  assert.deepEqual(
+    record.faults.map(({ startedAtS, endedAtS }) => [startedAtS, endedAtS]),
+    [[2, null]],
+  )
+  assert.ok(record.codes.includes('end-left-out'))
+})
+
+test('a run that is killed before the first report claims no measured time', async (context) => {
+  const { durationS, codes } = await recovered(context, 8, () => [])
+  assert.equal(durationS, 0)
+  assert.ok(codes.includes('end-left-out'))
+})
+
+test('members that report at once lose nothing', async (context) => {
+  const record = await recovered(context, 8, (at) => [A, B].flatMap((one) => batch(one, at, 1)))
+  assert.deepEqual([record.durationS, record.probes.acked], [8, 16])
+  assert.ok(!record.codes.includes('end-left-out'))
+})
+
+test('a member that hangs does not cost the others their data', async (context) => {
+  const record = await recovered(context, 30, (second) => batch(A, second, 1))
+  assert.deepEqual([record.durationS, record.probes.acked], [30, 30])
+  assert.ok(!record.codes.includes('members-not-probing'))
+})
+
+test('inferred cycles end with the last analysis of the packets', async (context) => {
+  const record = await recovered(context, 17, (second) =>
+    second === 10 ? [A, B].flatMap((one) => batch(one, 10, 10, 'inferred')) : [],
+  )
+  assert.deepEqual([record.durationS, record.probes.acked], [10, 20])
+})
+
+test('a full journal is announced once, and its record says so', async (context) => {
+  const events = (second) => [A, B].flatMap((one) => batch(one, second, 1))
+  const record = await recovered(context, 60, events, { tracesBytesMax: 80_000 })
+  assert.ok(record.durationS > 0 && record.durationS < 60)
+  assert.equal(record.probes.acked, 2 * record.durationS)
+  assert.ok(record.codes.includes('journal-full'))
+  assert.equal(record.notes.length, 1)
+})
