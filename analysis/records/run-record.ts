@@ -238,6 +238,11 @@ const runRecord = z.object({
     version: z.string().nullable(),
     /** What the adapter adds to the implementation, and its caveats. */
     notes: z.array(z.string()).exactOptional(),
+    /**
+     * For an implementation without a decoder. `seen`: a member reported a suspicion at some time, perhaps outside the
+     * measurement. `expected`: none did, but the adapter has `patterns.suspect`.
+     */
+    suspectReports: z.enum(['seen', 'expected']).exactOptional(),
     /** The datagram transport. */
     transport: z.string().nullable(),
     /**

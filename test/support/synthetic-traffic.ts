@@ -18,6 +18,8 @@ const DEFAULTS = {
   /** The share of pings that are answered 20 to 80 ms late. */
   stalls: 0,
   probes: true,
+  /** The first members answer probes and send none. */
+  passive: 0,
   /** Peers that are probed in each period. */
   probed: 1,
   /** The prober acknowledges the ack. */
@@ -99,7 +101,7 @@ export function syntheticTraffic(seed: number, given: TrafficOptions) {
   }
   for (const member of members) {
     if (options.gossip === 'timer') every(member, options.gossipMs, (atMs) => gossip(member, atMs))
-    if (!options.probes) continue
+    if (!options.probes || members.indexOf(member) < options.passive) continue
     every(member, options.periodMs, (atMs) => {
       for (const [index, to] of pick(options.probed, member).entries()) {
         probe(member, to, atMs + 0.02 * index)

@@ -10,12 +10,10 @@ export type ReportedStates = {
   readonly failures: boolean
 }
 
-export function reportedStates(
-  record: Pick<
-    RunRecord,
-    'world' | 'implementation' | 'witnessed' | 'falsePositives' | 'detection' | 'interruptions'
-  >,
-): ReportedStates {
+/** No implementation is expected to give up on a probe sooner than this. */
+const PROBE_TIMEOUT_S_MIN = 0.1
+
+export function reportedStates(record: RunRecord): ReportedStates {
   const { suspicions, deaths } = record.falsePositives
   const outages = [...record.detection, ...record.interruptions]
   // Our agents report every state, and so do the packet observer and the simulators.
@@ -30,7 +28,28 @@ export function reportedStates(
   const hasDead = outages.some(({ firstDeadS }) => firstDeadS !== null) || (deaths ?? 0) > 0
   return {
     membership: record.world === 'simulated' || deaths !== null || hasSuspect || hasDead,
-    suspicions: isComplete || hasSuspect,
+    suspicions: isComplete || hasSuspect || (suspicions !== null && isZeroCredible(record)),
     failures: isComplete || hasSuspect || hasDead,
   }
+}
+
+/**
+ * Whether another implementation's count of zero suspicions can be believed. That is so if it has reported one outside
+ * the measurement. A pattern that has never matched may be wrong, or need another log level, so it needs independent
+ * evidence: only a failed probe raises a suspicion, and every probe was seen to succeed.
+ */
+function isZeroCredible(record: RunRecord): boolean {
+  const { implementation, probes, faults, rtt, measuredUnder, warnings } = record
+  if (implementation.suspectReports !== 'expected') return implementation.suspectReports === 'seen'
+  // Packets show that an ack came, but not whether the member was still waiting for it.
+  const timeoutS = Number(implementation.settings['probeTimeoutS'] ?? PROBE_TIMEOUT_S_MIN)
+  const wereInTime = measuredUnder.rttSource === 'events' || (rtt?.max ?? Infinity) < timeoutS
+  return (
+    (probes.acked ?? 0) > 0 &&
+    probes.timedOut === 0 &&
+    probes.ackedIndirect === 0 &&
+    wereInTime &&
+    faults.every(({ kind }) => kind === 'join') &&
+    !warnings.some(({ code }) => code === 'cycles-partial' || code === 'unreadable-events')
+  )
 }

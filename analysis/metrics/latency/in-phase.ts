@@ -22,7 +22,33 @@ export function areTimersInPhase(
   answered: readonly Message[],
   context: Context,
 ): boolean {
-  if (areRepliersNeverAnswered(answered, context)) return true
+  const oneSided = oneSidedRequests(answered, context)
+  if (isFew(oneSided, answered)) return lookLikeHeartbeats(traffic, answered, context)
+  // Either some members answer probes and send none, or their timers fire last. In the second case, leaving them out
+  // only exposes the members whose timers fire second to last. In the first, the others still probe each other.
+  const mutual = [...Map.groupBy(answered, ({ to }) => to).values()]
+    .filter(
+      (requests) => requests.filter((one) => oneSided.has(one)).length < 0.5 * requests.length,
+    )
+    .flat()
+    .sort((a, b) => a.sentNs - b.sentNs)
+  return (
+    mutual.length < (haveOwnSizes(mutual) ? 1 : 2) * EVIDENCE_MIN ||
+    !isFew(oneSidedRequests(mutual, context), mutual) ||
+    lookLikeHeartbeats(traffic, mutual, context) ||
+    lookLikeHeartbeats(traffic, answered, context)
+  )
+}
+
+function isFew(some: ReadonlySet<Message>, answered: readonly Message[]): boolean {
+  return some.size <= 0.1 * answered.filter(({ reply }) => reply?.arrivesNs !== null).length
+}
+
+function lookLikeHeartbeats(
+  traffic: Traffic,
+  answered: readonly Message[],
+  context: Context,
+): boolean {
   if (haveOwnSizes(answered)) return false
   return (
     repliesReplaceOwnMessages(traffic, answered, context) ||
@@ -40,11 +66,14 @@ function haveOwnSizes(answered: readonly Message[]): boolean {
   return proven.length >= 0.7 * answered.length
 }
 
-/** While timers are in phase and keep their order, the last member seems to answer others and is never answered. */
-function areRepliersNeverAnswered(
+/**
+ * The requests to members that had no request of their own answered at about that time. While timers are in phase and
+ * keep their order, the last member seems to answer others and is never answered.
+ */
+function oneSidedRequests(
   answered: readonly Message[],
   { periodNs, observer }: Context,
-): boolean {
+): Set<Message> {
   const asked = Map.groupBy(answered, ({ from }) => from)
   const delivered = answered.filter(({ reply }) => reply?.arrivesNs !== null)
   const oneSided = [...Map.groupBy(delivered, ({ to }) => to)].flatMap(([replier, requests]) => {
@@ -57,7 +86,7 @@ function areRepliersNeverAnswered(
         sentBetween(own, sentNs - 3 * periodNs, sentNs + 3 * periodNs, 1).length === 0,
     )
   })
-  return oneSided.length > 0.1 * delivered.length
+  return new Set(oneSided)
 }
 
 /**

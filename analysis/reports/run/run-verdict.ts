@@ -9,6 +9,7 @@ import {
 } from '../../metrics/detection/healthy-members.ts'
 import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
 import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
+import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import { describeExits, exitsOf, lastLinesOf } from '../../metrics/member-exits.ts'
 import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../metrics/record-warnings.ts'
@@ -66,6 +67,8 @@ export function verdictOf(record: RunRecord): Verdict {
       'no member was ever reported as suspect or dead: check that the implementation reports these states',
     )
   }
+  const notProbing = record.warnings.find(({ code }) => code === MEMBERS_NOT_PROBING)
+  if (notProbing !== undefined) care.push(notProbing.message)
   if (hasNotConverged(record)) care.push('not every member saw every other one alive')
   if (record.warnings.some(({ code }) => code === 'unreadable-events')) {
     care.push('some member output could not be parsed')
@@ -88,8 +91,13 @@ export function verdictOf(record: RunRecord): Verdict {
   }
   if (suspicions === 0 && reported.suspicions) fine.push('no false positives')
   else if (deaths === 0 && !reported.suspicions)
-    fine.push('no healthy member reported dead (suspicions unknown)')
-  if (timedOut === 0 && sent !== null && sent > 0) fine.push('every probe answered')
+    fine.push(
+      record.implementation.suspectReports === 'expected'
+        ? 'no healthy member reported dead (patterns.suspect never matched)'
+        : 'no healthy member reported dead (suspicions unknown)',
+    )
+  const isPartial = record.warnings.some(({ code }) => code === 'cycles-partial')
+  if (timedOut === 0 && sent !== null && sent > 0 && !isPartial) fine.push('every probe answered')
 
   const interruptions = interruptionsOf(record)
   const healings =

@@ -3,6 +3,7 @@ import {
   type InferredCycle,
   inferCycles,
   TOO_FEW_MESSAGES,
+  type Transfer,
 } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
@@ -76,7 +77,8 @@ export class CycleInference {
     }
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, transfers[0]?.sentNs ?? nowNs)
     this.#covered = { ns: this.#covered.ns + Math.max(0, nowNs - fromNs), untilNs: nowNs }
-    const { cycles, periodNs } = inference
+    const { cycles, periodNs } =
+      inference.periodNs === null ? (this.#timedSinceWarmUp(transfers) ?? inference) : inference
     return cycles.flatMap((cycle) => {
       const last = this.#reported.get(cycle.prober) ?? {
         count: 0,
@@ -90,6 +92,14 @@ export class CycleInference {
       this.#reported.set(cycle.prober, { count: last.count + 1, sentNs })
       return closed
     })
+  }
+
+  /** Acknowledged gossip while the cluster forms can hide the probe timer, without which timeouts are unknown. */
+  #timedSinceWarmUp(transfers: readonly Transfer[]) {
+    const warm = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
+    if (warm.length === transfers.length) return undefined
+    const inference = inferCycles(warm)
+    return 'cycles' in inference && inference.periodNs !== null ? inference : undefined
   }
 }
 

@@ -7,6 +7,7 @@ import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { isInjected } from '../../../analysis/metrics/member-exits.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Environment } from '../../../analysis/records/environment.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import {
   type AgentRecord,
   type ProbeCounts,
@@ -21,6 +22,7 @@ import type { Setting } from '../../subjects/implementation.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { PlannedScenario } from '../scenarios/planned-scenario.ts'
+import type { AgentLife } from './agent-life.ts'
 import { agentRecords } from './agent-records.ts'
 import type { Measurement } from './measurement.ts'
 import type { Parts } from './parts.ts'
@@ -74,11 +76,13 @@ export function buildRecord(
   // Simulated members start converged, so a quiet run has no state change to report.
   const reportsStates = measurement.told.members || facts.scenario.world === 'simulated'
   const members = reportsStates && measurement.beganAtNs !== undefined
+  const suspectReports = suspectReportsOf(facts)
+  // Peers that are logged as dead while the cluster shuts down say nothing against the adapter's pattern.
+  const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
   const omitsSuspicions =
-    options.program?.isOurs === false &&
-    facts.witnessed === undefined &&
-    options.simulator === undefined &&
-    measurement.views.omitsSuspicions
+    reportsOwnStates(facts) &&
+    measurement.views.omitsSuspicions &&
+    (suspectReports === undefined || hasDeaths)
   const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
     goneAtS >= 0 && goneAtS < durationS
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
@@ -95,34 +99,13 @@ export function buildRecord(
     network: facts.networkUsage === undefined ? null : networkUse(facts.networkUsage),
     witnessed: facts.witnessed?.figures ?? null,
     implementation: {
-      name: ready?.implementation?.name ?? options.program?.name ?? 'swimbench',
-      version: ready?.implementation?.version ?? options.program?.version ?? null,
-      ...(options.program?.notes && { notes: [...options.program.notes] }),
-      transport: ready?.transport ?? null,
-      ...settingsInForce(options, ready?.settings),
+      ...implementationOf(options, ready),
+      ...(suspectReports && { suspectReports }),
     },
     commit: facts.commit,
     environment: facts.environment,
-    measuredUnder: {
-      spans: options.spans,
-      contextOnWire: options.protocol.contextOnWire,
-      realtime: options.realtime === true,
-      tool: options.tool ?? 'none',
-      ...(options.partner !== undefined && { duet: true }),
-      methodVersion: METHOD_VERSION,
-      ...(ready?.rttMethod !== undefined &&
-        (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),
-      ...(rttSource !== undefined && { rttSource }),
-    },
-    config: {
-      scenario: facts.scenario.name,
-      scenarioOptions: asked(facts.scenario),
-      nodes: options.nodes,
-      agentsPerProcess: options.agentsPerProcess,
-      requestedDurationS: options.durationMs / 1000,
-      warmupS: options.warmupMs / 1000,
-      preset: options.preset,
-    },
+    measuredUnder: measuredUnder(options, ready, rttSource),
+    config: configOf(facts),
     convergenceS: facts.convergenceS,
     rtt: cycles ? { ...figures.rtt, segments, ...measurement.cycles.roughPercentiles() } : null,
     ...(facts.rttWithheld !== undefined && { rttWithheld: facts.rttWithheld }),
@@ -153,6 +136,61 @@ export function buildRecord(
     ...measurement.timeline.recorded(),
     thresholds: [],
     warnings: [],
+  }
+}
+
+type Ready = AgentLife['ready']
+
+function implementationOf(options: RunOptions, ready: Ready): RunRecord['implementation'] {
+  return {
+    name: ready?.implementation?.name ?? options.program?.name ?? 'swimbench',
+    version: ready?.implementation?.version ?? options.program?.version ?? null,
+    ...(options.program?.notes && { notes: [...options.program.notes] }),
+    transport: ready?.transport ?? null,
+    ...settingsInForce(options, ready?.settings),
+  }
+}
+
+/** Whether state changes are known only from the members' own output, which may leave some states out. */
+function reportsOwnStates({ options, witnessed }: RunFacts): boolean {
+  return (
+    options.program?.isOurs === false && witnessed === undefined && options.simulator === undefined
+  )
+}
+
+function suspectReportsOf(facts: RunFacts): RunRecord['implementation']['suspectReports'] {
+  if (!reportsOwnStates(facts)) return undefined
+  if (facts.measurement.views.hasSuspicions) return 'seen'
+  return facts.options.program?.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
+}
+
+function measuredUnder(
+  options: RunOptions,
+  ready: Ready,
+  rttSource: RttSource | undefined,
+): RunRecord['measuredUnder'] {
+  return {
+    spans: options.spans,
+    contextOnWire: options.protocol.contextOnWire,
+    realtime: options.realtime === true,
+    tool: options.tool ?? 'none',
+    ...(options.partner !== undefined && { duet: true }),
+    methodVersion: METHOD_VERSION,
+    ...(ready?.rttMethod !== undefined &&
+      (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),
+    ...(rttSource !== undefined && { rttSource }),
+  }
+}
+
+function configOf({ options, scenario }: RunFacts): RunRecord['config'] {
+  return {
+    scenario: scenario.name,
+    scenarioOptions: asked(scenario),
+    nodes: options.nodes,
+    agentsPerProcess: options.agentsPerProcess,
+    requestedDurationS: options.durationMs / 1000,
+    warmupS: options.warmupMs / 1000,
+    preset: options.preset,
   }
 }
 

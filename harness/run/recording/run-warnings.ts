@@ -1,5 +1,9 @@
 /** Warnings about a run that cannot be derived from its record alone. */
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
+import {
+  MEMBERS_NOT_PROBING,
+  passiveMembers,
+} from '../../../analysis/metrics/detection/passive-members.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
@@ -18,7 +22,7 @@ export async function runWarnings(
 ): Promise<Warning[]> {
   const processes = [...new Set(measurement.lives.map((life) => life.process))]
   const warnings = [...exitReasons(processes), ...processes.flatMap(unreadableEvents)]
-  warnings.push(...adapterWarnings(record, processes))
+  warnings.push(...adapterWarnings(record, processes), ...notProbing(record, measurement))
   if (unaccounted > 0) {
     warnings.push({
       code: 'cycles-unaccounted',
@@ -36,6 +40,33 @@ export async function runWarnings(
     })
   }
   return warnings
+}
+
+function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
+  // A member whose counters stop well before the end may have probes that it never reported.
+  const hasReported = (member: string): boolean => {
+    const totals = measurement.livesOf(member).at(-1)?.newest
+    return totals === undefined || measurement.secondsAt(totals.timeNs) >= record.durationS / 2
+  }
+  const passive = passiveMembers(record).filter(({ member }) => hasReported(member))
+  const [first] = passive
+  if (first === undefined) return []
+  const names = namesOf(passive.map(({ member }) => member))
+  const most = passive.reduce((count, { probes }) => Math.max(count, probes), 0)
+  const behaviour = most === 0 ? 'never probed' : 'almost never probed'
+  return [
+    {
+      code: MEMBERS_NOT_PROBING,
+      message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, 'probe')} each`,
+      advice:
+        'A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. Some libraries do not start probing in a member that has no seed.',
+    },
+  ]
+}
+
+function namesOf(members: readonly string[]): string {
+  const more = members.length - NAMED_MAX
+  return `${members.slice(0, NAMED_MAX).join(', ')}${more > 0 ? ` and ${formatCount(more)} more` : ''}`
 }
 
 /** The packet capture has a size limit. */
@@ -65,13 +96,10 @@ export function silentAgents(agents: readonly string[], when: 'began' | 'ended')
 
 export function metStrangers(strangers: readonly string[]): Warning[] {
   if (strangers.length === 0) return []
-  const named = strangers.slice(0, NAMED_MAX).join(', ')
-  const more =
-    strangers.length > NAMED_MAX ? ` and ${formatCount(strangers.length - NAMED_MAX)} more` : ''
   return [
     {
       code: 'strangers',
-      message: `agents listed ${plural(strangers.length, 'address', 'addresses')} as members that this run did not start: ${named}${more}`,
+      message: `agents listed ${plural(strangers.length, 'address', 'addresses')} as members that this run did not start: ${namesOf(strangers)}`,
       advice:
         'These addresses were probed, but are excluded from false positives. Use --base-port 0 for random ports.',
     },

@@ -60,6 +60,11 @@ export class ViewLog {
     return this.#states.size > 0
   }
 
+  /** Whether any member has reported a suspicion, also outside the measurement window. */
+  get hasSuspicions(): boolean {
+    return this.#states.has('suspect')
+  }
+
   /** Members were declared dead, yet not one suspicion was reported. */
   get omitsSuspicions(): boolean {
     return this.#states.has('dead') && !this.#states.has('suspect')

@@ -144,3 +144,21 @@ test('withholds for little or no traffic', () => {
   assert.ok('withheld' in inferCycles([]))
   assert.ok('withheld' in inferCycles(syntheticTraffic(1, { durationMs: 1000 }).transfers))
 })
+
+test('keeps the cycles of the others when some members only answer', () => {
+  for (const options of [
+    { passive: 1 },
+    { passive: 1, members: 3 },
+    { passive: 2, members: 8 },
+    { passive: 1, phasesMs: 0 },
+    { passive: 1, gossip: 'timer' },
+  ] as const) {
+    for (const sizes of ['by-kind', 'equal', 'random'] as const) {
+      const truth = syntheticTraffic(1, { ...options, sizes, durationMs: 20_000 })
+      const { cycles } = inferred(truth.transfers)
+      const probers = (all: readonly Cycle[]) => all.map(({ request }) => request.from).sort()
+      assert.deepEqual(probers(cycles), probers(truth.cycles))
+      assertNear(median(rttsNs(cycles)), median(rttsNs(truth.cycles)), 0.05)
+    }
+  }
+})

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
 import {
   metStrangers,
@@ -13,6 +14,7 @@ import {
   newMeasurement,
   ns,
   ready,
+  stats,
 } from '../../../support/measured-agents.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -105,5 +107,28 @@ describe('a run is doubted', () => {
     assert.ok(blamed !== undefined)
     assert.ok(blamed.message.startsWith(`${message}; 5 spans`))
     assert.doesNotMatch(blamed.advice ?? '', /QUEUE/)
+  })
+})
+
+describe('a member that does not probe', () => {
+  const [first, ...others] = whole.perAgent
+  const perAgent = [{ ...first, probes: { ...first.probes, sent: 0, acked: 0 } }, ...others]
+
+  async function verdict(reportedAtS: number) {
+    const measurement = newMeasurement()
+    measurement.begin(0)
+    measurement.take(measuredProcess(), stats(first.agent, reportedAtS, {}))
+    const run = { ...whole, perAgent }
+    return verdictOf({ ...run, warnings: await runWarnings(run, measurement, 0) })
+  }
+
+  test('is named in a headline without a tick', async () => {
+    const { tone, text } = await verdict(whole.durationS)
+    assert.equal(tone, 'attention')
+    assert.deepEqual(text.match(/[\d.]+:\d+/g), [first.agent])
+  })
+
+  test('is not named if it has not reported since the start', async () => {
+    assert.ok(!(await verdict(0)).text.includes(first.agent))
   })
 })

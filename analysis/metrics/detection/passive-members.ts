@@ -1,0 +1,85 @@
+/**
+ * Finds members that do not probe although their peers do. Such a member detects no failure itself, and has no probe
+ * that could time out, so every other metric makes it look healthy.
+ */
+import { median } from 'simple-statistics'
+import type { Fault, FaultKind } from '../../records/fault.ts'
+import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
+
+/** The code of the warning that names them. */
+export const MEMBERS_NOT_PROBING = 'members-not-probing'
+
+export type PassiveMember = {
+  readonly member: string
+  readonly probes: number
+  /** What a typical peer sent in the time in which this member could have probed. */
+  readonly expected: number
+}
+
+type Run = Pick<RunRecord, 'perAgent' | 'faults' | 'durationS' | 'measuredUnder'>
+
+/** The number of missing probes that cannot be an accident of timing. */
+const EXPECTED_MIN = {
+  undisturbed: 3,
+  /** If only answered requests are known, they need not follow a timer. */
+  answeredOnly: 5,
+  /** Failed probes stretch a member's probe interval, up to ninefold with memberlist's and our defaults. */
+  disturbed: 10,
+}
+/** Inference can mistake a relay's pings for probes of its own, so it is allowed a larger share. */
+const SHARE_MAX = { observed: 0.1, inferred: 0.2 }
+/** When one of these affects the whole cluster, no member has a peer to probe. */
+const BLACKOUTS: readonly FaultKind[] = ['cut', 'hold', 'interface-down']
+
+export function passiveMembers({
+  perAgent,
+  faults,
+  durationS,
+  measuredUnder,
+}: Run): PassiveMember[] {
+  const counts = perAgent.map(probesOf).filter((count) => count !== null && count > 0)
+  if (counts.length === 0 || durationS <= 0) return []
+  const typical = median(counts as number[])
+  const shareMax = SHARE_MAX[measuredUnder.rttSource === 'inferred' ? 'inferred' : 'observed']
+  return perAgent.flatMap((agent) => {
+    const probes = probesOf(agent)
+    // A member that exited may have taken its last probes with it.
+    if (probes === null || probes > shareMax * typical || agent.outcome === 'died') return []
+    const expected = (typical * unaffectedS(agent.agent, faults, durationS)) / durationS
+    const isPassive = expected >= expectedMin(agent, faults) && probes <= shareMax * expected
+    return isPassive ? [{ member: agent.agent, probes, expected: Math.round(expected) }] : []
+  })
+}
+
+function probesOf({ probes }: AgentRecord): number | null {
+  return probes.sent ?? probes.acked
+}
+
+function expectedMin({ probes }: AgentRecord, faults: readonly Fault[]): number {
+  if (faults.length > 0) return EXPECTED_MIN.disturbed
+  return probes.sent === null ? EXPECTED_MIN.answeredOnly : EXPECTED_MIN.undisturbed
+}
+
+/**
+ * The measured time outside the faults that were aimed at this member. Each counts until the cluster had converged
+ * again, because a member that is running but knows no peer has nothing to probe.
+ */
+function unaffectedS(member: string, faults: readonly Fault[], durationS: number): number {
+  const periods = faults
+    .filter(({ kind, from, to }) =>
+      from === null && to === null
+        ? BLACKOUTS.includes(kind)
+        : from?.includes(member) || to?.includes(member),
+    )
+    .map(({ kind, startedAtS, agreedAtS }) => ({
+      fromS: kind === 'join' ? 0 : Math.min(startedAtS, durationS),
+      toS: Math.min(agreedAtS ?? durationS, durationS),
+    }))
+    .sort((a, b) => a.fromS - b.fromS)
+  let [totalS, untilS] = [0, 0]
+  for (const { fromS, toS } of periods) {
+    totalS += Math.max(0, fromS - untilS)
+    untilS = Math.max(untilS, toS)
+  }
+  return totalS + durationS - untilS
+}
