@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Installs the npm packages (including a pinned Node) and the missing Debian packages, then builds.
-#   ./setup.sh           everything that swimbench uses
-#   ./setup.sh --tests   also the packages that only the tests use
+#   ./setup.sh                everything that swimbench uses
+#   ./setup.sh --tests        also the packages for `npm test`
+#   ./setup.sh --full-tests   also those for `npm run test:full`: a browser, toolchains and servers
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
@@ -12,16 +13,18 @@ TOOLS=(
   "bpftrace bpftrace low-overhead system call timing"
 )
 TEST_TOOLS=(
-  "git git install and comparison tests"
-  "chromium chromium HTML report tests"
+  "git git comparison tests"
   "gcc gcc the C baseline"
   "/usr/include/stdio.h libc6-dev the C baseline"
   "python3 python3 the example member"
+  "ip iproute2 network tests"
+)
+FULL_TEST_TOOLS=(
+  "chromium chromium HTML report tests"
   "serf serf tests against Serf"
   "/usr/bin/go golang-go tests against memberlist"
   "/usr/share/gocode/src/github.com/hashicorp/memberlist golang-github-hashicorp-memberlist-dev tests against memberlist"
   "tcpdump tcpdump packet capture tests"
-  "ip iproute2 multi-host tests"
   "ssh openssh-client multi-host tests"
   "/usr/sbin/sshd openssh-server multi-host tests"
   "tcsh tcsh multi-host tests"
@@ -41,8 +44,13 @@ case "$*" in
     scope=tests
     next="npm test"
     ;;
+  --full-tests)
+    TOOLS+=("${TEST_TOOLS[@]}" "${FULL_TEST_TOOLS[@]}")
+    scope=tests
+    next="npm run test:full"
+    ;;
   *)
-    echo "usage: ./setup.sh [--tests]" >&2
+    echo "usage: ./setup.sh [--tests | --full-tests]" >&2
     exit 2
     ;;
 esac

@@ -27,9 +27,14 @@ export function missingFrom(current: readonly string[], released: readonly strin
 
 /**
  * For commands that must measure to print anything. The end-to-end tests that run them call this. Keys below a null or
- * an empty list are not required, because those depend on the measurement.
+ * an empty list are not required, because those depend on the measurement. `absent` lists the keys that the
+ * releases did not print in this case either.
  */
-export function assertReleasedKeys(command: string, printed: unknown): void {
+export function assertReleasedKeys(
+  command: string,
+  printed: unknown,
+  absent: readonly string[] = [],
+): void {
   const released = RELEASES.slice(RELEASES.indexOf('37d17c4')).flatMap(
     (release) =>
       readSnapshot<Record<string, string[]>>(release, 'measured-keys')[command] ??
@@ -39,5 +44,5 @@ export function assertReleasedKeys(command: string, printed: unknown): void {
   const parentOf = (path: string) => path.slice(0, path.lastIndexOf('.'))
   const objects = new Set(['', ...current.map(parentOf)])
   const required = released.filter((path) => objects.has(parentOf(path)))
-  assert.deepEqual(missingFrom(current, required), [])
+  assert.deepEqual(missingFrom([...current, ...absent], required), [])
 }

@@ -33,6 +33,7 @@ async function project(folder: string, dependencies: Readonly<Record<string, str
     copyFile(SETUP, at('setup.sh')),
     writeFile(at('package.json'), JSON.stringify({ ...manifest, scripts, dependencies })),
     writeFile(at('package-lock.json'), JSON.stringify(lock)),
+    writeFile(at('apt.log'), ''),
     writeFile(at('workstation.sh'), WORKSTATION),
     writeFile(at('bin', 'apt-get'), APT_GET, { mode: 0o755 }),
     ...['agent', 'harness', 'analysis', 'packaging'].map((source) => mkdir(at(source))),
@@ -89,8 +90,11 @@ describe('setup.sh', () => {
     assert.deepEqual(await installedBy(), ['clinic'])
     assert.deepEqual(await installedBy('--tests'), names)
     assert.deepEqual(await installedBy(), names)
-    const installs = await readFile(at('apt.log'), 'utf8')
-    assert.deepEqual(installs.match(/serf|prometheus|munge|tcsh/g), ['tcsh'])
+    const installs = async () =>
+      (await readFile(at('apt.log'), 'utf8')).match(/serf|prometheus|munge|tcsh/g)
+    assert.equal(await installs(), null)
+    await installedBy('--full-tests')
+    assert.deepEqual(await installs(), ['tcsh'])
   })
 
   test('shows what npm could not do', async () => {

@@ -1,27 +1,15 @@
-/** Each decoder and parser among inputs that nobody meant for it: what was found once, and a few seconds of new ones. */
+/** Replays every input that once broke a decoder or parser. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { FINDINGS } from './findings.ts'
-import { fuzz, takes } from './fuzz.ts'
+import { takes } from './fuzz.ts'
 import { slowness } from './growth.ts'
-import { TARGETS, type TargetName } from './targets.ts'
+import { TARGETS } from './targets.ts'
 
-const SECONDS_EACH = 2
-/** Always the same, so that a commit that passes goes on passing: `npm run fuzz` looks for what nobody has met. */
-const SEED = 1
-
-describe('what was found once stays mended:', () => {
+describe('a known failing input stays fixed:', () => {
   for (const { name, what, input } of FINDINGS) {
     test(`${name}, ${what}`, () => {
       takes(TARGETS[name], typeof input === 'string' ? Buffer.from(input, 'latin1') : input)
-    })
-  }
-})
-
-describe('no input is too odd for', () => {
-  for (const name of Object.keys(TARGETS) as TargetName[]) {
-    test(`${name}: npm run fuzz -- --target ${name} --seed ${SEED}`, () => {
-      assert.ok(fuzz(TARGETS[name], SEED, SECONDS_EACH * 1000) > 0)
     })
   }
 })

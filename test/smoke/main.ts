@@ -25,7 +25,7 @@ const NODES = 4
 const CLUSTERS_AT_ONCE = 3
 /** A profile can take dozens of members. */
 const MAIN_JOBS_AT_ONCE = 2
-/** A bare name would select an installed copy of these, which `npm test` covers. */
+/** A bare name would select an installed copy of these, which `npm run test:full` covers. */
 const PINNED: readonly Library[] = [memberlist, serf]
 
 type Target = {

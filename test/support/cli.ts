@@ -59,8 +59,8 @@ export async function cli(args: readonly string[], options: CliOptions = {}): Pr
   return { code, stdout, stderr }
 }
 
-/** Nothing of what the person or the machine that runs the tests prefers. */
-function plainEnvironment(): NodeJS.ProcessEnv {
+/** The environment without the preferences of the user or machine that runs the tests. */
+export function plainEnvironment(): NodeJS.ProcessEnv {
   const { NO_COLOR, FORCE_COLOR, COLUMNS, DEBUG, NODE_OPTIONS, ...rest } = process.env
   const own = Object.entries(rest).filter(([name]) => !/^(?:OTEL|OCLIF|NODE_TEST)_/.test(name))
   return Object.fromEntries(own)

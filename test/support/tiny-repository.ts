@@ -1,13 +1,16 @@
 /** A git repository of a tiny project, whose agent is quick to build and as slow as each commit says. */
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { configFrom } from '../../agent/index.ts'
+import { configFrom, seededRandom } from '../../agent/index.ts'
 import type { BlockRunOptions } from '../../harness/measurements/blocks/block-run-options.ts'
+import type { Script } from './mock-executor.ts'
+import { sampleRun } from './sample-run.ts'
 
 const PROJECT = fileURLToPath(new URL('../fixtures/tiny-project', import.meta.url))
+const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
 
 export type TinySettings = {
   /** How long its agent is busy before it answers a ping. */
@@ -83,6 +86,21 @@ export class TinyRepository {
       encoding: 'utf8',
       stdio: 'pipe',
     }).trim()
+  }
+}
+
+/**
+ * For `mockContext`: the record of a tiny build, without starting it. The RTT is 100 µs plus the build's delay, with up to
+ * 2 % of noise that depends on the seed and the build.
+ */
+export const tinyRecord: Script = ({ program, seed, partner }) => {
+  const settings = join(program?.build ?? '', 'dist/agent/settings.json')
+  const { delayUs = 0 } = JSON.parse(readFileSync(settings, 'utf8')) as TinySettings
+  const rttS = (100 + delayUs) * 1e-6 * (1 + 0.02 * seededRandom(seed, delayUs)())
+  return {
+    commit: program?.commit ?? null,
+    rtt: { ...SAMPLE.rtt, p50: rttS, mean: rttS },
+    measuredUnder: { ...SAMPLE.measuredUnder, ...(partner && { duet: true }) },
   }
 }
 

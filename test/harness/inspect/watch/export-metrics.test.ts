@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
@@ -44,14 +43,4 @@ test('series start at zero, and blocked UDP shows in probes and findings', async
   capture.pipeline.flush()
   metrics.onTick()
   assert.deepEqual(await scrape(), [1, 6, 7, 3, 0, 0])
-})
-
-test('the alert rules fire for faulty instances only', (t) => {
-  const { error, status, stdout, stderr } = spawnSync('promtool', [
-    'test',
-    'rules',
-    fixture('alert-tests.yml'),
-  ])
-  if (error) t.skip('promtool is not installed: sudo apt-get install prometheus')
-  else assert.equal(status, 0, `${stdout}${stderr}`)
 })

@@ -5,7 +5,7 @@ import { METRICS } from '../../../../analysis/index.ts'
 import { type BisectRequest, bisect } from '../../../../harness/measurements/bisect/bisect.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
-import { TinyRepository, tinyRuns } from '../../../support/tiny-repository.ts'
+import { TinyRepository, tinyRecord, tinyRuns } from '../../../support/tiny-repository.ts'
 
 /** `onVerdict` is called when a commit has been judged. */
 function watch(onVerdict: () => void = () => {}) {
@@ -18,7 +18,6 @@ function watch(onVerdict: () => void = () => {}) {
   return { ...observer, note, steps, verdicts }
 }
 
-// Beside a delay like that, the noise of any machine is nothing: four blocks are enough to see it.
 const slow = { delayUs: 4000 }
 
 describe('a bisection', () => {
@@ -39,6 +38,7 @@ describe('a bisection', () => {
       runOptions: tinyRuns(base.path),
       signal: new AbortController().signal,
       observer,
+      executor: mockContext(tinyRecord).executor,
       ...some,
     })
   }

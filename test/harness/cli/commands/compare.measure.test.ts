@@ -1,12 +1,13 @@
-/** `swimbench compare --measure` as a user runs it: two commits of a tiny project, built and measured in turns. */
+/** `swimbench compare --measure` with real builds of a tiny project, whose runs come from the mock executor. */
 import assert from 'node:assert/strict'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import { storedPlan } from '../../harness/measurements/blocks/block-set.ts'
-import { cli } from '../support/cli.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
-import { TINY_FLAGS, TinyRepository } from '../support/tiny-repository.ts'
+import { storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { mockContext } from '../../../support/mock-executor.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { TINY_FLAGS, TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
 
 describe('swimbench compare --measure', () => {
   test('builds a commit and the working tree, keeps its blocks when interrupted, and goes on to a verdict', async () => {
@@ -14,8 +15,8 @@ describe('swimbench compare --measure', () => {
     const repository = await TinyRepository.create(base.path)
     repository.commit({})
     repository.change({ delayUs: 4000 })
-    const compare = (args: readonly string[], more?: Parameters<typeof cli>[1]) =>
-      cli(
+    const compare = (args: readonly string[], more?: Parameters<typeof cliInProcess>[1]) =>
+      cliInProcess(
         [
           'compare',
           'main',
@@ -28,6 +29,7 @@ describe('swimbench compare --measure', () => {
         ].concat(['--out', base.path], args),
         {
           cwd: repository.path,
+          executor: mockContext(tinyRecord).executor,
           environment: { XDG_CACHE_HOME: join(base.path, 'cache'), COLUMNS: '120' },
           ...more,
         },

@@ -1,41 +1,22 @@
-/** `swimbench compare` and thresholds of `run`, as a user and a pipeline run them, and the report in a browser. */
+/** `swimbench compare` on stored runs, and with real builds whose runs come from the mock executor. */
 import assert from 'node:assert/strict'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
-import { pathToFileURL } from 'node:url'
-import type { Comparison } from '../../analysis/index.ts'
-import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
-import { type CliOptions, cli } from '../support/cli.ts'
-import { storeSide } from '../support/sample-comparison.ts'
-import { makeRepository } from '../support/stored-history.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
-import { TinyRepository } from '../support/tiny-repository.ts'
+import type { Comparison } from '../../../../analysis/index.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { mockContext } from '../../../support/mock-executor.ts'
+import { recordedCommits } from '../../../support/recorded-commits.ts'
+import { storeSide } from '../../../support/sample-comparison.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
 
-const FAST_RUN = [
-  ...['--probe-interval', '50ms', '--base-port', '0', '--warmup', '0'],
-  ...['--no-bare-rtt', '--no-spans'],
-]
 const TINY = ['--duration', '300ms', '--nodes', '2', '--warmup', '0', '--no-bare-rtt', '--no-spans']
 const TINY_PROBES = ['--probe-interval', '10ms', '--probe-timeout', '5ms', '--no-explain']
 
-/** A repository of two commits, with ten runs of each beside it; those of the second are slower. */
-async function recorded() {
-  const folder = await temporaryFolder()
-  const repository = join(folder.path, 'repository')
-  await mkdir(repository)
-  const { shas } = makeRepository(repository, 2)
-  const commit = (index: number) => ({ sha: shas[index] ?? '', dirty: false, ref: 'main' })
-  await storeSide(folder.path, { name: 'before', commit: commit(0), runs: 10 })
-  await storeSide(folder.path, { name: 'after', commit: commit(1), runs: 10, factor: 1.2, seed: 2 })
-  const compare = (args: readonly string[], options: CliOptions = {}) =>
-    cli(['compare', ...args, '--out', folder.path], { cwd: repository, ...options })
-  return { folder, compare, young: commit(1) }
-}
-
 describe('swimbench compare over what is on disk', () => {
   test('answers for two commits with the verdict first, and leaves a report', async () => {
-    const { folder, compare } = await recorded()
+    const { folder, compare } = await recordedCommits()
     await using _ = folder
     const { code, stdout, stderr } = await compare(['main~1', 'main', '--full'])
     assert.equal(code, 0, stderr)
@@ -43,17 +24,17 @@ describe('swimbench compare over what is on disk', () => {
     assert.match(stdout, /^base: 10 runs of commit \w{8} · candidate: 10 runs of commit \w{8} /m)
     const page = /^ {2}report +(.+report\.html)$/m.exec(stdout)?.[1] ?? ''
     assert.match(await readFile(page, 'utf8'), /<strong>Regression\.<\/strong>/)
-    const listed = await cli(['runs', '--out', folder.path])
+    const listed = await cliInProcess(['runs', '--out', folder.path])
     const id = basename(dirname(page))
     assert.ok(listed.stdout.includes(id))
     const stored = JSON.parse(await readFile(join(dirname(page), 'comparison.json'), 'utf8'))
-    const reported = await cli(['report', id, '--json', '--out', folder.path])
+    const reported = await cliInProcess(['report', id, '--json', '--out', folder.path])
     assert.deepEqual(JSON.parse(reported.stdout), stored)
     assert.equal(listed.stderr, '')
   })
 
   test('ends as it was asked to, and takes the working tree for the candidate', async () => {
-    const { folder, compare } = await recorded()
+    const { folder, compare } = await recordedCommits()
     await using _ = folder
     const codeOf = async (...args: string[]) => (await compare(args)).code
     assert.equal(await codeOf('main~1', '--fail-on', 'regression'), 99)
@@ -66,7 +47,7 @@ describe('swimbench compare over what is on disk', () => {
   })
 
   test('writes for programs and pull requests what was asked for, and nothing besides', async () => {
-    const { folder, compare } = await recorded()
+    const { folder, compare } = await recordedCommits()
     await using _ = folder
     const json = await compare(['main~1', 'main', '--json'])
     const comparison = JSON.parse(json.stdout) as Comparison
@@ -79,7 +60,7 @@ describe('swimbench compare over what is on disk', () => {
   })
 
   test('says what differs when runs of two commits were not made alike', async () => {
-    const { folder, compare, young } = await recorded()
+    const { folder, compare, young } = await recordedCommits()
     await using _ = folder
     await storeSide(folder.path, {
       name: 'after',
@@ -94,7 +75,7 @@ describe('swimbench compare over what is on disk', () => {
   })
 
   test('says in a line that two names are of one commit, measured or not', async () => {
-    const { folder, compare, young } = await recorded()
+    const { folder, compare, young } = await recordedCommits()
     await using _ = folder
     const same = `main and HEAD are both ${young.sha.slice(0, 8)}: there is nothing to compare`
     for (const how of [[], ['--measure']]) {
@@ -105,7 +86,7 @@ describe('swimbench compare over what is on disk', () => {
   })
 
   test('judges samples of other tools', async () => {
-    const { folder, compare } = await recorded()
+    const { folder, compare } = await recordedCommits()
     await using _ = folder
     const write = (name: string, values: readonly number[]) =>
       writeFile(join(folder.path, name), values.join('\n'))
@@ -124,10 +105,14 @@ describe('swimbench compare --measure', () => {
     repository.commit({ delayUs: 0 }, { delayUs: 3000 })
     const results = join(folder.path, 'out', 'results')
     const call = async (...args: string[]) => {
-      const { code, stdout, stderr } = await cli([...args, '--json', '--out', dirname(results)], {
-        cwd: repository.path,
-        environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
-      })
+      const { code, stdout, stderr } = await cliInProcess(
+        [...args, '--json', '--out', dirname(results)],
+        {
+          cwd: repository.path,
+          executor: mockContext(tinyRecord).executor,
+          environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
+        },
+      )
       assert.equal(code, 0, stderr)
       const { candidate, options, metrics } = JSON.parse(stdout) as Comparison
       return {
@@ -172,9 +157,13 @@ describe('swimbench compare --measure', () => {
     const args = ['compare', 'main~1', 'main', '--serial', ...TINY, ...TINY_PROBES, '--out', out]
     const options = {
       cwd: repository.path,
+      executor: mockContext(tinyRecord).executor,
       environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
     }
-    const measured = await cli([...args, '--blocks', '2', '--seed', '5', '--json'], options)
+    const measured = await cliInProcess(
+      [...args, '--blocks', '2', '--seed', '5', '--json'],
+      options,
+    )
     assert.equal(measured.code, 0, measured.stderr)
     assert.match(measured.stderr, /^No runs of main~1 \(\w{8}\) are recorded in .*: measuring\.$/m)
     assert.match(measured.stderr, /; seed 5; /)
@@ -182,70 +171,12 @@ describe('swimbench compare --measure', () => {
     assert.equal(comparison.options.design, 'interleaved')
     const p50 = comparison.metrics.find(({ metric }) => metric === 'rtt.p50')
     assert.equal(p50?.blocks.length, 2)
-    assert.ok((p50?.change ?? 0) > 1, String(p50?.change))
+    assert.equal(Math.round((p50?.change ?? 0) / 10), 3, 'from 0.1 ms to 3.1 ms')
     assert.equal(comparison.verdict, 'inconclusive', 'two blocks prove nothing')
 
-    const again = await cli([...args, '--no-measure', '--full'], options)
+    const again = await cliInProcess([...args, '--no-measure', '--full'], options)
     assert.equal(again.code, 0, again.stderr)
     assert.match(again.stderr, /^Reusing the measurement \S+; use --measure to measure again\.$/m)
     assert.match(again.stdout, /2\s+interleaved blocks of 2 planned/)
-  })
-})
-
-describe('thresholds of swimbench run', () => {
-  test('end the run with 99 when one is missed, and stand in its record', async () => {
-    await using folder = await temporaryFolder()
-    const config = join(folder.path, 'swimbench.json')
-    const content = { options: { duration: '1s', nodes: 3 }, thresholds: ['rtt.p50<10s'] }
-    await writeFile(config, JSON.stringify(content))
-    const run = (...args: string[]) =>
-      cli(['run', '--config', config, ...FAST_RUN, '--out', folder.path, '--quiet', ...args])
-    const met = await run('--json')
-    assert.equal(met.code, 0, met.stderr)
-    const { thresholds } = JSON.parse(met.stdout) as { thresholds: { isMet: boolean }[] }
-    assert.deepEqual(
-      thresholds.map(({ isMet }) => isMet),
-      [true],
-    )
-    const missed = await run('--threshold', 'rtt.p50<1ns')
-    assert.equal(missed.code, 99)
-    assert.match(missed.stdout, /^ {2}rtt\.p50<10s .* ✓ met /m)
-    assert.match(missed.stdout, /^ {2}rtt\.p50<1ns .* ✗ missed /m)
-    const hopeless = await run('--threshold', 'rtt.p99.9<1s')
-    assert.equal(hopeless.code, 2)
-    assert.match(hopeless.stderr, /it needs 3,688 samples,[\s\S]*Use --duration \d/)
-    const wrong = await run('--threshold', 'rtt.p99<1')
-    assert.equal(wrong.code, 2)
-    assert.match(wrong.stderr, /1 has no unit for rtt\.p99/)
-  })
-})
-
-describe('the report of a comparison in a browser', { skip: CHROMIUM_MISSING }, () => {
-  test('draws its charts, fits a phone, fetches nothing and says nothing', async () => {
-    const { folder, compare } = await recorded()
-    await using _ = folder
-    const path = join(folder.path, 'page.html')
-    await compare(['main~1', 'main', '--html', path])
-    const browser = await launchChromium()
-    try {
-      for (const width of [1200, 360]) {
-        const page = await browser.newPage({ viewport: { width, height: 800 } })
-        const said: string[] = []
-        page.on('console', (message) => said.push(message.text()))
-        page.on('pageerror', (error) => said.push(error.message))
-        page.on('request', (request) => said.push(request.url()))
-        await page.goto(pathToFileURL(path).href)
-        assert.equal(await page.locator('[data-chart] svg').count(), 6)
-        assert.equal(
-          await page.evaluate('document.documentElement.scrollWidth - innerWidth'),
-          0,
-          `${width} wide`,
-        )
-        assert.deepEqual(said, [pathToFileURL(path).href])
-        await page.close()
-      }
-    } finally {
-      await browser.close()
-    }
   })
 })

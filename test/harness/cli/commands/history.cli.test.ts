@@ -1,17 +1,12 @@
-/** `swimbench history` as a user runs it, in a repository with runs of its commits, and its page in a real browser. */
+/** `swimbench history` in a repository with stored runs of its commits. */
 import assert from 'node:assert/strict'
-import { mkdir, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { pathToFileURL } from 'node:url'
-import type { History } from '../../analysis/index.ts'
-import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
-import { cli } from '../support/cli.ts'
-import { makeRepository, slower, storeRuns } from '../support/stored-history.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
-
-/** Of forty commits, each third was never measured; the 27th is slower. */
-const SLOWER_FROM = 26
+import type { History } from '../../../../analysis/index.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { SLOWER_FROM, storeFortyCommits } from '../../../support/forty-commits.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 describe('swimbench history', () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
@@ -19,20 +14,11 @@ describe('swimbench history', () => {
 
   before(async () => {
     folder = await temporaryFolder()
-    const repository = makeRepository(folder.path, 40)
-    shas = repository.shas
-    const measured = shas.filter((_, index) => index % 3 !== 1)
-    const slowFrom = measured.indexOf(shas[SLOWER_FROM] ?? '')
-    await storeRuns(folder.path, measured, 3, (record, commit, run) => ({
-      ...(commit >= slowFrom ? slower(record, 1.12) : {}),
-      ...(commit === 2 && run === 2 ? { outcome: 'interrupted' as const } : {}),
-      ...(commit === 3 && run === 2 ? { config: { ...record.config, nodes: 7 } } : {}),
-    }))
-    await mkdir(join(folder.path, 'results', 'cut-off'))
+    shas = await storeFortyCommits(folder.path)
   })
   after(() => folder[Symbol.asyncDispose]())
 
-  const history = (...args: string[]) => cli(['history', ...args], { cwd: folder.path })
+  const history = (...args: string[]) => cliInProcess(['history', ...args], { cwd: folder.path })
   const json = async (...args: string[]) => {
     const { code, stdout, stderr } = await history(...args, '--json')
     assert.equal(code, 0, stderr)
@@ -108,28 +94,4 @@ describe('swimbench history', () => {
       assert.equal(result.stdout, '')
     })
   }
-
-  test('writes a page that draws its charts and fits a phone', {
-    skip: CHROMIUM_MISSING,
-  }, async () => {
-    const { code, stderr } = await history('--html', 'pages/history.html')
-    assert.equal(code, 0, stderr)
-    const browser = await launchChromium()
-    try {
-      const page = await browser.newPage({ viewport: { width: 400, height: 800 } })
-      const problems: string[] = []
-      page.on('pageerror', (error) => problems.push(String(error)))
-      page.on('console', (message) => {
-        if (message.type() === 'error') problems.push(message.text())
-      })
-      await page.goto(pathToFileURL(join(folder.path, 'pages', 'history.html')).href)
-      await page.waitForSelector('#history-rtt-p50 svg path', { state: 'attached' })
-      assert.deepEqual(problems, [])
-      assert.ok((await page.evaluate('document.documentElement.scrollWidth')) === 400)
-      assert.match((await page.textContent('#history-rtt-p50 svg')) ?? '', /\+1[1-3]\.\d %/)
-      assert.match((await page.textContent('main')) ?? '', /change 27/)
-    } finally {
-      await browser.close()
-    }
-  })
 })

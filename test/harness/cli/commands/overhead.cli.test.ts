@@ -1,16 +1,21 @@
-/** `swimbench overhead` as a user runs it. */
+/** `swimbench overhead` with runs from the mock executor. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { Overhead } from '../../analysis/index.ts'
-import { assertReleasedKeys } from '../compatibility/releases.ts'
-import { cli } from '../support/cli.ts'
+import type { Overhead } from '../../../../analysis/index.ts'
+import { assertReleasedKeys } from '../../../compatibility/releases.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { mockContext, withRtt } from '../../../support/mock-executor.ts'
 
 const FAST = ['--nodes', '2', '--duration', '500ms', '--warmup', '0', '--probe-interval', '50ms']
 const ARGS = ['overhead', ...FAST, '--leave', '100ms', '--arm', 'spans-on']
+const { executor } = mockContext(() => withRtt(100e-6))
 
 describe('swimbench overhead', () => {
   test('tells a person what spans cost, and of its progress on stderr', async () => {
-    const { code, stdout, stderr } = await cli([...ARGS, '--rounds', '1', '--seed', '5', '--full'])
+    const { code, stdout, stderr } = await cliInProcess(
+      [...ARGS, '--rounds', '1', '--seed', '5', '--full'],
+      { executor },
+    )
     assert.equal(code, 0, stderr)
     assert.match(
       stdout,
@@ -26,7 +31,8 @@ describe('swimbench overhead', () => {
 
   test('interrupted prints what was finished and exits with 130', async () => {
     let isTold = false
-    const { code, stdout, stderr } = await cli([...ARGS, '--rounds', '500', '--json'], {
+    const { code, stdout, stderr } = await cliInProcess([...ARGS, '--rounds', '500', '--json'], {
+      executor,
       onOutput: ({ stderr: soFar }, kill) => {
         if (isTold || !/^round 1 of 500/m.test(soFar)) return
         isTold = true
@@ -41,7 +47,7 @@ describe('swimbench overhead', () => {
   })
 
   test('refuses what it does not know', async () => {
-    const { code, stderr } = await cli(['overhead', '--arm', 'gdb'])
+    const { code, stderr } = await cliInProcess(['overhead', '--arm', 'gdb'])
     assert.equal(code, 2)
     assert.match(stderr, /--arm does not accept "gdb"/)
   })

@@ -1,22 +1,24 @@
-/** `swimbench bisect` as a user runs it, on the commits of a tiny project. */
+/** `swimbench bisect` with real builds of a tiny project, whose runs come from the mock executor. */
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import type { Bisection } from '../../analysis/index.ts'
-import { assertReleasedKeys } from '../compatibility/releases.ts'
-import { cli } from '../support/cli.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
-import { TINY_FLAGS, TinyRepository } from '../support/tiny-repository.ts'
+import type { Bisection } from '../../../../analysis/index.ts'
+import { assertReleasedKeys } from '../../../compatibility/releases.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { mockContext, withRtt } from '../../../support/mock-executor.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { TINY_FLAGS, TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
 
 const slow = { delayUs: 4000 }
 
 describe('swimbench bisect', () => {
   let base: Awaited<ReturnType<typeof temporaryFolder>>
   let repository: TinyRepository
-  const bisect = (args: readonly string[], onOutput?: Parameters<typeof cli>[1]) =>
-    cli(['bisect', ...args, ...TINY_FLAGS, '--out', base.path], {
+  const bisect = (args: readonly string[], onOutput?: Parameters<typeof cliInProcess>[1]) =>
+    cliInProcess(['bisect', ...args, ...TINY_FLAGS, '--out', base.path], {
       cwd: repository.path,
+      executor: mockContext(tinyRecord).executor,
       environment: { XDG_CACHE_HOME: join(base.path, 'cache'), COLUMNS: '120' },
       ...onOutput,
     })
@@ -41,7 +43,7 @@ describe('swimbench bisect', () => {
     assert.equal(first.code, 130, first.stderr)
     const { id, outcome } = JSON.parse(first.stdout) as Bisection
     assert.equal(outcome, 'interrupted')
-    assertReleasedKeys('bisect', JSON.parse(first.stdout))
+    assertReleasedKeys('bisect', JSON.parse(first.stdout), ['.options.project', '.invalidRuns'])
     assert.match(first.stderr, new RegExp(`--resume ${id}`))
     const { code, stdout, stderr } = await bisect([...args, '--resume', 'latest', '--full'])
     assert.equal(code, 0, stderr)
@@ -56,7 +58,26 @@ describe('swimbench bisect', () => {
     assert.match(stdout, / · 1 commit · /)
     assert.match(stdout, /Confidence [>\d]/)
     const stored = await readFile(join(base.path, 'results', id, 'bisection.json'), 'utf8')
-    assertReleasedKeys('bisect', JSON.parse(stored))
+    assertReleasedKeys('bisect', JSON.parse(stored), ['.options.project'])
+  })
+
+  test('of a project with its own commands prints every released key', async () => {
+    const project = ['--build', 'true', '--start', 'true {address} {seeds}']
+    const flags = ['--blocks', '6', '--no-explain', '--no-bare-rtt', '--json', '--out', base.path]
+    const { executor } = mockContext(({ program }) =>
+      withRtt(program?.commit?.sha === repository.shas[0] ? 1e-4 : 1e-3),
+    )
+    const { stdout, stderr } = await cliInProcess(
+      ['bisect', 'HEAD~1', 'main', ...project, ...flags],
+      {
+        cwd: repository.path,
+        environment: { XDG_CACHE_HOME: join(base.path, 'cache') },
+        executor,
+      },
+    )
+    const bisection = JSON.parse(stdout) as Bisection
+    assert.equal(bisection.culprit?.sha, repository.shas[1], stdout + stderr)
+    assertReleasedKeys('bisect', bisection)
   })
 
   test('refuses what cannot be bisected, and says how it can', async () => {

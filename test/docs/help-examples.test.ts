@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import type { Command } from '@oclif/core'
-import { cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
 import { loadCommands } from '../support/command-surface.ts'
 import { parseExample, wordsOf } from '../support/example-commands.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -36,7 +36,7 @@ describe('the examples of the help', () => {
         recursive: true,
         filter: (path) => path === RESULTS || path.includes('reference-'),
       })
-      const { code, stdout, stderr } = await cli(wordsOf(example), { cwd: folder.path })
+      const { code, stdout, stderr } = await cliInProcess(wordsOf(example), { cwd: folder.path })
       assert.equal(code, 0, stderr)
       assert.notEqual(stdout.trim(), '')
     })

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { runCommand } from '../../harness/machine/command.ts'
-import { cli } from '../support/cli.ts'
-import { hostileRecord } from '../support/hostile-record.ts'
-import { SWIM_RS_LOG } from '../support/stored-run.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
+import { runCommand } from '../../../../harness/machine/command.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { hostileRecord } from '../../../support/hostile-record.ts'
+import { SWIM_RS_LOG } from '../../../support/stored-run.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 /** Clears the screen; in eight bits, too; and turns the direction of writing. */
 const EVIL = 'evil\u001b[2J\u009b31m\u202e'
@@ -46,7 +46,7 @@ describe('what others wrote reaches the terminal as text', () => {
   }
   for (const [what, args] of Object.entries(calls)) {
     test(what, async () => {
-      const { stdout, stderr } = await cli(args, { cwd: folder.path })
+      const { stdout, stderr } = await cliInProcess(args, { cwd: folder.path })
       for (const said of [stdout, stderr]) {
         assert.doesNotMatch(said, CONTROLS, JSON.stringify(said.slice(0, 2000)))
       }

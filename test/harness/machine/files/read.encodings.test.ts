@@ -4,14 +4,14 @@ import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { test } from 'node:test'
-import { csvField } from '../../analysis/records/csv.ts'
-import type { ViewChange } from '../../analysis/records/view-change.ts'
-import { formatViewChanges, VIEW_CSV_HEADER } from '../../analysis/records/view-csv.ts'
-import { readGossipKeys } from '../../harness/inspect/explain/gossip-keys.ts'
-import { linesIn } from '../../harness/machine/files/read.ts'
-import { readRunData } from '../../harness/records/read-run.ts'
-import { analyzeFiles } from '../../harness/records/syscalls/analyze-files.ts'
-import { temporaryFolder } from '../support/temporary-folder.ts'
+import { csvField } from '../../../../analysis/records/csv.ts'
+import type { ViewChange } from '../../../../analysis/records/view-change.ts'
+import { formatViewChanges, VIEW_CSV_HEADER } from '../../../../analysis/records/view-csv.ts'
+import { readGossipKeys } from '../../../../harness/inspect/explain/gossip-keys.ts'
+import { linesIn } from '../../../../harness/machine/files/read.ts'
+import { readRunData } from '../../../../harness/records/read-run.ts'
+import { analyzeFiles } from '../../../../harness/records/syscalls/analyze-files.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 function savedForms(text: string): (string | Buffer)[] {
   return [
@@ -50,7 +50,10 @@ const viewsCsv = (changes: readonly ViewChange[]) =>
 
 for (const tool of ['strace', 'perf-trace', 'bpftrace']) {
   test(`${tool} output reads the same in every encoding and with trailing spaces`, async () => {
-    const text = await readFile(new URL(`../fixtures/samples/${tool}.txt`, import.meta.url), 'utf8')
+    const text = await readFile(
+      new URL(`../../../fixtures/samples/${tool}.txt`, import.meta.url),
+      'utf8',
+    )
     const clean = await readTrace(text)
     assert.ok(clean.calls > 0)
     for (const form of [...savedForms(text), text.replaceAll('\n', ' \t\n')])

@@ -1,0 +1,92 @@
+/** Overhead measurements with real agents and tracers. */
+import assert from 'node:assert/strict'
+import { readdir, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { configFrom } from '../../agent/index.ts'
+import { parseRunRecord } from '../../analysis/index.ts'
+import { measureOverhead, type OverheadOptions } from '../../harness/measurements/overhead.ts'
+import { mockContext } from '../support/mock-executor.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+import { toolMissing } from '../support/tool-missing.ts'
+
+function options(some: Partial<OverheadOptions> = {}): OverheadOptions {
+  return {
+    arms: ['spans-off', 'spans-on'],
+    rounds: 1,
+    nodes: 2,
+    durationMs: 600,
+    warmupMs: 0,
+    preset: 'default',
+    protocol: configFrom('default', { probeIntervalMs: 50, leaveMs: 100 }),
+    transport: 'auto',
+    seed: 3,
+    keepDir: undefined,
+    ...some,
+  }
+}
+
+const straceMissing = await toolMissing('strace')
+const silent = { signal: new AbortController().signal, observer: mockContext().observer }
+
+describe('measuring overhead', { concurrency: 2 }, () => {
+  test('runs every arm in every round, and keeps the runs where it was told to', async () => {
+    await using folder = await temporaryFolder()
+    const arms = ['spans-off', 'context-on-wire']
+    const { observer, steps } = mockContext()
+    const measured = await measureOverhead(options({ arms, rounds: 2, keepDir: folder.path }), {
+      ...silent,
+      observer,
+    })
+    assert.equal(measured.outcome, 'complete')
+    assert.deepEqual(
+      measured.arms.map(({ name, runs }) => [name, runs.map(({ round }) => round)]),
+      arms.map((name) => [name, [1, 2]]),
+    )
+    for (const { typical, comparisons } of measured.arms) {
+      assert.ok((typical.rttP50S ?? 0) > 0 && (typical.cpuCores ?? 0) > 0)
+      for (const { rttP50S } of comparisons) assert.equal(rttP50S.rounds, 2)
+    }
+    const codes = measured.warnings.map(({ code }) => code)
+    // A busy machine may add one of its own.
+    for (const code of ['few-rounds', 'no-p99']) assert.ok(codes.includes(code), codes.join())
+    assert.equal(steps.length, 4)
+
+    const results = join(folder.path, 'results')
+    const kept = await readdir(results)
+    assert.equal(kept.length, 4)
+    for (const name of kept) {
+      const parsed = parseRunRecord(await readFile(join(results, name, 'record.json'), 'utf8'))
+      assert.ok(parsed.ok)
+      const { spans, contextOnWire, tool } = parsed.record.measuredUnder
+      assert.equal(spans, !name.endsWith('spans-off'))
+      assert.equal(contextOnWire, name.endsWith('context-on-wire'))
+      assert.equal(tool, 'none')
+      assert.equal(parsed.record.bareRtt, null)
+    }
+  })
+
+  test('says in the record which tool was watching', {
+    skip: straceMissing,
+  }, async () => {
+    await using folder = await temporaryFolder()
+    const arms = ['spans-off', 'strace']
+    const { arms: measured } = await measureOverhead(
+      options({ arms, keepDir: folder.path }),
+      silent,
+    )
+    assert.deepEqual(
+      measured.map(({ name, comparisons }) => [name, comparisons.map((one) => one.baseline)]),
+      [
+        ['spans-off', []],
+        ['strace', ['spans-off']],
+      ],
+    )
+    const id = 'overhead-3-1-strace'
+    const parsed = parseRunRecord(
+      await readFile(join(folder.path, 'results', id, 'record.json'), 'utf8'),
+    )
+    assert.equal(parsed.ok && parsed.record.measuredUnder.tool, 'strace')
+    assert.ok((await readdir(join(folder.path, 'traces', id))).includes('strace.txt'))
+  })
+})

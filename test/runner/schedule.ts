@@ -1,0 +1,41 @@
+/** Orders test files longest first, so that the workers finish together. */
+import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+
+/** Milliseconds by file. */
+export type Durations = Readonly<Record<string, number>>
+
+const MEASURED = 'node_modules/.cache/swimbench/test-durations.json'
+/** Estimates for a file that has not run on this machine. The first match decides. */
+const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
+  [/cli-installed|end-to-end\/(hosts|main-commands)|compatibility\/built/, 90_000],
+  [/^test\/(end-to-end|simulation|compatibility)\//, 20_000],
+  [/^test\/harness\/(library|measurements|inspect|run|cli\/commands)\//, 3000],
+]
+/** Otherwise, longer files are assumed to run longer. */
+const MS_PER_BYTE = 0.1
+
+export function longestFirst(files: readonly string[], measured: Durations): string[] {
+  const estimate = (file: string) =>
+    (ESTIMATES_MS.find(([pattern]) => pattern.test(file))?.[1] ?? 0) +
+    statSync(file).size * MS_PER_BYTE
+  return files
+    .map((file) => ({ file, ms: measured[file] ?? estimate(file) }))
+    .sort((a, b) => b.ms - a.ms)
+    .map(({ file }) => file)
+}
+
+export function readDurations(): Durations {
+  try {
+    return JSON.parse(readFileSync(MEASURED, 'utf8'))
+  } catch {
+    return {}
+  }
+}
+
+export function storeDurations(durations: Durations): void {
+  const partial = `${MEASURED}.${process.pid}`
+  mkdirSync(dirname(MEASURED), { recursive: true })
+  writeFileSync(partial, JSON.stringify({ ...readDurations(), ...durations }))
+  renameSync(partial, MEASURED)
+}

@@ -1,0 +1,64 @@
+/** Assigns every test file to one kind, which decides how it runs, and to either the quick or the slow suite. */
+import { globSync } from 'node:fs'
+import { matchesGlob } from 'node:path'
+
+export type Kind = 'unit' | 'process' | 'end-to-end' | 'conformance'
+
+/** The first match decides. Any other file is a process test. */
+const KINDS: readonly (readonly [Kind, string])[] = [
+  // Runs thirty clusters at once, which would starve other tests of CPU and be starved by them.
+  ['conformance', 'test/end-to-end/check-planted-bugs.test.ts'],
+  ['end-to-end', 'test/end-to-end/**'],
+  ['end-to-end', 'test/compatibility/built.test.ts'],
+  ['unit', 'test/architecture.test.ts'],
+  ['unit', 'test/compatibility/surface.test.ts'],
+  ['unit', 'test/{analysis,simulation}/**'],
+  ['unit', 'test/agent/{process,protocol,wire}/**'],
+  ['unit', 'test/harness/cli/{flags,interactive,terminal}/**'],
+  ['unit', 'test/harness/network/conditions/**'],
+  // Processes that other files have started would end its waits with a signal when they end.
+  ['unit', 'test/agent/transport/linux/epoll.test.ts'],
+]
+
+/** The only end-to-end tests in the quick suite. */
+const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts']
+
+/** The slow suite has the other end-to-end tests, and these. */
+const SLOW = [
+  // They need Serf.
+  'test/harness/cluster/packets/{run-observer.memberlist,unseal}.test.ts',
+  // They install packages, pack Node or run further profilers.
+  'test/harness/measurements/building/build-agent.test.ts',
+  'test/harness/cluster/hosts/own-program.test.ts',
+  'test/harness/inspect/profiling/{perf/perf,zero-x/zero-x}.test.ts',
+  'test/fuzzing/search.test.ts',
+]
+
+const matches = (file: string, globs: readonly string[]) =>
+  globs.some((glob) => matchesGlob(file, glob))
+
+export function kindOf(file: string): Kind {
+  return KINDS.find(([, glob]) => matchesGlob(file, glob))?.[0] ?? 'process'
+}
+
+function isSlow(file: string): boolean {
+  if (file.startsWith('test/end-to-end/')) return !matches(file, QUICK_END_TO_END)
+  return matches(file, SLOW)
+}
+
+export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {
+  quick: (file) => !isSlow(file),
+  slow: isSlow,
+  full: () => true,
+  unit: (file) => kindOf(file) === 'unit',
+  process: (file) => kindOf(file) === 'process',
+  'end-to-end': (file) => kindOf(file) === 'end-to-end',
+  conformance: (file) => kindOf(file) === 'conformance',
+}
+
+/** The test files of a suite or folder, or the one file. Empty if `word` is none of these. */
+export function filesOf(word: string): string[] {
+  if (Object.hasOwn(SUITES, word))
+    return globSync('test/**/*.test.ts').filter(SUITES[word] ?? Boolean)
+  return globSync(word.endsWith('.test.ts') ? word : `${word}/**/*.test.ts`)
+}

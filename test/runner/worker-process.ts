@@ -1,0 +1,98 @@
+/** Starts a worker, gives it test files, and turns a crash or a hang into a failed result. */
+import { type ChildProcess, fork } from 'node:child_process'
+import { once } from 'node:events'
+import { setPriority } from 'node:os'
+import { resolve } from 'node:path'
+import type { Result, WorkerMessage } from './results.ts'
+import type { Kind } from './suites.ts'
+
+/** Several times the longest test. A test that hangs fails, and the others still run. */
+const TEST_MS_MAX = 300_000
+/** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
+const EXIT_MS_MAX = 90_000
+/** Unit tests only compute, so they use the CPU time that tests with real timeouts leave. */
+const UNIT_NICENESS = 5
+const beside = (path: string) => resolve(import.meta.dirname, path)
+const NODE_FLAGS = [
+  // Collecting garbage takes a tenth of the time otherwise.
+  '--max-semi-space-size=64',
+  `--import=${beside('../support/stay-alive.ts')}`,
+  `--import=${beside('../support/seed-properties.ts')}`,
+  `--test-reporter=${beside('reporter.ts')}`,
+  `--test-timeout=${TEST_MS_MAX}`,
+]
+
+export class WorkerProcess {
+  readonly #child: ChildProcess
+  readonly #closed: Promise<unknown>
+  readonly #files: string[] = []
+  readonly #report: (result: Result) => void
+  #hasFailed = false
+  #output = ''
+  #onFileEnd = (_cpuMs: number) => {}
+
+  constructor(kind: Kind, name: string | undefined, report: (result: Result) => void) {
+    this.#report = report
+    this.#child = fork(beside('worker.ts'), {
+      execArgv: [...NODE_FLAGS, ...(name === undefined ? [] : [`--test-name-pattern=${name}`])],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
+      env: {
+        NODE_COMPILE_CACHE: resolve('node_modules/.cache/compiled'),
+        ...((kind === 'process' || kind === 'end-to-end') && { SWIMBENCH_COLD: '1' }),
+        ...process.env,
+      },
+    })
+    this.#closed = Promise.all([once(this.#child, 'exit'), once(this.#child, 'disconnect')])
+    if (kind === 'unit') lowerPriority(this.#child.pid)
+    for (const stream of [this.#child.stdout, this.#child.stderr]) {
+      stream?.setEncoding('utf8').on('data', (text: string) => {
+        this.#output = (this.#output + text).slice(-4000)
+        process.stdout.write(text)
+      })
+    }
+    this.#child.on('message', (message: WorkerMessage) => {
+      if ('fileCpuMs' in message) return this.#onFileEnd(message.fileCpuMs)
+      this.#hasFailed ||= message.result.outcome === 'failed'
+      report(message.result)
+    })
+  }
+
+  /** Returns the file's CPU time in milliseconds, or undefined if the worker ended before the file. */
+  async run(file: string): Promise<number | undefined> {
+    this.#files.push(file)
+    const { promise, resolve } = Promise.withResolvers<number>()
+    this.#onFileEnd = resolve
+    this.#child.send(file, () => {})
+    const cpuMs = await Promise.race([promise, this.#closed.then(() => undefined)])
+    if (cpuMs === undefined) this.#fail(file, 'ended before this file was finished')
+    return cpuMs
+  }
+
+  async end(): Promise<void> {
+    this.#child.send('', () => {})
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), EXIT_MS_MAX)
+    await this.#closed
+    clearTimeout(timer)
+    // A process that a test left behind may still hold these.
+    this.#child.stdout?.destroy()
+    this.#child.stderr?.destroy()
+    if (this.#child.exitCode === 0 || this.#hasFailed) return
+    const problem = this.#child.killed ? 'was kept alive by a test' : 'failed outside a test'
+    this.#fail('a worker', `${problem}. It ran ${this.#files.join(', ')}`)
+  }
+
+  #fail(file: string, problem: string): void {
+    this.#hasFailed = true
+    const exit = this.#child.signalCode ?? `exit code ${this.#child.exitCode}`
+    const detail = `The worker (${exit}) ${problem}.\n${this.#output}`
+    this.#report({ file, name: '', outcome: 'failed', detail, durationMs: 0 })
+  }
+}
+
+function lowerPriority(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) setPriority(pid, UNIT_NICENESS)
+  } catch {
+    // The runner already has a lower priority.
+  }
+}

@@ -1,0 +1,27 @@
+/**
+ * Runs the test files that the runner sends, one after the other. Files share a process, because most take longer
+ * to load than to run. Each file is a suite, so its top-level hooks apply to its own tests only.
+ */
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { describe } from 'node:test'
+import { pathToFileURL } from 'node:url'
+import type { WorkerMessage } from './results.ts'
+
+for (;;) {
+  // Only this listener keeps the process alive, so Node fails a test that waits for something impossible.
+  const [file] = await once(process, 'message')
+  if (file === '') break
+  const beforeMs = cpuMs()
+  await describe(file, () => import(pathToFileURL(file).href))
+  process.send?.({ fileCpuMs: cpuMs() - beforeMs } satisfies WorkerMessage)
+}
+
+/** On Linux this includes the child processes that have ended. */
+function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  const ownMs = (user + system) / 1000
+  if (process.platform !== 'linux') return ownMs
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)?.split(' ') ?? []
+  return ownMs + 10 * (Number(fields[13]) + Number(fields[14]))
+}
