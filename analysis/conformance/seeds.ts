@@ -2,8 +2,8 @@
 import type { Judgement } from './result.ts'
 
 /**
- * The run that stands for the case, or undefined if more runs are needed. One failure fails the case. A pass needs
- * every seed to be finished and decided, except those on which the fault met no packet: they tested nothing.
+ * The run that determines the case's result, or undefined if more runs are needed. One failure fails the case. A pass
+ * needs every seed to be finished and decided, except seeds on which the fault affected no packet and so tested nothing.
  */
 export function decisiveRun<Run extends { readonly judgement: Judgement }>(
   runs: readonly Run[],

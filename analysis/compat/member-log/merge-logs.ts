@@ -1,64 +1,65 @@
-/** Logs of several members as one story: each under its member's name, and all by one clock. */
+/** Merges the logs of several members into one timeline, with consistent member names and a common clock. */
 import type { ViewChange } from '../../records/view-change.ts'
-import { aheadOf } from './clocks.ts'
-import { endedBy } from './objections.ts'
+import { clockOffsetS } from './clocks.ts'
 import { type MemberLog, OWN } from './parse-member-log.ts'
+import { refutedSuspicions } from './refutations.ts'
 
 export type NamedLog = { readonly name: string; readonly log: MemberLog }
 
 export type MergedLogs = {
-  /** In the order of time, in seconds since 1970 by the clock of the log that says most. */
+  /** In time order. Times are Unix seconds on the clock of the log with the most changes. */
   readonly changes: readonly ViewChange[]
-  /** Whom they failed to reach, in the order of time. */
+  /** Failed attempts to reach a member, in time order. */
   readonly unreached: readonly Attempt[]
-  /** Who could be reached through TCP while UDP failed, by whom. */
+  /** For each member that was reachable over TCP but not UDP, the members that reported this. */
   readonly withoutUdp: ReadonlyMap<string, readonly string[]>
-  /** By how many seconds a log's clock was ahead of that one. */
+  /** The seconds by which each log's clock was ahead of the common clock. */
   readonly aheadS: ReadonlyMap<string, number>
-  /** What a member is called here, by whatever name a log has for it. */
+  /** Maps any name that a log uses for a member to its name in the merged timeline. */
   readonly nameOf: (member: string) => string
 }
 
 /** One member tried to reach another, and failed. */
 export type Attempt = { readonly atS: number; readonly agent: string; readonly member: string }
 
-/** What the logs of one member tell, with names that all of them use. */
-type Told = Pick<MergedLogs, 'changes' | 'unreached'> & {
+/** The events in one member's logs, with member names normalized. */
+type MemberEvents = Pick<MergedLogs, 'changes' | 'unreached'> & {
   readonly name: string
   readonly withoutUdp: readonly string[]
   readonly objectedS: readonly number[]
 }
 
-/** Several logs of one name are of one member: it was started again, or began a new file. */
+/** Logs with the same name belong to one member, which was restarted or began a new file. */
 export function mergeLogs(logs: readonly NamedLog[]): MergedLogs {
   const nameOf = namesBy(logs)
   const members = Map.groupBy(logs, ({ name }) => name)
-  const told = [...members].map(([name, own]) => toldBy(name, own, nameOf))
-  const [most] = told.toSorted((one, other) => other.changes.length - one.changes.length)
+  const events = [...members].map(([name, own]) => eventsOf(name, own, nameOf))
+  const [reference] = events.toSorted((one, other) => other.changes.length - one.changes.length)
   const aheadS = new Map<string, number>()
-  for (const { name, changes } of told) {
-    const ahead = changes === most?.changes ? 0 : aheadOf(changes, most?.changes ?? [])
+  for (const { name, changes } of events) {
+    const ahead =
+      changes === reference?.changes ? 0 : clockOffsetS(changes, reference?.changes ?? [])
     if (ahead !== 0) aheadS.set(name, ahead)
   }
-  const timed = told.map((one) => earlier(one, aheadS.get(one.name) ?? 0))
+  const timed = events.map((one) => shiftBack(one, aheadS.get(one.name) ?? 0))
   const changes = timed
-    // What others thought is better known from their own logs, where there are any.
+    // Another member's view is taken from its own log if there is one, because that is more reliable.
     .flatMap((one) => one.changes.filter(({ agent }) => agent === one.name || !members.has(agent)))
-    .sort(inTime)
+    .sort(byTime)
   const withoutUdp = new Map<string, string[]>()
-  for (const { name, withoutUdp: own } of told) {
+  for (const { name, withoutUdp: own } of events) {
     for (const member of own) withoutUdp.set(member, [...(withoutUdp.get(member) ?? []), name])
   }
   return {
-    changes: [...changes, ...endedBy(timed, changes)].sort(inTime),
-    unreached: timed.flatMap((one) => one.unreached).sort(inTime),
+    changes: [...changes, ...refutedSuspicions(timed, changes)].sort(byTime),
+    unreached: timed.flatMap((one) => one.unreached).sort(byTime),
     withoutUdp,
     aheadS,
     nameOf,
   }
 }
 
-/** What all logs call a member by, whatever one of them does. */
+/** Returns a function that maps any name or id of a member to one canonical name. */
 function namesBy(logs: readonly NamedLog[]): (member: string) => string {
   const addresses = new Map(logs.flatMap(({ log }) => [...log.addresses]))
   const named = new Map<string | undefined, string>()
@@ -67,7 +68,7 @@ function namesBy(logs: readonly NamedLog[]): (member: string) => string {
   }
   named.delete(undefined)
   const [datacenter, ...others] = new Set(logs.flatMap(({ log }) => log.datacenter ?? []))
-  // Consul's servers have two names: `web1`, and `web1.dc1` among those of all datacenters.
+  // A Consul server has two names: `web1` in the LAN pool, and `web1.dc1` in the WAN pool.
   const suffix = others.length === 0 ? `.${datacenter}` : undefined
   return (member) => {
     const hasSuffix = suffix !== undefined && member.endsWith(suffix)
@@ -77,35 +78,44 @@ function namesBy(logs: readonly NamedLog[]): (member: string) => string {
   }
 }
 
-function toldBy(name: string, logs: readonly NamedLog[], known: (member: string) => string): Told {
-  const called = (member: string) => (member === OWN ? name : known(member))
+function eventsOf(
+  name: string,
+  logs: readonly NamedLog[],
+  known: (member: string) => string,
+): MemberEvents {
+  const canonical = (member: string) => (member === OWN ? name : known(member))
   const all = logs.map(({ log }) => log)
   return {
     name,
     changes: all
       .flatMap((log) => log.changes)
       .map(({ agent, member, by, ...change }) => {
-        return { ...change, agent: called(agent), member: called(member), by: called(by ?? '') }
+        return {
+          ...change,
+          agent: canonical(agent),
+          member: canonical(member),
+          by: canonical(by ?? ''),
+        }
       })
-      // Who was taken for dead hears of it as from itself.
+      // A member that was declared dead logs this as its own view of itself, which is dropped here.
       .filter(({ agent, member, status }) => agent !== member || status === 'alive'),
     unreached: all
       .flatMap((log) => log.unreached)
-      .map(({ atS, member }) => ({ atS, agent: name, member: called(member) })),
-    withoutUdp: all.flatMap((log) => [...log.withoutUdp]).map(called),
+      .map(({ atS, member }) => ({ atS, agent: name, member: canonical(member) })),
+    withoutUdp: all.flatMap((log) => [...log.withoutUdp]).map(canonical),
     objectedS: all.flatMap((log) => log.objectedS).sort((one, other) => one - other),
   }
 }
 
-function earlier(told: Told, seconds: number): Told {
+function shiftBack(events: MemberEvents, seconds: number): MemberEvents {
   return {
-    ...told,
-    changes: told.changes.map((change) => ({ ...change, atS: change.atS - seconds })),
-    unreached: told.unreached.map((attempt) => ({ ...attempt, atS: attempt.atS - seconds })),
-    objectedS: told.objectedS.map((atS) => atS - seconds),
+    ...events,
+    changes: events.changes.map((change) => ({ ...change, atS: change.atS - seconds })),
+    unreached: events.unreached.map((attempt) => ({ ...attempt, atS: attempt.atS - seconds })),
+    objectedS: events.objectedS.map((atS) => atS - seconds),
   }
 }
 
-function inTime(one: { readonly atS: number }, other: { readonly atS: number }): number {
+function byTime(one: { readonly atS: number }, other: { readonly atS: number }): number {
   return one.atS - other.atS
 }

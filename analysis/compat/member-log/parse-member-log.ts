@@ -7,45 +7,45 @@ import { type MemberEvent, memberEventOf, type Timed } from './member-event.ts'
 import { longestSuspicionS, Suspicions } from './suspicions.ts'
 
 export type MemberLog = {
-  /** What its member calls itself, where it says so. */
+  /** The name of the member that wrote the log, if the log states it. */
   readonly name: string | undefined
-  /** In the order of time. The log's own member is `OWN`; who accused is empty where the log does not name them. */
+  /** In time order. The log's own member is `OWN`. `by` is empty if the log does not name the reporter. */
   readonly changes: readonly ViewChange[]
-  /** Consul's, where the log tells it. */
+  /** The Consul datacenter, if the log states it. */
   readonly datacenter: string | undefined
-  /** When it objected to accusations of itself, in the order of time. */
+  /** The times at which the member refuted a suspicion about itself, in order. */
   readonly objectedS: readonly number[]
-  /** By name, where members have a new one for each start. */
+  /** Addresses by name, for programs whose members get a new name at every start. */
   readonly addresses: ReadonlyMap<string, string>
-  /** What others called the log's own member, one after the other, where that is not its name. */
+  /** The successive ids by which peers knew the log's own member, if they differ from its name. */
   readonly ids: ReadonlySet<string>
-  /** Who could be reached through TCP while UDP failed. */
+  /** The peers that were reachable over TCP while UDP failed. */
   readonly withoutUdp: ReadonlySet<string>
-  /** Attempts to reach others that failed, in the order of time: whoever fails with many is in trouble itself. */
+  /** Failed attempts to reach peers, in time order. A member that fails to reach many is probably at fault itself. */
   readonly unreached: readonly Unreached[]
-  /** There were more changes, and before these. */
+  /** Whether older changes were dropped to bound memory. */
   readonly isShortened: boolean
-  /** Who suspects whom is told at that level; false where there is no line of it. */
+  /** Whether the log has any line at info level, which is the level at which suspicions are logged. */
   readonly hasInfo: boolean
-  /** Lines that are about members. */
+  /** The number of lines about members. */
   readonly told: number
-  /** Those of them without a time that can be read. */
+  /** The number of those lines that have no readable timestamp. */
   readonly untimed: number
-  /** How often somebody was gone, and the log does not tell a goodbye from a death that others found. */
+  /** The number of departures for which the log cannot distinguish a graceful leave from a death that peers detected. */
   readonly unclear: number
 }
 
 export type Unreached = { readonly atS: number; readonly member: string }
 
-/** Whoever wrote the log. */
+/** The placeholder name for the member that wrote the log. */
 export const OWN = '(this log)'
 
-/** Marks what a log does not say: that somebody outlived a suspicion. */
+/** The `why` of a change that is inferred and not logged: a member survived a suspicion. */
 const ASSUMED = 'assumed'
 
-/** Of a log that never ends, the last ones tell what is wrong now. */
+/** In a very long log only the latest changes are kept, because they show what is wrong now. */
 const CHANGES_MAX = 2 ** 18
-/** More than any cluster has. */
+/** More members than any cluster has. */
 const NAMES_MAX = 100_000
 const INFO = /\binfo\b/i
 
@@ -54,12 +54,12 @@ export class MemberLogParser {
   #isShortened = false
   readonly #withoutUdp = new Set<string>()
   #unreached: Unreached[] = []
-  /** By host: some lines have addresses only. */
+  /** Member names by host, because some lines contain only an address. */
   readonly #names = new Map<string, string>()
   #objectedS: number[] = []
   readonly #addresses = new Map<string, string>()
   readonly #ids = new Set<string>()
-  /** The next that joins is the log's own member, whose name Nomad and Alertmanager do not tell otherwise. */
+  /** Whether the next member to join is the log's own. Nomad and Alertmanager do not state their name in any other way. */
   #hasStarted = false
   #hasInfo = false
   readonly #joinedMembers = new Set<string>()
@@ -67,20 +67,20 @@ export class MemberLogParser {
     this.#add(atS, 'alive', member, '', OWN, ASSUMED),
   )
   #name: string | undefined
-  /** Its name in its own words, and not by who joined first. */
-  #ownWord: string | undefined
+  /** The name that the log states explicitly, as opposed to one inferred from the first join. */
+  #statedName: string | undefined
   #datacenter: string | undefined
-  #told = 0
+  #memberLines = 0
   #untimed = 0
   #unclear = 0
   #lastS = 0
 
-  /** The next line; false when it is the first of another member's log. */
+  /** Consumes the next line. Returns false if it is the first line of another member's log. */
   take(text: string, record: LogRecord = unwrap(text)): boolean {
     const event = mayBeGossip(text) ? memberEventOf(record) : undefined
     if (event?.kind === 'name') {
-      if (event.member !== (this.#ownWord ?? event.member)) return false
-      this.#ownWord = event.member
+      if (event.member !== (this.#statedName ?? event.member)) return false
+      this.#statedName = event.member
     }
     this.#lastS = record.time?.atS ?? this.#lastS
     this.#hasInfo ||= INFO.test(text)
@@ -90,7 +90,7 @@ export class MemberLogParser {
   }
 
   #learn(event: Exclude<MemberEvent, { kind: 'started' }>, atS: number | undefined): void {
-    this.#told += 1
+    this.#memberLines += 1
     switch (event.kind) {
       case 'name':
         this.#name ??= event.member
@@ -100,7 +100,7 @@ export class MemberLogParser {
         this.#datacenter = event.member
         return
       case 'address':
-        this.#place(event)
+        this.#noteAddress(event)
         return
       case 'alive':
         this.#joined(event)
@@ -113,7 +113,7 @@ export class MemberLogParser {
     if (event.host !== undefined && this.#names.size < NAMES_MAX) {
       this.#names.set(event.host, event.member)
     }
-    this.#hear(event, atS)
+    this.#applyTimed(event, atS)
   }
 
   end(): MemberLog {
@@ -129,7 +129,7 @@ export class MemberLogParser {
       unreached: this.#unreached,
       isShortened: this.#isShortened,
       hasInfo: this.#hasInfo,
-      told: this.#told,
+      told: this.#memberLines,
       untimed: this.#untimed,
       unclear: this.#unclear,
     }
@@ -139,15 +139,15 @@ export class MemberLogParser {
     if (this.#hasStarted) this.#name ??= event.address ?? event.member
     this.#hasStarted = false
     if (this.#joinedMembers.size < NAMES_MAX) this.#joinedMembers.add(event.member)
-    this.#place(event)
+    this.#noteAddress(event)
   }
 
-  #place({ member, address }: Pick<Timed, 'member' | 'address'>): void {
+  #noteAddress({ member, address }: Pick<Timed, 'member' | 'address'>): void {
     if (address === undefined || this.#addresses.size >= NAMES_MAX) return
     this.#addresses.set(member, address)
   }
 
-  #hear(event: Timed, atS: number): void {
+  #applyTimed(event: Timed, atS: number): void {
     switch (event.kind) {
       case 'withoutUdp':
         this.#withoutUdp.add(event.member)
@@ -155,14 +155,14 @@ export class MemberLogParser {
       case 'unreached': {
         const host = event.member.slice(0, event.member.lastIndexOf(':'))
         const member = this.#names.get(host) ?? event.member
-        this.#unreached = withRoom(this.#unreached)
+        this.#unreached = trimmedIfFull(this.#unreached)
         this.#unreached.push({ atS, member })
         return
       }
       case 'refuted':
-        this.#objectedS = withRoom(this.#objectedS)
+        this.#objectedS = trimmedIfFull(this.#objectedS)
         this.#objectedS.push(atS)
-        // Both of it: who accused may have left no log.
+        // The suspicion is recorded along with its refutation, because the reporter's log may be missing.
         if (event.member === '') return
         this.#add(atS, 'suspect', OWN, event.member, event.member)
         this.#add(atS, 'alive', OWN, '', event.member)
@@ -194,11 +194,11 @@ export class MemberLogParser {
     why: string | null = null,
   ): void {
     if (this.#changes.length >= CHANGES_MAX) this.#isShortened = true
-    this.#changes = withRoom(this.#changes)
+    this.#changes = trimmedIfFull(this.#changes)
     this.#changes.push({ atS, agent, member, status, incarnation: null, why, by })
   }
 }
 
-function withRoom<One>(list: One[]): One[] {
+function trimmedIfFull<One>(list: One[]): One[] {
   return list.length < CHANGES_MAX ? list : list.slice(CHANGES_MAX / 2)
 }

@@ -1,44 +1,45 @@
 /**
- * Whom the member of a log suspects. memberlist writes the same line for every ping without an answer, also while it
- * suspects that member already, and never that a suspicion ended well. That shows when no death comes of it in time.
+ * Tracks the members that a log's writer suspects. memberlist logs the same line for every unanswered ping, even if it
+ * already suspects the target, and never logs that a suspicion was refuted. A refutation is inferred if the member is
+ * not declared dead within the longest suspicion timeout.
  */
 
-/** A ping that was sent before a member was declared dead may still go without an answer: longest where all is slow. */
-const UNDER_WAY_S = 40
-/** More lines in that time say nothing new. */
+/** A ping sent before its target was declared dead can still time out this much later, with the slowest settings. */
+const IN_FLIGHT_S = 40
+/** Further lines within one suspicion add no information. */
 const LINES_MAX = 100
-/** More than any cluster has. */
+/** More members than any cluster has. */
 const MEMBERS_MAX = 100_000
 
-/** What memberlist gives ten members before a death, if nobody confirms a suspicion. */
+/** memberlist's timeout for an unconfirmed suspicion in a cluster of ten, with LAN and WAN settings. */
 const LONGEST_S = { local: 24, wide: 180 }
-/** As many as one may expect where a log does not tell. */
+/** The cluster size that is assumed if the log does not show it. */
 const MEMBERS = 1000
 
-/** How long a suspicion may last among so many members, with settings for a local network or for a wide one. */
+/** The longest that a suspicion can last in a cluster of this size, with WAN settings if `isWide` and LAN otherwise. */
 export function longestSuspicionS(members: number, isWide: boolean): number {
   const growth = Math.max(1, Math.log10(members === 0 ? MEMBERS : members))
   return growth * LONGEST_S[isWide ? 'wide' : 'local'] + 1
 }
 
-/** When lines of it came that nothing has come of yet. */
+/** `linesS` holds the times of the log lines about this suspicion that are still unresolved. */
 type Suspicion = { readonly linesS: number[]; readonly longestS: number }
 
 export class Suspicions {
   readonly #open = new Map<string, Suspicion>()
-  /** When it was declared dead, or left. */
+  /** When each member was declared dead or left. */
   readonly #goneS = new Map<string, number>()
   readonly #outlived: (member: string, atS: number) => void
 
-  /** `outlived`: a member must have been seen alive between two lines, at about that time. */
+  /** `outlived` is called when a member must have been seen alive between two lines, with an estimate of the time. */
   constructor(outlived: (member: string, atS: number) => void) {
     this.#outlived = outlived
   }
 
-  /** Another line; false where it says nothing new. */
+  /** Records a line about an unanswered ping. Returns false if the member is already gone. */
   suspect(member: string, atS: number, longestS: number): boolean {
     if (this.isGone(member, atS)) return false
-    this.#pass(member, atS)
+    this.#expire(member, atS)
     const open = this.#open.get(member)
     if (open !== undefined) {
       if (open.linesS.length < LINES_MAX) open.linesS.push(atS)
@@ -47,29 +48,29 @@ export class Suspicions {
   }
 
   isSuspect(member: string, atS: number): boolean {
-    this.#pass(member, atS)
+    this.#expire(member, atS)
     return this.#open.has(member)
   }
 
-  /** Whether the log has just said so. */
+  /** Whether the log recently reported the member as dead or left. */
   isGone(member: string, atS: number): boolean {
-    return atS - (this.#goneS.get(member) ?? Number.NEGATIVE_INFINITY) <= UNDER_WAY_S
+    return atS - (this.#goneS.get(member) ?? Number.NEGATIVE_INFINITY) <= IN_FLIGHT_S
   }
 
-  /** The log says what became of it. */
+  /** Ends a suspicion because the log states the member's new status. */
   end(member: string, atS: number, isGone: boolean): void {
-    this.#pass(member, atS)
+    this.#expire(member, atS)
     this.#open.delete(member)
     if (!isGone) this.#goneS.delete(member)
     else if (this.#goneS.size < MEMBERS_MAX) this.#goneS.set(member, atS)
   }
 
-  /** The log ends. */
+  /** Resolves the suspicions that have timed out by the end of the log. */
   close(atS: number): void {
-    for (const member of this.#open.keys()) this.#pass(member, atS)
+    for (const member of this.#open.keys()) this.#expire(member, atS)
   }
 
-  #pass(member: string, nowS: number): void {
+  #expire(member: string, nowS: number): void {
     const { linesS, longestS } = this.#open.get(member) ?? { linesS: [], longestS: 0 }
     while (linesS.length > 0) {
       const [fromS = 0, nextS = nowS] = linesS

@@ -1,4 +1,4 @@
-/** What a reader of a field comparison needs beside the numbers: conditions, causes of extreme values, and limits. */
+/** The text that accompanies the numbers of a field comparison: conditions, causes of extreme values, and limits. */
 
 import { plural } from '../../formatting/format.ts'
 import type { Design, Entry, Field, Variant } from '../../records/field.ts'
@@ -52,8 +52,8 @@ type Cause = {
   readonly names: readonly string[]
   readonly keys: readonly Key[]
   readonly text: string
-  /** Tuning changes the setting that it names. */
-  readonly isOfDefaults?: true
+  /** The cause applies to default settings only, because tuning changes the setting that it names. */
+  readonly isDefaultsOnly?: true
 }
 
 const DETECTIONS = ['detectionS', 'silentDetectionS', 'hungDetectionS'] as const
@@ -64,9 +64,9 @@ const CAUSES: readonly Cause[] = [
     names: ['scalecube'],
     keys: DETECTIONS,
     text: 'suspects for about 5 s × log2 of the size',
-    isOfDefaults: true,
+    isDefaultsOnly: true,
   },
-  { names: ['valkey'], keys: DETECTIONS, text: 'has a node timeout of 15 s', isOfDefaults: true },
+  { names: ['valkey'], keys: DETECTIONS, text: 'has a node timeout of 15 s', isDefaultsOnly: true },
   { names: ['dskit'], keys: DETECTIONS, text: 'probes every 5 s' },
   {
     names: ['swimbench:resilient'],
@@ -117,13 +117,13 @@ export function causesOf(field: Field, variant: Variant, metric: Metric): string
   const measured = field.entries.filter((entry) =>
     sizes.some((size) => estimateOf(field, entry, size, metric)),
   )
-  const known = CAUSES.flatMap(({ names, keys, text, isOfDefaults }) => {
+  const known = CAUSES.flatMap(({ names, keys, text, isDefaultsOnly }) => {
     const entries = measured.filter(
       (entry) =>
         // Only built-in implementations have no fingerprint.
         entry.fingerprint === null &&
         names.includes(entry.name) &&
-        (!isOfDefaults || variant === 'defaults' || keepsDefaults(entry)),
+        (!isDefaultsOnly || variant === 'defaults' || keepsDefaults(entry)),
     )
     if (!keys.includes(metric.key) || entries.length === 0) return []
     return `${entries.map(({ name }) => name).join(', ')}: ${text}`

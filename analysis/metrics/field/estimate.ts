@@ -51,8 +51,8 @@ export function meanOfRuns(samples: Samples, scale: number): Estimate {
 }
 
 /**
- * Events per hour. One mistake can spread to every peer, and each of them counts it, so the Poisson interval is that of
- * the number of bursts. The same burst size applies to no events and to few, which keeps the bounds in order.
+ * Events per hour. One false death can spread to every peer, and each peer counts it, so the Poisson interval is computed
+ * for the number of bursts. The same burst size is used for zero events and for few, so that the bounds are monotonic.
  */
 export function rateOfRuns(counts: readonly Count[], burstMin: number): Estimate {
   const events = sum(counts.map((run) => run.events))
@@ -60,8 +60,14 @@ export function rateOfRuns(counts: readonly Count[], burstMin: number): Estimate
   const value = events / hours
   const runs = counts.map((run) => run.events / run.hours)
   if (runs.length < RUNS_MIN) return { value, interval: undefined, runs }
-  const misfit = sum(counts.map((run) => (run.events - value * run.hours) ** 2 / run.hours))
-  const burst = Math.max(1, burstMin, events === 0 ? 0 : misfit / value / (runs.length - 1))
+  const squaredResiduals = sum(
+    counts.map((run) => (run.events - value * run.hours) ** 2 / run.hours),
+  )
+  const burst = Math.max(
+    1,
+    burstMin,
+    events === 0 ? 0 : squaredResiduals / value / (runs.length - 1),
+  )
   const bound = (count: number, end: 0 | 1): number =>
     burst * (estimateRate([{ events: count, hours }])?.interval[end] ?? 0)
   // Rounding errors must not turn one burst into two.

@@ -1,4 +1,4 @@
-/** Makes a history of runs: chooses those that are comparable, puts them in order, and looks for steps. */
+/** Builds a history from runs: selects the comparable ones, orders them, and searches for change points. */
 
 import type { Side } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
@@ -14,15 +14,12 @@ import { findSteps } from './steps.ts'
 
 export type HistoryRequest = {
   readonly runs: readonly HistoryRun[]
-  /** What the runs are about when left out. */
+  /** If undefined, the usual metrics for this kind of run are shown. */
   readonly metrics: readonly Quantity[] | undefined
   /** Oldest first; undefined where no repository was found. */
   readonly commits: readonly LineCommit[] | undefined
   readonly since: Since | undefined
-  /**
-   * Id of a run: only runs that are comparable with it are shown. Otherwise the group with the most commits
-   * is.
-   */
+  /** The id of a run. Only runs comparable with it are shown. By default, the group with the most commits is shown. */
   readonly like: string | undefined
 }
 
@@ -49,10 +46,10 @@ export function buildHistory({
   like,
 }: HistoryRequest): History | undefined {
   const known = commits === undefined ? undefined : new Line(commits)
-  const line = known !== undefined && runs.some((run) => known.holds(run)) ? known : undefined
-  const offLine = line === undefined ? [] : runs.filter((run) => !line.holds(run))
+  const line = known !== undefined && runs.some((run) => known.contains(run)) ? known : undefined
+  const offLine = line === undefined ? [] : runs.filter((run) => !line.contains(run))
   const within = runs.filter(
-    (run) => (line === undefined || line.holds(run)) && isWithin(run, since, line),
+    (run) => (line === undefined || line.contains(run)) && isWithin(run, since, line),
   )
   const groups = groupComparable(within).sort(mostCommitsFirst)
   const chosen =
@@ -73,7 +70,7 @@ export function buildHistory({
     others: groups
       .filter((group) => group !== chosen)
       .map((group) => otherGroup(chosen, group))
-      // Of those that are as close, the order stays: most commits first.
+      // The sort is stable, so equally similar groups keep their order, with the most commits first.
       .sort((one, other) => one.differences.length - other.differences.length),
     warnings: historyWarnings({ order, points, series, offLine }),
   }
@@ -121,7 +118,7 @@ function seriesOf(points: readonly PointWithRuns[], quantity: Quantity): History
   return { id, title, unit, better, spreads, ...findSteps(points, spreads, quantity) }
 }
 
-/** The last so many commits, each with its runs with changes. */
+/** The points of the last `count` commits, including those of their runs with uncommitted changes. */
 function lastCommits(points: readonly PointWithRuns[], count: number): readonly PointWithRuns[] {
   const names = [...new Set(points.map(({ point }) => point.sha ?? point.label))].slice(-count)
   return points.filter(({ point }) => names.includes(point.sha ?? point.label))

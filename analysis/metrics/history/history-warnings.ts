@@ -1,4 +1,4 @@
-/** The reasons to doubt a history, each with what to do about it. */
+/** The warnings about a history, each with advice. */
 
 import { plural } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
@@ -12,7 +12,7 @@ type Shown = {
   readonly order: History['order']
   readonly points: readonly PointWithRuns[]
   readonly series: readonly HistorySeries[]
-  /** Runs that have no place on the line of commits. */
+  /** Runs whose commit is not in the first-parent history. */
   readonly offLine: readonly HistoryRun[]
 }
 
@@ -86,29 +86,31 @@ function dirty({ points }: Shown): Warning[] {
   ]
 }
 
-/** What to do is told of the newest: it may be the first commit of a new level. */
+/** Reports outliers. The advice is about the newest, because it may be the first commit of a new level. */
 function strays({ order, points, series }: Shown): Warning[] {
-  const places = [...new Set(series.flatMap((one) => one.strays))].sort((a, b) => a - b)
-  const newest = places.at(-1)
+  const indices = [...new Set(series.flatMap((one) => one.strays))].sort((a, b) => a - b)
+  const newest = indices.at(-1)
   if (newest === undefined) return []
-  const labelAt = (place: number) => points[place]?.point.label ?? ''
-  const told = places.slice(-NAMED_MAX).map((place) => {
+  const labelAt = (index: number) => points[index]?.point.label ?? ''
+  const descriptions = indices.slice(-NAMED_MAX).map((index) => {
     const values = series
-      .filter((one) => one.strays.includes(place))
-      .map(({ id, unit, spreads }) => `${id} ${metricText(unit, spreads[place]?.median ?? null)}`)
-    return `${labelAt(place)} (${values.join(', ')})`
+      .filter((one) => one.strays.includes(index))
+      .map(({ id, unit, spreads }) => `${id} ${metricText(unit, spreads[index]?.median ?? null)}`)
+    return `${labelAt(index)} (${values.join(', ')})`
   })
   const before = points.findLastIndex(
-    ({ point }, place) => place < newest && !point.dirty && !places.includes(place),
+    ({ point }, index) => index < newest && !point.dirty && !indices.includes(index),
   )
-  const how = places.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
-  const asked = `swimbench compare ${labelAt(before)} ${labelAt(newest)} --measure`
+  const how = indices.length === 1 ? 'is an outlier, ignored' : 'are outliers, ignored'
+  const command = `swimbench compare ${labelAt(before)} ${labelAt(newest)} --measure`
   return [
     {
       code: 'strays',
-      message: `${plural(places.length, order === 'given' ? 'run' : 'commit')} ${how} for change points: ${places.length > NAMED_MAX ? '…, ' : ''}${told.join(', ')}`,
+      message: `${plural(indices.length, order === 'given' ? 'run' : 'commit')} ${how} for change points: ${indices.length > NAMED_MAX ? '…, ' : ''}${descriptions.join(', ')}`,
       advice:
-        order === 'commits' && before >= 0 ? `To rule out machine noise, run \`${asked}\`.` : null,
+        order === 'commits' && before >= 0
+          ? `To rule out machine noise, run \`${command}\`.`
+          : null,
     },
   ]
 }

@@ -1,6 +1,6 @@
 /**
- * A metric over commits, as data. A point stands for the runs of one commit; each metric has a series with a
- * value for every point, and the steps that were found in it.
+ * The data types of a history, which follows metrics over commits. A point represents the runs of one commit. Each
+ * metric has a series with a value for every point, and the change points that were found in it.
  */
 import type { Circumstances, RunValues, Scale, Spread } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
@@ -14,7 +14,7 @@ export type LineCommit = {
   readonly committedAt: string
 }
 
-/** One run as a history sees it. */
+/** The values and conditions of one run in a history. */
 export type HistoryRun = RunValues & {
   /** Null where there was no checkout, and for plain samples. */
   readonly commit: { readonly sha: string; readonly dirty: boolean } | null
@@ -25,14 +25,14 @@ export type HistoryRun = RunValues & {
 }
 
 export type HistoryPoint = {
-  /** The commit, abbreviated, with a plus where something had been changed; a run's id without one. */
+  /** The short commit hash, with a plus for uncommitted changes. For a run without a commit, the run's id. */
   readonly label: string
   readonly sha: string | null
   readonly dirty: boolean
   readonly subject: string | null
-  /** When it was committed; when its first run began where that is not known. */
+  /** The commit time, or the start of the first run if that is unknown. */
   readonly at: string | null
-  /** Its place on the line of commits; null where there is no such line. */
+  /** Its index in the first-parent history; null if no repository was found. */
   readonly position: number | null
   /** Ids of its runs. */
   readonly runs: readonly string[]
@@ -40,10 +40,7 @@ export type HistoryPoint = {
 
 /** A change point: a lasting shift in a metric's level. */
 export type HistoryStep = {
-  /**
-   * Index of the last point before the step, and of the first one after it; points without a value are passed
-   * over.
-   */
+  /** The indices of the last point before the step and the first point after it, skipping points without a value. */
   readonly from: number
   readonly to: number
   /**

@@ -1,7 +1,4 @@
-/**
- * Puts the runs of each commit together as a point, and the points in order: along the line of commits, or by
- * time.
- */
+/** Groups the runs of each commit into a point, and orders the points by first-parent history or by time. */
 import type { HistoryPoint, HistoryRun, LineCommit } from './history.ts'
 
 /** The range of a history: the last N commits, or everything since a time or commit. */
@@ -14,7 +11,7 @@ export type PointWithRuns = { readonly point: HistoryPoint; readonly runs: reado
 
 const SHA_SHOWN = 8
 
-/** A repository's commits, oldest first, by sha. */
+/** A repository's first-parent history, oldest first, indexed by commit hash. */
 export class Line {
   readonly #places: ReadonlyMap<string, { readonly position: number; readonly commit: LineCommit }>
 
@@ -28,15 +25,12 @@ export class Line {
     return sha === undefined ? undefined : this.#places.get(sha)
   }
 
-  holds(run: HistoryRun): boolean {
+  contains(run: HistoryRun): boolean {
     return this.placeOf(run.commit?.sha) !== undefined
   }
 }
 
-/**
- * Whether `run` is recent enough. `last` is not decided here: commits can only be counted once runs are
- * points.
- */
+/** Whether `run` is recent enough. The `last` range is applied later, because it counts commits and so needs points. */
 export function isWithin(
   run: HistoryRun,
   since: Since | undefined,
@@ -52,15 +46,15 @@ export function isWithin(
 }
 
 /**
- * A point for each commit, and one right after it for its runs with changes. Without a line a commit
- * stands where its first run began; a run without a commit is a point of its own.
+ * Returns one point per commit, directly followed by one for its runs with uncommitted changes. Without a first-parent
+ * history, commits are ordered by the start of their first run. A run without a commit is a point of its own.
  */
 export function pointsOf(runs: readonly HistoryRun[], line: Line | undefined): PointWithRuns[] {
   const byCommit = Map.groupBy(runs, ({ id, commit }) =>
     commit === null ? id : `${commit.sha}${commit.dirty ? '+' : ''}`,
   )
   const points = [...byCommit.values()].map((group) => pointOf(group, line))
-  return points.sort((one, other) => before(one.point, other.point))
+  return points.sort((one, other) => comparePoints(one.point, other.point))
 }
 
 function pointOf(group: readonly HistoryRun[], line: Line | undefined): PointWithRuns {
@@ -80,7 +74,7 @@ function pointOf(group: readonly HistoryRun[], line: Line | undefined): PointWit
   return { point, runs }
 }
 
-function before(one: HistoryPoint, other: HistoryPoint): number {
+function comparePoints(one: HistoryPoint, other: HistoryPoint): number {
   if (one.position !== null && other.position !== null) {
     return one.position - other.position || Number(one.dirty) - Number(other.dirty)
   }

@@ -1,6 +1,6 @@
 /**
- * Takes plain samples of other tools for runs. Either every number is the result of a run and there is one
- * metric, or every list has the samples of a run: then its mean and percentiles are the metrics.
+ * Converts plain samples from other tools into runs. Either each number is the result of one run, and there is a single
+ * metric, or each list holds the samples of one run, and its mean and percentiles are the metrics.
  */
 import type { RunValues } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
@@ -11,7 +11,7 @@ import {
 } from '../latency/summarize-latency.ts'
 
 type SampleUnit = Pick<Quantity, 'unit' | 'better'> & {
-  /** A number of the file times this is in the base unit. */
+  /** The factor that converts a number in the file to the base unit. */
   readonly factor: number
 }
 
@@ -31,13 +31,13 @@ export const SAMPLE_UNITS: Readonly<Record<string, SampleUnit>> = {
 
 const PLAIN: SampleUnit = { unit: 'number', better: 'lower', factor: 1 }
 
-/** What the only metric is called where every number is a run. */
+/** The id of the single metric when each number is a run. */
 const VALUE = 'value'
 const MEAN = 'mean'
 
 export type SampleRuns = {
   readonly runs: readonly RunValues[]
-  /** The metrics that at least one run has, the most telling first. */
+  /** The metrics that at least one run has, the most informative first. */
   readonly quantities: readonly Quantity[]
 }
 

@@ -1,6 +1,6 @@
 /**
- * Finds the change points of a metric, and says of each between which commits it lies, how large it is and
- * what else changed there. A value that stands apart from its neighbours is no step and moves none.
+ * Finds the change points of a metric, and reports for each the commits that it lies between, its size, and anything
+ * else that changed there. Outliers are excluded first, so they neither create nor move a change point.
  */
 
 import { median } from 'simple-statistics'
@@ -20,7 +20,7 @@ export const POINTS_MIN = 20
 const ALPHA = 0.05
 /** The smallest change that matters, as in comparisons. */
 const MARGIN = 0.05
-/** A bare round trip that moved by more than this may be what moved everything else. */
+/** A relative change in baseline RTT above this is reported, because it may explain the step. */
 const BARE_RTT_MOVED = 0.05
 
 /** A point that has a value and no uncommitted changes. */
@@ -28,7 +28,7 @@ type Considered = { readonly index: number; readonly value: number }
 
 export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps'>
 
-/** Runs with uncommitted changes are left out: nobody can tell any more what was measured there. */
+/** Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. */
 export function findSteps(
   points: readonly PointWithRuns[],
   spreads: readonly Spread[],
@@ -44,14 +44,14 @@ export function findSteps(
   const ruler = rulerOf(quantity, values, [], MARGIN)
   const scaled = values.map(ruler.toScale)
   const strays = new Set(strayValues(scaled))
-  const settled = considered.filter((_, place) => !strays.has(place))
+  const kept = considered.filter((_, place) => !strays.has(place))
   const found = changePoints(scaled.filter((_, place) => !strays.has(place)))
-  const edges = [0, ...found.map(({ index }) => index), settled.length]
+  const edges = [0, ...found.map(({ index }) => index), kept.length]
   const sizeMin = Math.max(ruler.marginOnScale, noiseAlong(scaled))
   const steps = found.map(({ index, p }, order) => {
     const sides = {
-      before: settled.slice(edges[order], index),
-      after: settled.slice(index, edges[order + 2]),
+      before: kept.slice(edges[order], index),
+      after: kept.slice(index, edges[order + 2]),
     }
     return stepOf(points, sides, quantity, ruler, { p, sizeMin })
   })
@@ -71,16 +71,16 @@ function stepOf(
   ruler: Ruler,
   { p, sizeMin }: { readonly p: number; readonly sizeMin: number },
 ): HistoryStep {
-  const inside = (side: readonly Considered[]) => side.map(({ value }) => ruler.toScale(value))
-  const effect = welchEffect(inside(before), inside(after), ALPHA)
+  const onScale = (side: readonly Considered[]) => side.map(({ value }) => ruler.toScale(value))
+  const effect = welchEffect(onScale(before), onScale(after), ALPHA)
   const difference = effect?.estimate ?? 0
   const interval = effect?.interval ?? null
   const [from, to] = [before.at(-1)?.index ?? 0, after[0]?.index ?? 0]
   return {
     from,
     to,
-    before: levelOf(inside(before), ruler) ?? 0,
-    after: levelOf(inside(after), ruler) ?? 0,
+    before: levelOf(onScale(before), ruler) ?? 0,
+    after: levelOf(onScale(after), ruler) ?? 0,
     scale: ruler.scale,
     change: ruler.toChange(difference),
     interval: interval === null ? null : [ruler.toChange(interval[0]), ruler.toChange(interval[1])],
@@ -106,10 +106,10 @@ function commitsBetween(
 
 /** `Node 24.1.0 → 24.2.0`, between the last run before and the first after. */
 function versionsMoved(from: PointWithRuns | undefined, to: PointWithRuns | undefined): string[] {
-  const [old, young] = [from?.runs.at(-1)?.versions ?? {}, to?.runs[0]?.versions ?? {}]
-  return Object.entries(young)
-    .filter(([name, version]) => old[name] !== undefined && old[name] !== version)
-    .map(([name, version]) => `${name} ${old[name]} → ${version}`)
+  const [older, newer] = [from?.runs.at(-1)?.versions ?? {}, to?.runs[0]?.versions ?? {}]
+  return Object.entries(newer)
+    .filter(([name, version]) => older[name] !== undefined && older[name] !== version)
+    .map(([name, version]) => `${name} ${older[name]} → ${version}`)
 }
 
 function methodChanged(...ends: readonly (PointWithRuns | undefined)[]): string[] {
@@ -124,9 +124,9 @@ function bareRttMoved(points: readonly PointWithRuns[], { before, after }: Sides
     )
     return known.length === 0 ? undefined : median(known)
   }
-  const [old, young] = [bareRttOf(before), bareRttOf(after)]
-  if (old === undefined || young === undefined || old <= 0) return []
-  const moved = young / old - 1
+  const [older, newer] = [bareRttOf(before), bareRttOf(after)]
+  if (older === undefined || newer === undefined || older <= 0) return []
+  const moved = newer / older - 1
   if (Math.abs(moved) <= BARE_RTT_MOVED) return []
   return [`baseline RTT ${moved < 0 ? '−' : '+'}${formatPercent(Math.abs(moved))}`]
 }

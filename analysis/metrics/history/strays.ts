@@ -1,4 +1,4 @@
-/** Where a series is drawn: values that stand apart from their neighbours lie at the edge of all the others. */
+/** Clamps the outliers of a series to the range of its other values, so that they do not stretch a chart. */
 
 /** `strays` are indexes of `values`. */
 export function withinOthers(

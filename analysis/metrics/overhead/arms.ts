@@ -1,7 +1,7 @@
 /**
- * What instruments cost. An arm is one way of measuring the same cluster, such as with spans or under strace;
- * each round runs every arm once, in random order. An arm is compared with another round by round: the ratio
- * is the geometric mean of the quotients of their runs, so that what slows a whole round cancels out.
+ * Computes the overhead of instruments. An arm is one way of measuring the same cluster, such as with spans or under
+ * strace, and each round runs every arm once in random order. Two arms are compared by the geometric mean of their
+ * per-round ratios, so that anything which slows a whole round cancels out.
  */
 import { mean } from 'simple-statistics'
 import { estimateMean } from '../../statistics/student-t.ts'
@@ -45,7 +45,7 @@ export type MeasuredArm = {
   readonly baselines: readonly string[]
 }
 
-/** With fewer rounds, an interval would say more about luck than about cost. */
+/** With fewer rounds, an interval would reflect chance more than overhead. */
 export const ROUNDS_MIN = 3
 
 export function armCosts(arms: readonly MeasuredArm[]): ArmCost[] {
@@ -53,7 +53,7 @@ export function armCosts(arms: readonly MeasuredArm[]): ArmCost[] {
   return arms.map(({ name, runs, baselines }) => ({
     name,
     runs,
-    typical: byMetric((metric) => geometricMean(runs.flatMap((run) => figureOf(run, metric)))),
+    typical: byMetric((metric) => geometricMean(runs.flatMap((run) => positiveValue(run, metric)))),
     comparisons: baselines.flatMap((baseline) => {
       const others = runsOf.get(baseline)
       if (others === undefined) return []
@@ -70,8 +70,8 @@ export function ratioOf(
 ): Ratio {
   const logs = runs.flatMap((run) => {
     const other = baseline.find(({ round }) => round === run.round)
-    const [value] = figureOf(run, metric)
-    const [base] = other === undefined ? [] : figureOf(other, metric)
+    const [value] = positiveValue(run, metric)
+    const [base] = other === undefined ? [] : positiveValue(other, metric)
     return value === undefined || base === undefined ? [] : [Math.log(value / base)]
   })
   const estimate = estimateMean(logs)
@@ -87,8 +87,8 @@ export function ratioOf(
   }
 }
 
-/** The figure, if there is one above zero: of anything else no ratio can be made. */
-function figureOf(run: ArmRun, metric: OverheadMetric): [number] | [] {
+/** The metric's value if it is positive. A missing or zero value cannot be used in a ratio. */
+function positiveValue(run: ArmRun, metric: OverheadMetric): [number] | [] {
   const value = run[metric]
   return value !== null && value > 0 ? [value] : []
 }

@@ -1,4 +1,4 @@
-/** The reasons to doubt what instruments were found to cost, each with what to do about it. */
+/** The warnings about an overhead measurement, each with advice. */
 
 import { formatCount, plural } from '../../formatting/format.ts'
 import type { Warning } from '../../records/run-record.ts'
@@ -41,7 +41,7 @@ function noTail(costs: readonly ArmCost[]): Warning[] {
   ]
 }
 
-/** A probe that timed out has no RTT. That makes the arm look better that was slower. */
+/** A probe that timed out has no RTT, which makes the slower arm look better than it is. */
 function timedOut(costs: readonly ArmCost[]): Warning[] {
   const lossy = costs.flatMap(({ name, runs }) => {
     const lost = runs.reduce((sum, run) => sum + run.timedOut, 0)

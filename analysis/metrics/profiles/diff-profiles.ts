@@ -20,10 +20,7 @@ import { beyondChance, type Counts, type Exposure } from './sampling-error.ts'
 export type Change = {
   readonly before: number
   readonly after: number
-  /**
-   * Whether it changed by more than sampling explains; undefined for time off the CPU, where samples cannot
-   * tell.
-   */
+  /** Whether the change exceeds sampling error. Undefined for off-CPU and memory profiles, whose samples vary in weight. */
   readonly isBeyondChance: boolean | undefined
 }
 
@@ -31,7 +28,7 @@ export type DiffSide = {
   readonly title: string
   readonly durationS: number | undefined
   readonly unit: Profile['unit']
-  /** Without those that waited. */
+  /** Excludes idle samples. */
   readonly samples: number
   readonly busy: number
 }
@@ -42,13 +39,13 @@ export type FunctionChange = {
   readonly total: Change
 }
 
-/** A StackTree with the self weights of both sides, in the measure of the difference. */
+/** A StackTree with the self weights of both sides, expressed in the diff's `measure`. */
 export type DiffTree = {
   readonly frames: readonly number[]
   readonly parents: readonly number[]
   readonly before: readonly number[]
   readonly after: readonly number[]
-  /** Of each node together with all that it called. */
+  /** For each node, whether its total weight, including callees, changed by more than sampling error. */
   readonly isBeyondChance: readonly (boolean | undefined)[]
 }
 
@@ -85,7 +82,7 @@ export function diffProfiles(a: Profile, b: Profile, options: DiffOptions): Diff
   const before = sideOf(isTimed ? a : countSamples(a), measure, files)
   const after = sideOf(isTimed ? b : countSamples(b), measure, files)
   const exposure = { per: measure, before: before.exposure, after: after.exposure }
-  // Waits and allocations differ in size, so their number says nothing about how sure the sum is.
+  // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
   const isSampled = a.kind === 'on-cpu' || a.kind === 'wall'
   const judge = (counts: readonly Counts[]) =>
     isSampled ? beyondChance(counts, exposure) : counts.map(() => undefined)
@@ -111,7 +108,7 @@ type Side = {
   readonly about: DiffSide
   readonly profile: Profile
   readonly summary: ProfileSummary
-  /** A weight of the profile times this is in the measure of the difference. */
+  /** The factor that converts the profile's weights to the diff's `measure`. */
   readonly scale: number
   readonly exposure: number
 }
@@ -160,10 +157,7 @@ function sideOf(
   }
 }
 
-/**
- * The source file, also of a function in built code: one side may run from sources and the other from a
- * build.
- */
+/** Maps a built file of our agent to its source file, because one side may run from source and the other from a build. */
 function sourceOf(file: string): string {
   return file.startsWith('agent/') ? file.replace(/\.[cm]?js$/, '.ts') : file
 }
@@ -172,7 +166,7 @@ function keyOf({ name, file }: Pick<Frame, 'name' | 'file'>): string {
   return `${sourceOf(file)}\n${name}`
 }
 
-/** Where each function begins: in the first of the profiles that knows it. */
+/** Restores each function's line number from the first profile that contains the function. */
 function withLines(frames: readonly Frame[], profiles: readonly Profile[]): Frame[] {
   const lines = new Map<string, number>()
   for (const frame of profiles.flatMap((profile) => profile.frames)) {
@@ -182,7 +176,7 @@ function withLines(frames: readonly Frame[], profiles: readonly Profile[]): Fram
   return frames.map((frame) => ({ ...frame, line: lines.get(keyOf(frame)) ?? 0 }))
 }
 
-const NEVER: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
+const NOT_SAMPLED: Hot = { self: 0, total: 0, selfSamples: 0, totalSamples: 0 }
 
 function changedFunctions(
   before: Side,
@@ -192,22 +186,22 @@ function changedFunctions(
 ): FunctionChange[] {
   const pairs = new Map<string, { frame: Frame; before: Hot; after: Hot }>()
   for (const { frame, ...hot } of before.summary.functions) {
-    pairs.set(keyOf(frame), { frame, before: hot, after: NEVER })
+    pairs.set(keyOf(frame), { frame, before: hot, after: NOT_SAMPLED })
   }
   for (const { frame, ...hot } of after.summary.functions) {
     const known = pairs.get(keyOf(frame))
-    pairs.set(keyOf(frame), { frame, before: known?.before ?? NEVER, after: hot })
+    pairs.set(keyOf(frame), { frame, before: known?.before ?? NOT_SAMPLED, after: hot })
   }
   const all = [...pairs.values()]
   const changes = (of: 'self' | 'total'): Change[] => {
     const samples = `${of}Samples` as const
-    const real = judge(
+    const significant = judge(
       all.map((pair) => ({ before: pair.before[samples], after: pair.after[samples] })),
     )
     return all.map((pair, index) => ({
       before: pair.before[of] * before.scale,
       after: pair.after[of] * after.scale,
-      isBeyondChance: real[index],
+      isBeyondChance: significant[index],
     }))
   }
   const [self, total] = [changes('self'), changes('total')]
@@ -267,7 +261,7 @@ function uniteThreads(
       }
     })
     .sort((x, y) => Number(y.name === first) - Number(x.name === first))
-  const real = judge(
+  const significant = judge(
     united.flatMap(({ samplesBefore, samplesAfter }) =>
       samplesBefore.map((count, node) => ({ before: count, after: samplesAfter[node] ?? 0 })),
     ),
@@ -278,7 +272,7 @@ function uniteThreads(
     threads: united.map(({ name, samplesBefore, samplesAfter: _, ...tree }) => {
       const start = at
       at += samplesBefore.length
-      return { name, tree: { ...tree, isBeyondChance: real.slice(start, at) } }
+      return { name, tree: { ...tree, isBeyondChance: significant.slice(start, at) } }
     }),
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Which functions and layers the time went to. Self is time in the function itself, total with
- * everything it called; a function that calls itself counts once. Waiting is left out throughout.
+ * Attributes a profile's time to functions and layers. Self time is spent in the function itself, and total time includes
+ * its callees. A recursive function is counted once per stack. Idle time is always excluded.
  */
 
 import {
@@ -29,17 +29,20 @@ export type ProfileSummary = {
   readonly busy: number
   readonly busySamples: number
   readonly waiting: number
-  /** Those with the most self time first; functions that were never on a stack are left out. */
+  /** Sorted by self time, largest first. Functions that were never sampled are omitted. */
   readonly functions: readonly HotFunction[]
   readonly layers: readonly HotLayer[]
 }
 
-type Seen = Pick<ProfileThread, 'tree'>
+type ThreadStacks = Pick<ProfileThread, 'tree'>
 
 /** Summarizes the given threads, or all threads by default. */
 export function summarizeProfile(
-  { frames, threads }: { readonly frames: readonly Frame[]; readonly threads: readonly Seen[] },
-  some: readonly Seen[] = threads,
+  {
+    frames,
+    threads,
+  }: { readonly frames: readonly Frame[]; readonly threads: readonly ThreadStacks[] },
+  some: readonly ThreadStacks[] = threads,
 ): ProfileSummary {
   const byFrame = new Tally(frames.length)
   const byLayer = new Tally(LAYER_NAMES.length)
@@ -82,7 +85,7 @@ export function summarizeProfile(
 /** The name of the thread in our agents that sends and answers pings. */
 const PROTOCOL_THREAD = 'protocol'
 
-/** Whether reports start with all threads merged. Our agent's start with its protocol thread. */
+/** Whether reports start with all threads merged. Reports on our agent start with its protocol thread instead. */
 export function showsAllThreads({ frames, threads }: Profile): boolean {
   return threads.length > 1 && !frames.some(({ layer }) => isAgent(layer))
 }
@@ -97,7 +100,7 @@ function isAgent(layer: Layer | undefined): boolean {
  */
 export function chargeOwnFunctions(
   { frames }: Profile,
-  threads: readonly Seen[],
+  threads: readonly ThreadStacks[],
 ): { readonly frame: Frame; readonly weight: number }[] {
   const weights = new Map<Frame, number>()
   for (const { tree } of threads) {

@@ -11,8 +11,8 @@ import { type FrameInput, ProfileBuilder } from '../../readers/profiles/profile-
 const KINDS: readonly ProfileKind[] = ['wall', 'on-cpu', 'off-cpu', 'heap', 'allocations']
 
 /**
- * Merges profiles of threads that were watched at the same time, one result for each kind of profile. If one
- * of them only counts samples, the result does, too.
+ * Merges profiles of threads that were sampled at the same time, and returns one profile per kind. If any input is
+ * weighted by sample counts only, so is the result.
  */
 export function mergeProfiles(title: string, profiles: readonly Profile[]): Profile[] {
   return KINDS.flatMap((kind) => {

@@ -1,4 +1,4 @@
-/** The part of a profile that its capture record keeps: threads with their samples, and where the time went. */
+/** Builds the profile summary that a capture record stores: the samples per thread, and the hottest layers and functions. */
 
 import type { Profile, ProfileThread } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'

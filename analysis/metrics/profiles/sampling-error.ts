@@ -1,12 +1,10 @@
 /**
- * Whether two counts of samples differ by more than chance. Only the error of sampling is considered: that
- * two runs of the same program differ anyway is not, and only more captures could tell that.
+ * Tests whether two sample counts differ by more than chance. It considers only sampling error. The variation between
+ * runs of the same program is not included, because estimating it would take more captures.
  */
 import { errorFunction } from 'simple-statistics'
 
-/**
- * What counts are divided by before they are compared: all samples of a side, or the seconds it was watched.
- */
+/** The divisor that makes counts comparable: a side's total number of samples, or its duration in seconds. */
 export type Exposure = {
   readonly per: 'share' | 'second'
   readonly before: number
@@ -16,23 +14,23 @@ export type Counts = { readonly before: number; readonly after: number }
 
 /** Fewer samples than these, both sides together, are too few for a normal approximation. */
 const SAMPLES_MIN = 10
-/** The chance that any of the differences called real is none. */
+/** The family-wise error rate: the probability that any difference reported as significant is due to chance. */
 export const ERROR_RATE = 0.05
 
-/** Which of many differences are beyond chance, adjusted by Holm for asking so many questions at once. */
+/** For each difference, whether it is significant after Holm's adjustment for multiple testing. */
 export function beyondChance(counts: readonly Counts[], exposure: Exposure): boolean[] {
   const tested = counts
     .map((count, index) => ({ index, p: chanceOf(count, exposure) }))
     .filter(({ index }) => samplesOf(counts[index]) >= SAMPLES_MIN)
     .sort((a, b) => a.p - b.p)
   const firstByChance = tested.findIndex(({ p }, rank) => p > ERROR_RATE / (tested.length - rank))
-  const real = new Set(
+  const significant = new Set(
     tested.slice(0, firstByChance < 0 ? tested.length : firstByChance).map(({ index }) => index),
   )
-  return counts.map((_, index) => real.has(index))
+  return counts.map((_, index) => significant.has(index))
 }
 
-/** How likely counts that differ at least so much are if nothing changed. */
+/** The two-sided p-value: the probability of a difference at least this large if nothing changed. */
 export function chanceOf({ before, after }: Counts, exposure: Exposure): number {
   if (!(exposure.before > 0) || !(exposure.after > 0)) return 1
   const share = (before + after) / (exposure.before + exposure.after)

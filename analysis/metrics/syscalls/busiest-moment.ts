@@ -1,16 +1,16 @@
 /**
- * Finds the ten milliseconds of a capture in which the most calls ended, waits not counted. The last calls
- * are kept in a ring buffer, over which a window slides. Of the best window so far only the place is noted;
- * its calls are copied when the ring is about to overwrite them, which happens at most once a round.
+ * Finds the ten milliseconds of a capture in which the most calls ended, not counting waits. A window slides over a ring
+ * buffer of the most recent calls. Only the position of the best window so far is stored. Its calls are copied when the
+ * ring is about to overwrite them, which happens at most once per lap.
  */
 import type { CallKind } from '../../records/call-kinds.ts'
 import type { BusiestMoment } from '../../records/syscall-report.ts'
 
 const LENGTH_NS = 10e6
 const RING = 8192
-/** How much of the picture lies empty before the first call, as a share. */
+/** The empty margin before the first call in the chart, as a fraction of the calls' time span. */
 const MARGIN = 0.05
-/** More calls than this could not be told apart in a picture. */
+/** More calls than this could not be distinguished in the chart. */
 const BARS_MAX = 400
 
 export type MomentCall = {
@@ -20,15 +20,15 @@ export type MomentCall = {
   startNs: number
   durationNs: number
   isWait: boolean
-  /** The messages that it carried, in words; most calls carry none. */
+  /** A description of the messages that it carried. Most calls carry none. */
   text: string
 }
 
-/** A stretch of calls by their running numbers, `to` excluded, and how many of them were no waits. */
+/** A range [from, to) of calls by sequence number. `work` is the number of them that are not waits. */
 type Window = { readonly from: number; readonly to: number; readonly work: number }
 
 export class BusiestWindow {
-  /** The same objects are filled again and again: a million calls must not make a million objects. */
+  /** The objects are reused, so that a million calls do not allocate a million objects. */
   readonly #ring = Array.from({ length: RING }, emptyCall)
   #from = 0
   #next = 0
@@ -58,7 +58,7 @@ export class BusiestWindow {
     }
   }
 
-  /** Undefined where no call had its times. `firstNs`: when the capture began. `firstTid` replaces thread 0. */
+  /** Returns null if no call had times. `firstNs` is the start of the capture, and `firstTid` replaces thread 0. */
   moment(
     firstNs: number,
     nameOf: (tid: number) => string | null,
@@ -70,7 +70,7 @@ export class BusiestWindow {
     }))
     if (calls.length === 0) return null
     const endNs = Math.max(...calls.map(({ startNs, durationNs }) => startNs + durationNs))
-    // The picture begins with the first call that is no wait.
+    // The chart begins with the first call that is not a wait.
     const working = calls.filter(({ isWait }) => !isWait)
     const workNs = Math.min(...working.map((call) => call.startNs))
     const startNs = Math.max(firstNs, endNs - LENGTH_NS, workNs - MARGIN * (endNs - workNs))

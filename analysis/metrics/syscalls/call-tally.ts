@@ -1,4 +1,4 @@
-/** Sums of the calls of one name, and of those of one thread. */
+/** Running totals of system calls, per call name and per thread. */
 import { nameOfNewCall } from '../../readers/syscall-names.ts'
 import { type CallNature, natureOf } from '../../records/call-kinds.ts'
 import type { SyscallRow, ThreadRow } from '../../records/syscall-report.ts'
@@ -8,11 +8,11 @@ import { OpenCycles } from './open-cycles.ts'
 import type { BlockingHistory } from './waits.ts'
 
 const ERRNOS_MAX = 64
-/** More than any architecture has calls. */
+/** More than the number of system calls on any architecture. */
 export const NAMES_MAX = 512
 const MOSTLY_MAX = 3
 const THREAD_SUMS = ['calls', 'errors', 'workNs', 'waitNs', 'wakeUps', 'datagramsReceived'] as const
-/** Stands for all names, or errors, for which there was no room. */
+/** The label for all call names, or errors, beyond the limit. */
 export const OTHERS = '(others)'
 
 export class CallTally {

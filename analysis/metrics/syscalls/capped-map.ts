@@ -1,7 +1,4 @@
-/**
- * A map that makes the value of a new key when it is asked for it. Beyond a number of keys, all others share
- * one value.
- */
+/** A map that creates a key's value on first use. Once it has `sizeMax` keys, all further keys share one value, `rest`. */
 export class CappedMap<Key, Value> {
   readonly rest: Value
   readonly #values = new Map<Key, Value>()
@@ -23,7 +20,7 @@ export class CappedMap<Key, Value> {
     return made
   }
 
-  /** Without the value that the other keys share. */
+  /** Does not include `rest`. */
   values(): Value[] {
     return [...this.#values.values()]
   }

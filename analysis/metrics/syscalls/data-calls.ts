@@ -1,4 +1,4 @@
-/** Calls on a descriptor: how much they carried, between whom, and which messages of the protocol. */
+/** Tallies the calls on file descriptors: the bytes transferred, the peers, and the protocol messages. */
 
 import type { Syscall, SyscallMessage } from '../../readers/syscall.ts'
 import type { ProbeCycles } from '../../records/probe-cycles.ts'
@@ -39,14 +39,14 @@ export class DataCalls {
   readonly #receives = { calls: 0, nothing: 0 }
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
-  /** Sockets that are known to talk to IP addresses. */
+  /** Sockets that are known to exchange data with IP addresses. */
   readonly #addressed = new Set<DescriptorTally>()
 
   constructor(decode: DecodeDatagram, reportedRtt: ReportedRtt) {
     this.#protocol = new ProtocolView(decode, reportedRtt)
   }
 
-  /** Returns in words what the call carried, where that can be read. */
+  /** Returns a description of the call's messages, or an empty string if they cannot be decoded. */
   take(
     call: Syscall,
     thread: ThreadTally,
@@ -91,7 +91,7 @@ export class DataCalls {
     if (errno === 'EAGAIN' || errno === 'EWOULDBLOCK') this.#receives.nothing += 1
   }
 
-  /** Counts what the call did with its descriptor, and returns the datagrams that the capture shows of it. */
+  /** Counts the call for its descriptor, and returns the call's datagrams if the capture shows any. */
   #carried(call: Syscall, thread: ThreadTally, { nature }: CallTally): Carried | undefined {
     const fd = call.fd()
     if (fd < 0 && !nature.carries) return undefined
@@ -119,7 +119,7 @@ export class DataCalls {
     return messages.length === 0 || socket.isStream ? undefined : { socket, direction, messages }
   }
 
-  /** Returns whether the socket talks to itself. */
+  /** Counts the messages per peer. Returns whether any was addressed from the socket to itself. */
   #countPeers(
     { startNs, durationNs }: Syscall,
     socket: DescriptorTally,
@@ -135,9 +135,9 @@ export class DataCalls {
       const datagrams = socket.isStream ? 0 : 1
       if (peer !== '')
         add(this.#peers.at(peer)[direction], 1 / messages.length, datagrams, sizeBytes)
-      // recv() does not say who sent a datagram.
-      const isOfPeer = peer !== '' || socket.ownAddress !== '' || this.#addressed.has(socket)
-      if (socket.isStream || !isOfPeer || this.#protocol.hasDecoded) continue
+      // recv() does not report a datagram's sender, so other evidence must show that this is an IP socket.
+      const isIpTraffic = peer !== '' || socket.ownAddress !== '' || this.#addressed.has(socket)
+      if (socket.isStream || !isIpTraffic || this.#protocol.hasDecoded) continue
       this.#addressed.add(socket)
       const atNs = direction === 'sent' ? startNs : startNs + durationNs
       this.#inference.add(socket.ownAddress, peer, direction, atNs, sizeBytes)

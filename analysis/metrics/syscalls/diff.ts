@@ -1,7 +1,7 @@
 /**
- * Compares two captures: how often each call is made, and how long it takes. Counts are per probe cycle where
- * both captures have cycles, else per second. A count is called different if chance keeps equal counts closer
- * together in 95 % of cases; a time, if the intervals of both medians do not overlap.
+ * Compares two system call captures by how often each call is made and how long it takes. Counts are per probe cycle if
+ * both captures have cycles, and otherwise per second. Counts differ if a Poisson test is significant at the 5 % level.
+ * Times differ if the confidence intervals of their medians do not overlap.
  */
 import type { CallTiming, SyscallReport, SyscallRow } from '../../records/syscall-report.ts'
 import { cyclesOf } from './per-cycle.ts'
@@ -13,10 +13,10 @@ const COUNT_MIN = 10
 
 export type DiffVerdict = 'more' | 'less' | 'same' | 'too-few'
 
-/** `waits`: the call took as long as there was nothing to do, which says nothing about the call. */
+/** `waits` marks a waiting call. Its duration is idle time, and says nothing about the cost of the call. */
 export type TimeVerdict = DiffVerdict | 'waits'
 
-/** Null: not in that capture. */
+/** A side is null if that capture does not have the value. */
 export type Sides = { readonly a: number | null; readonly b: number | null }
 
 export type CallDiff = {

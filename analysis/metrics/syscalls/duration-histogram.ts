@@ -38,7 +38,7 @@ export class DurationHistogram {
     return this.#totalNs
   }
 
-  /** Negative durations (somebody set the clock) count as zero. Must not be NaN. */
+  /** A negative duration, caused by a clock adjustment, counts as zero. The duration must not be NaN. */
   record(durationNs: number): void {
     const ns = durationNs < 0 ? 0 : durationNs
     const bin = binOf(ns)
@@ -75,7 +75,7 @@ export class DurationHistogram {
     }
   }
 
-  /** The same in bins that double in width, from the first that is not empty to the last. */
+  /** The histogram in bins that double in width, from the first non-empty bin to the last. */
   octaves(): SyscallRow['histogram'] {
     const octaves = new Map<number, number>()
     this.#counts.forEach((count, bin) => {
@@ -112,7 +112,7 @@ function binOf(ns: number): number {
   return FAR_BITS * BINS_PER_OCTAVE + nearBinOf(Math.min(ns, NS_MAX) / 2 ** FAR_BITS)
 }
 
-/** The bits after the first one tell the bin within the octave. */
+/** The bits after the leading one select the bin within the octave. */
 function nearBinOf(value: number): number {
   const whole = value | 0
   if (whole < 2 * BINS_PER_OCTAVE) return whole

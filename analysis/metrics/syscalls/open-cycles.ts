@@ -1,28 +1,24 @@
 /**
- * The probe cycles that are open on one thread, and what system calls cost each of them. A call that carries
- * a message of a cycle belongs to that cycle. A call that carries nothing (a wait, a read that found nothing)
- * is shared by all cycles that are open on the thread at that moment. A call that carries anything else
- * belongs to none.
+ * Tracks the probe cycles that are open on one thread, and charges system calls to them. A call that carries a cycle's
+ * message is charged to that cycle. A call that carries nothing, such as a wait or an empty read, is shared by all cycles
+ * open on the thread at that moment. A call that carries anything else is charged to no cycle.
  */
 
-/**
- * After so long without an ack, a cycle is charged with no more calls. If its ack comes after all, it still
- * counts.
- */
+/** After this long without an ack, a cycle is charged no further calls. It still counts as answered if the ack arrives later. */
 const ATTRIBUTED_NS_MAX = 1e9
 /** If more cycles than this are open, the oldest is charged with no more calls. */
 const OPEN_MAX = 16
 
-/** What calls of one name cost a cycle. `calls` may be a fraction, since calls are shared. */
+/** The cost to a cycle of the calls with one name. `calls` may be a fraction, because calls are shared. */
 export type CallShare = { readonly name: string; calls: number; workNs: number; waitNs: number }
 
-/** What one call cost. */
+/** The cost of one call. */
 export type CallCost = { readonly name: string; readonly workNs: number; readonly waitNs: number }
 
 export type Cycle = {
   readonly peer: string
   readonly startNs: number
-  /** One for each name. There are so few that looking through them is quicker than a map. */
+  /** One entry per call name. There are so few that a linear search is faster than a map. */
   readonly shares: CallShare[]
   readonly thread: OpenCycles
 }
@@ -47,7 +43,7 @@ export class OpenCycles {
     if (index >= 0) this.#open.splice(index, 1)
   }
 
-  /** Charges cycles that began too long before `nowNs` with no more calls. */
+  /** Stops charging the cycles that began too long before `nowNs`. */
   expire(nowNs: number): void {
     const isOld = ({ startNs }: Cycle) => nowNs - startNs > ATTRIBUTED_NS_MAX
     if (this.#open[0] !== undefined && isOld(this.#open[0])) {

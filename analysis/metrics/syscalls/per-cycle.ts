@@ -4,7 +4,7 @@ import { formatPercent } from '../../formatting/format.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 
-/** If a larger share of datagrams cannot be read, they are of another protocol or were cut by the tool. */
+/** If a larger share of datagrams cannot be decoded, they belong to another protocol or were truncated by the tracer. */
 export const UNDECODED_SHARE_MAX = 0.05
 
 export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles): SyscallReport {

@@ -1,8 +1,8 @@
 /**
- * Finds probe cycles in system calls, by reading the datagrams that they carry. A cycle begins with the call
- * that sends a ping and ends with the call that receives its ack, found by socket, sequence and address; its
- * RTT is from the start of the first to the end of the last. For pings of others, the time to answer is from
- * the end of the call that received the ping to the end of the one that sent the ack.
+ * Finds probe cycles in system calls by decoding the datagrams that they carry. A cycle begins with the call that sends
+ * a ping and ends with the call that receives its ack, matched by socket, sequence number and address. Its RTT runs from
+ * the start of the first call to the end of the last. For a peer's ping, the response time runs from the end of the call
+ * that received the ping to the end of the call that sent the ack.
  */
 
 import type { SyscallMessage } from '../../readers/syscall.ts'
@@ -15,10 +15,10 @@ import {
   credit,
   type OpenCycles,
 } from './open-cycles.ts'
-import { SocketTalk } from './socket-talk.ts'
+import { SocketPings } from './socket-pings.ts'
 import type { DescriptorTally, Direction } from './traffic.ts'
 
-/** What a datagram of the protocol says. Pings and acks need their sequence. */
+/** A decoded protocol datagram. Pings and acks must have a sequence number. */
 export type Decoded = {
   readonly kind: string
   readonly sequence?: number
@@ -28,9 +28,7 @@ export type Decoded = {
 
 export type DecodeDatagram = (bytes: Uint8Array, sizeBytes: number) => Decoded | undefined
 
-/**
- * The RTT of a cycle as the agent itself measured it. `ownAddress` is empty when the capture does not say it.
- */
+/** Returns the RTT that the agent itself measured for a cycle. `ownAddress` is empty if the capture does not show it. */
 export type ReportedRtt = (peer: string, sequence: number, ownAddress: string) => number | undefined
 
 /** A call that sends or receives datagrams. */
@@ -44,9 +42,7 @@ export type DatagramCall = {
   readonly endNs: number
 }
 
-/**
- * A ping that is younger than this when the capture ends is not lost: its ack may still have been on the way.
- */
+/** A ping sent less than this long before the capture ends does not count as lost, as its ack may have been in flight. */
 const OPEN_NS_MAX = 1e9
 
 type Row = ProtocolReport['messages'][number]
@@ -54,7 +50,7 @@ type Row = ProtocolReport['messages'][number]
 export class ProtocolView {
   readonly #decode: DecodeDatagram
   readonly #reportedRtt: ReportedRtt
-  readonly #talks = new Map<DescriptorTally, SocketTalk>()
+  readonly #sockets = new Map<DescriptorTally, SocketPings>()
   readonly #messages = { sent: new Map<string, Row>(), received: new Map<string, Row>() }
   #undecoded = 0
   #toItself = 0
@@ -78,7 +74,7 @@ export class ProtocolView {
     return this.#messages.sent.size > 0 || this.#messages.received.size > 0
   }
 
-  /** Adds the call to its cycles, and returns in words what it carried; empty if that cannot be read. */
+  /** Charges the call to its cycles. Returns a description of its messages, or an empty string if none can be decoded. */
   datagrams(call: DatagramCall): string {
     let text = ''
     const ended: Cycle[] = []
@@ -99,9 +95,9 @@ export class ProtocolView {
 
   report(lastNs: number): ProtocolReport | null {
     if (!this.hasDecoded) return null
-    const talks = [...this.#talks.values()]
-    const waiting = talks.flatMap(({ pings }) => [...pings.values()])
-    const pings = talks.reduce((sum, talk) => sum + talk.pingsSent, 0)
+    const states = [...this.#sockets.values()]
+    const waiting = states.flatMap(({ pings }) => [...pings.values()])
+    const pings = states.reduce((sum, state) => sum + state.pingsSent, 0)
     const open = waiting.filter(({ startNs }) => lastNs - startNs <= OPEN_NS_MAX).length
     const answered = this.#answered
     const messages = [...this.#messages.sent.values(), ...this.#messages.received.values()]
@@ -131,7 +127,7 @@ export class ProtocolView {
         reported: this.#reported(),
       },
       answers: {
-        pings: talks.reduce((sum, talk) => sum + talk.pingsHeard, 0),
+        pings: states.reduce((sum, state) => sum + state.pingsReceived, 0),
         answered: this.#acksSent,
         time: this.#answers.timing(),
       },
@@ -158,12 +154,12 @@ export class ProtocolView {
     ended: Cycle[],
   ): Cycle | undefined {
     const { direction, socket } = call
-    const talk = this.#talkOf(socket)
+    const state = this.#pingsOf(socket)
     const isSent = direction === 'sent'
-    const own = sequence === undefined ? undefined : talk.pings.get(sequence)
+    const own = sequence === undefined ? undefined : state.pings.get(sequence)
     const echo = kind === 'ping' && !isSent && socket.ownAddress === '' && own?.peer === peer
-    if (echo) this.#toItself += talk.becomeStage()
-    if (talk.isStage || (peer !== '' && peer === socket.ownAddress)) {
+    if (echo) this.#toItself += state.markSelfAddressed()
+    if (state.isSelfAddressed || (peer !== '' && peer === socket.ownAddress)) {
       this.#toItself += 1
       return undefined
     }
@@ -171,27 +167,27 @@ export class ProtocolView {
     if (sequence === undefined) return undefined
     if (kind === 'ping' && isSent) {
       const cycle = call.thread.begin(peer, call.startNs)
-      talk.sendPing(sequence, cycle)
+      state.sendPing(sequence, cycle)
       return cycle
     }
     if (kind === 'ping') {
-      talk.hearPing(sequence, { peer, endNs: call.endNs })
+      state.receivePing(sequence, { peer, endNs: call.endNs })
       return undefined
     }
     if (kind === 'ack' && isSent) {
-      this.#answer(talk, peer, sequence, call.endNs)
+      this.#answer(state, peer, sequence, call.endNs)
       return undefined
     }
     if (kind === 'ack') {
       if (own === undefined) this.#stray += 1
-      else this.#acked(talk, own, { peer, sequence, endNs: call.endNs, socket }, ended)
+      else this.#acked(state, own, { peer, sequence, endNs: call.endNs, socket }, ended)
     }
     // A request to a relay, and the relay's answer, have the same sequence as the ping.
     return own
   }
 
   #acked(
-    talk: SocketTalk,
+    state: SocketPings,
     cycle: Cycle,
     ack: {
       readonly peer: string
@@ -201,7 +197,7 @@ export class ProtocolView {
     },
     ended: Cycle[],
   ): void {
-    talk.pings.delete(ack.sequence)
+    state.pings.delete(ack.sequence)
     if (cycle.peer !== '' && ack.peer !== '' && cycle.peer !== ack.peer) {
       this.#relayed += 1
       cycle.thread.end(cycle)
@@ -224,7 +220,7 @@ export class ProtocolView {
     for (const share of cycle.shares) {
       workNs += share.workNs
       const sum = this.#byCall.get(share.name)
-      // The cycle is over and needs its own sums no more: the total can go on with them.
+      // The cycle has ended, so its share object can be reused for the total.
       if (sum === undefined) this.#byCall.set(share.name, share)
       else {
         sum.calls += share.calls
@@ -235,10 +231,10 @@ export class ProtocolView {
     this.#works.record(workNs)
   }
 
-  #answer({ heard }: SocketTalk, peer: string, sequence: number, endNs: number): void {
-    const ping = heard.get(sequence)
+  #answer({ received }: SocketPings, peer: string, sequence: number, endNs: number): void {
+    const ping = received.get(sequence)
     if (ping === undefined || ping.peer !== peer) return
-    heard.delete(sequence)
+    received.delete(sequence)
     this.#acksSent += 1
     const ns = endNs - ping.endNs
     if (!Number.isNaN(ns)) this.#answers.record(ns)
@@ -254,18 +250,18 @@ export class ProtocolView {
     }
   }
 
-  #talkOf(socket: DescriptorTally): SocketTalk {
-    const known = this.#talks.get(socket)
+  #pingsOf(socket: DescriptorTally): SocketPings {
+    const known = this.#sockets.get(socket)
     if (known !== undefined) return known
-    const talk = new SocketTalk()
-    this.#talks.set(socket, talk)
-    return talk
+    const state = new SocketPings()
+    this.#sockets.set(socket, state)
+    return state
   }
 }
 
-/** `ping #42 to 127.0.0.1:9001`, and how many more there were. */
+/** Describes a call's first message, such as `ping #42 to 127.0.0.1:9001`, followed by the number of further messages. */
 function textOf({ text }: Decoded, peer: string, { direction, messages }: DatagramCall): string {
-  const whom = peer === '' ? '' : ` ${direction === 'sent' ? 'to' : 'from'} ${peer}`
+  const peerText = peer === '' ? '' : ` ${direction === 'sent' ? 'to' : 'from'} ${peer}`
   const more = messages.length > 1 ? ` and ${messages.length - 1} more` : ''
-  return `${text}${whom}${more}`
+  return `${text}${peerText}${more}`
 }

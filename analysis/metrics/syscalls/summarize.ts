@@ -1,6 +1,6 @@
 /**
- * Sums up a capture of system calls, call by call. Memory depends on how many different things there are
- * (names of calls, threads, descriptors, peers, each up to a limit) and not on how many calls.
+ * Summarizes a system call capture as a stream. Memory depends on the number of distinct call names, threads,
+ * descriptors and peers, each of which is capped, and not on the number of calls.
  */
 
 import type { ParseOutcome, Syscall, SyscallSink } from '../../readers/syscall.ts'
@@ -15,17 +15,17 @@ import { isWaiting, Waits } from './waits.ts'
 
 const THREADS_MAX = 1024
 const THREAD_ROWS_MAX = 64
-/** Tools write calls a little out of order; a step back in time by more than this is something else. */
+/** Tracers write calls slightly out of order. A larger jump back in time marks the capture as unordered. */
 const DISORDER_NS = 10e6
 
 export type SummaryOptions = {
-  /** Reads datagrams of the protocol; without it no probe cycles can be found. */
+  /** Decodes protocol datagrams. Without it, probe cycles can only be inferred from the traffic. */
   readonly decode?: DecodeDatagram
   readonly reportedRtt?: ReportedRtt
 }
 
 export type SummaryContext = {
-  /** What the parser found at the end of the capture. */
+  /** The parser's summary at the end of the capture. */
   readonly outcome?: ParseOutcome
   readonly threadNames?: ReadonlyMap<number, string>
 }
@@ -44,7 +44,7 @@ export class SyscallSummary implements SyscallSink {
   readonly #waits = new Waits()
   readonly #data: DataCalls
   readonly #busiest = new BusiestWindow()
-  /** The same object is filled anew for every call. */
+  /** One object is reused for every call. */
   readonly #momentCall = emptyCall()
   #thread: ThreadTally
   #firstNs = Number.POSITIVE_INFINITY
@@ -58,7 +58,7 @@ export class SyscallSummary implements SyscallSink {
 
   call(call: Syscall): void {
     const { tid, name, startNs, durationNs, errno } = call
-    // Mostly the thread of the call before, which saves looking it up.
+    // The thread is usually that of the previous call, which saves a lookup.
     const thread = tid === this.#thread.tid ? this.#thread : this.#threads.at(tid)
     this.#thread = thread
     const cell = thread.cells.at(name)
@@ -87,7 +87,7 @@ export class SyscallSummary implements SyscallSink {
 
     const text = this.#data.take(call, thread, tally, workNs, waitNs)
     if (startNs >= 0) this.#span(startNs, isTimed ? startNs + durationNs : startNs)
-    if (startNs >= 0 && isTimed) this.#place(call, tally, isWait, text)
+    if (startNs >= 0 && isTimed) this.#trackBusiest(call, tally, isWait, text)
   }
 
   summary({ outcome, threadNames }: SummaryContext = {}): SyscallReport {
@@ -145,15 +145,20 @@ export class SyscallSummary implements SyscallSink {
     return { firstNs: this.#firstNs, lastNs: this.#lastNs }
   }
 
-  /** Notes from when to when the call was made. */
+  /** Extends the capture's time span by a call, and checks the time order. */
   #span(startNs: number, endNs: number) {
     if (startNs < this.#firstNs) this.#firstNs = startNs
     if (endNs > this.#lastNs) this.#lastNs = endNs
     else if (endNs < this.#lastNs - DISORDER_NS) this.#inOrder = false
   }
 
-  /** The call may be in the busiest moment. */
-  #place({ tid, startNs, durationNs }: Syscall, tally: CallTally, isWait: boolean, text: string) {
+  /** Passes the call to the search for the busiest moment. */
+  #trackBusiest(
+    { tid, startNs, durationNs }: Syscall,
+    tally: CallTally,
+    isWait: boolean,
+    text: string,
+  ) {
     const call = this.#momentCall
     call.tid = tid
     call.name = tally.name

@@ -1,7 +1,4 @@
-/**
- * The reasons to doubt a capture of system calls that can be read from its report, each with what to do about
- * it.
- */
+/** The warnings that can be derived from the report of a system call capture, each with advice. */
 
 import { formatCount, formatNumber, formatPercent, plural } from '../../formatting/format.ts'
 import type { Warning } from '../../records/run-record.ts'
@@ -12,7 +9,7 @@ import { UNDECODED_SHARE_MAX, undecodedShare } from './per-cycle.ts'
 
 export function syscallWarnings(report: SyscallReport, tool: string | null): Warning[] {
   return [
-    ...nothing(report),
+    ...noCalls(report),
     ...unrecognizedLines(report),
     ...lostCalls(report),
     ...noTimes(report),
@@ -24,7 +21,7 @@ export function syscallWarnings(report: SyscallReport, tool: string | null): War
   ]
 }
 
-function nothing({ calls }: SyscallReport): Warning[] {
+function noCalls({ calls }: SyscallReport): Warning[] {
   return when(
     calls === 0,
     'no-calls',
@@ -65,7 +62,7 @@ function noTimes(report: SyscallReport): Warning[] {
   return [{ code, message, advice: `Run strace with ${options}.` }]
 }
 
-/** Without them nothing is known of working and waiting, which is not the same as zero. */
+/** Without call durations, active and waiting times are unknown, which is different from zero. */
 export function hasDurations({ bySyscall }: Pick<SyscallReport, 'bySyscall'>): boolean {
   return bySyscall.some(({ timing }) => timing.count > 0)
 }

@@ -1,11 +1,11 @@
-/** With whom a process exchanged data, by descriptor and by address of the peer. */
+/** Tallies a process's traffic by file descriptor and by peer address. */
 
 import type { DescriptorRow, PeerRow, Traffic } from '../../records/syscall-report.ts'
 import { CappedMap } from './capped-map.ts'
 
 const DESCRIPTORS_MAX = 1024
 const PEERS_MAX = 1024
-/** How many rows a report has at most; all others are counted together. */
+/** The maximum number of rows in a report. The remainder is counted together. */
 const ROWS_MAX = 64
 
 const SOCKET = /^(?:UDP|TCP|UNIX|NETLINK|RAW|PACKET|PING|SCTP|DCCP|VSOCK|socket:)/
@@ -20,15 +20,13 @@ export function noTraffic(): TrafficSum {
   return { calls: 0, datagrams: 0, bytes: 0 }
 }
 
-/**
- * One file or socket. Its descriptor number may stand for something else later, which has a tally of its own.
- */
+/** The totals of one file or socket. If its descriptor number is reused later, the new file gets its own tally. */
 export class DescriptorTally {
   readonly fd: number
   readonly what: string
   readonly isSocket: boolean
   readonly isStream: boolean
-  /** `127.0.0.1:9000` of `UDP:[127.0.0.1:9000->127.0.0.1:9001]`; empty when it is not known. */
+  /** The local address: `127.0.0.1:9000` for `UDP:[127.0.0.1:9000->127.0.0.1:9001]`. Empty if unknown. */
   readonly ownAddress: string
   calls = 0
   errors = 0
@@ -44,7 +42,7 @@ export class DescriptorTally {
   }
 }
 
-/** Everything that one descriptor number has stood for. */
+/** All files and sockets that one descriptor number has referred to. */
 type Slot = { last: DescriptorTally; readonly all: Map<string, DescriptorTally> }
 
 export class Descriptors {
@@ -65,7 +63,7 @@ export class Descriptors {
     return tally
   }
 
-  /** The busiest first, and how many calls were on all others. */
+  /** Returns the busiest descriptors first. `rest` is the number of calls on the remaining ones. */
   rows(): { readonly rows: DescriptorRow[]; readonly rest: number } {
     const all = [...this.#slots.values()].flatMap((slot) => [...slot.all.values()])
     all.sort((a, b) => b.calls - a.calls || a.fd - b.fd || (a.what < b.what ? -1 : 1))
@@ -94,7 +92,7 @@ export class Peers {
     return this.#peers.at(address)
   }
 
-  /** Those with the most messages first, and how many calls there were with all others. */
+  /** Returns the busiest peers first. `rest` is the number of calls for the remaining ones. */
   rows(): { readonly rows: PeerRow[]; readonly rest: number } {
     const calls = ({ sent, received }: PeerRow) => sent.calls + received.calls
     const all = this.#peers.values()

@@ -1,7 +1,7 @@
 /**
- * Separates waiting from active time, and counts waits by their length. A call that is made for waiting and returns
- * within 50 µs found something to do, and counts as active: under a tracer even such a call takes 8 to 37 µs. Other
- * calls that can block (a receive, an accept) waited if they took a millisecond.
+ * Separates waiting from active time, and counts waits by their length. A waiting call, such as epoll_wait, that returns
+ * within 50 µs found work ready and counts as active: under a tracer even such a call takes 8 to 37 µs. Other calls that
+ * can block, such as a receive or an accept, count as waits if they took at least a millisecond.
  * To check: `swimbench trace-syscalls :9000 --tool strace --filter all` shows how many waits were how long.
  */
 import type { Syscall } from '../../readers/syscall.ts'
@@ -11,7 +11,7 @@ import type { WaitRow } from '../../records/syscall-report.ts'
 const MICROSECOND = 1e3
 const MILLISECOND = 1e6
 
-/** Calls made for waiting that took less did not wait. */
+/** A waiting call that returns sooner did not block. */
 const READY_NS_MAX = 50 * MICROSECOND
 const BLOCKED_NS_MIN = MILLISECOND
 
@@ -35,7 +35,7 @@ export function isWaiting(
   { durationNs, result }: Pick<Syscall, 'durationNs' | 'result'>,
   history: BlockingHistory,
 ): boolean {
-  // Only a wake operation returns a positive number: that of the threads it woke.
+  // Only a futex wake returns a positive number, which is the count of threads that it woke.
   if (nature.kind === 'wait') return durationNs >= READY_NS_MAX && !(name === 'futex' && result > 0)
   if (!nature.mayBlock || durationNs < READY_NS_MAX) return false
   if (durationNs >= BLOCKED_NS_MIN) {

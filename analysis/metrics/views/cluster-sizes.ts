@@ -1,4 +1,4 @@
-/** How large each member took the cluster to be, over time: itself and those that it saw alive. */
+/** The cluster size in each member's view over time: the member itself plus the peers that it considers alive. */
 import type { RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type Outage, outagesOf } from '../detection/outages.ts'
@@ -11,7 +11,7 @@ export type ClusterSizes = {
   readonly most: number
 }
 
-/** So many moments are looked at. */
+/** The number of times at which the sizes are sampled. */
 const STEPS = 400
 
 /** Cluster sizes reported by members, at each change. In a large cluster only a subset of members report. */
@@ -21,17 +21,17 @@ export function clusterSizesOf(
   { durationS, faults }: Pick<RunRecord, 'durationS' | 'faults'>,
 ): ClusterSizes[] {
   const outages = outagesOf(faults)
-  const telling = new Set(changes.map(({ agent }) => agent))
+  const reporting = new Set(changes.map(({ agent }) => agent))
   const sizes = clusterSizes(
     viewIntervals(changes, durationS, outages),
-    members.filter((member) => telling.has(member)),
+    members.filter((member) => reporting.has(member)),
     outages,
     { endS: durationS, steps: STEPS },
   )
   return changesOf(sizes)
 }
 
-/** Those that are not as the one before. */
+/** Keeps only the samples that differ from the previous one. */
 export function changesOf<Sizes extends ClusterSizes>(sizes: readonly Sizes[]): Sizes[] {
   const withoutTime = ({ atS: _, ...size }: Sizes) => Object.values(size).join()
   return sizes.filter((size, at) => {
@@ -41,8 +41,8 @@ export function changesOf<Sizes extends ClusterSizes>(sizes: readonly Sizes[]): 
 }
 
 /**
- * At `steps` moments, evenly spread. Members that are down take it for nothing, and neither do those that are back and
- * have not seen anybody yet.
+ * Samples the sizes at `steps` evenly spaced times. A member is excluded while it is down, and after its return until it
+ * has seen a peer.
  */
 export function clusterSizes(
   intervals: readonly ViewInterval[],
@@ -80,7 +80,7 @@ export function clusterSizes(
       })
       .sort((a, b) => a - b)
     const [least] = seen
-    // Nobody ran.
+    // No member was running.
     if (least === undefined) return []
     const median = seen[Math.floor(seen.length / 2)] ?? least
     return { atS: (step / steps) * endS, least, median, most: seen.at(-1) ?? least }

@@ -1,15 +1,15 @@
-/** How large members took the cluster to be, over several runs of the same. */
+/** Averages the cluster sizes that members saw over several runs of the same configuration. */
 import type { RunRecord } from '../../records/run-record.ts'
 import type { ClusterSizes } from './cluster-sizes.ts'
 
 const STEPS = 400
 
 export type SizesOverRuns = ClusterSizes & {
-  /** The fewest that anybody saw in any run. The others are means. */
+  /** The smallest size that any member saw in any run. The other fields are means over the runs. */
   readonly lowest: number
 }
 
-/** At moments that are evenly spread. Runs that are over by then count no more. */
+/** Samples the sizes at evenly spaced times. A run is excluded from the samples after its end. */
 export function sizesOverRuns(
   records: readonly Pick<RunRecord, 'sizes' | 'durationS'>[],
 ): SizesOverRuns[] {
@@ -25,7 +25,7 @@ export function sizesOverRuns(
           const before = run.at
           while ((run.sizes[run.at + 1]?.atS ?? Number.POSITIVE_INFINITY) <= atS) run.at++
           const size = run.sizes[run.at]
-          // What was only for a moment between two of ours counts, too.
+          // A brief dip between two sample times also counts for the minimum.
           const since = run.sizes.slice(Math.min(before + 1, run.at), run.at + 1)
           return size ? { ...size, lowest: Math.min(...since.map(({ least }) => least)) } : []
         })

@@ -1,6 +1,6 @@
 /**
- * How many agents thought a member alive, suspect, dead or gone, over time. Only agents that were really up
- * count, and none counts for itself.
+ * Counts, over time, how many agents saw each member as alive, suspect, dead or left. Only agents that were running are
+ * counted, and an agent's view of itself is ignored.
  */
 import type { Outage } from '../detection/outages.ts'
 import type { ViewInterval } from './view-intervals.ts'
@@ -22,7 +22,7 @@ type Change = { readonly atS: number; readonly status: number; readonly by: 1 | 
 
 /**
  * One list for each member, in the order of `members`. Changes closer together than `resolutionS` become one
- * step, which shows the worst of them: so a chart still shows a suspicion that was refuted after a moment.
+ * step with the worst of their counts, so that a chart still shows a suspicion that was quickly refuted.
  */
 export function viewCounts(
   intervals: readonly ViewInterval[],
@@ -35,9 +35,9 @@ export function viewCounts(
   for (const interval of intervals) {
     const list = changes.get(interval.member)
     const status = VIEW_STATUSES.indexOf(interval.status as ViewStatus)
-    // A reaped member is forgotten: nobody thinks anything of it.
+    // A reaped member has been forgotten, so that status is not counted.
     if (list === undefined || status === -1 || interval.agent === interval.member) continue
-    for (const [start, end] of spoken(interval, outagesByAgent.get(interval.agent) ?? [])) {
+    for (const [start, end] of partsWhileUp(interval, outagesByAgent.get(interval.agent) ?? [])) {
       if (end <= fromS || start >= toS) continue
       list.push({ atS: Math.max(start, fromS), status, by: 1 })
       if (end < toS) list.push({ atS: end, status, by: -1 })
@@ -49,7 +49,7 @@ export function viewCounts(
 }
 
 /** The parts of an interval in which its agent was up. */
-function spoken(interval: ViewInterval, outages: readonly Outage[]): [number, number][] {
+function partsWhileUp(interval: ViewInterval, outages: readonly Outage[]): [number, number][] {
   let parts: [number, number][] = [[interval.fromS, interval.toS]]
   for (const outage of outages) {
     parts = parts.flatMap(([start, end]): [number, number][] => {
@@ -89,7 +89,7 @@ function stepsOf(
     let worst: Counts | undefined
     for (const [index, change] of within.entries()) {
       counts[change.status] = (counts[change.status] as number) + change.by
-      // Leaving one status and entering the next are two changes at the same moment: what lies between is no view.
+      // Leaving one status and entering the next are two simultaneous changes. The counts between them are not a real view.
       const whole = within[index + 1]?.atS !== change.atS
       if (whole && (worst === undefined || severity(counts) > severity(worst))) worst = [...counts]
     }
@@ -100,7 +100,7 @@ function stepsOf(
   return steps
 }
 
-/** One dead verdict is worse than any number of suspicions. */
+/** One agent declaring the member dead outweighs any number of suspicions. */
 function severity([, suspect, dead]: Readonly<Counts>): number {
   return dead * 1e6 + suspect
 }

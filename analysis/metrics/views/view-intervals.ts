@@ -1,4 +1,4 @@
-/** What every agent thought of every member, and from when to when. */
+/** Converts view changes to the intervals during which each agent held each status for each member. */
 
 import type { MemberStatus } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
@@ -14,9 +14,9 @@ export type ViewInterval = {
 }
 
 /**
- * A view holds until the same agent changes its mind about the same member, the last one until `endS`. A new
- * incarnation with the same status is no change of mind. The views of an agent that crashes or leaves end
- * with it; after its return it tells them anew.
+ * An interval lasts until the agent's status for that member changes, and the last one until `endS`. A new incarnation
+ * with the same status does not end it. An agent's intervals end when it crashes or leaves, and new ones begin with its
+ * reports after it returns.
  */
 export function viewIntervals(
   changes: readonly ViewChange[],

@@ -1,4 +1,4 @@
-/** How invariants, exemptions and doubts about a run combine into its result. */
+/** How invariants, exemptions and warnings about a run combine into its result. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeCase } from '../../../analysis/conformance/judge.ts'

@@ -5,7 +5,7 @@ import { LogsByHost } from '../../../../analysis/index.ts'
 const LINE =
   '2026-12-24T04:20:49.391Z [INFO]  agent.server.memberlist.lan: memberlist: Suspect c5 has failed'
 
-/** By program: a line of a host. */
+/** For each program, the format of a line from a given host. */
 const PREFIXES: Readonly<Record<string, (host: string) => string>> = {
   'a journal': (host) => `Dec 24 04:20:49 ${host} consul[991]: ${LINE}`,
   'a journal with precise times': (host) => `Dec 24 04:20:49.391225 ${host} consul[991]: ${LINE}`,
@@ -24,13 +24,13 @@ function hostsIn(lines: readonly string[]): string[] {
 
 describe('a log of several hosts', () => {
   for (const [what, line] of Object.entries(PREFIXES)) {
-    test(`as ${what} has it is taken apart`, () => {
+    test(`is split by host in the format of ${what}`, () => {
       const lines = ['web-1', 'web-2.example.org', 'web-1'].map(line)
       assert.deepEqual(hostsIn([...lines, 'something else']), ['web-1: 2', 'web-2.example.org: 1'])
     })
   }
 
-  test('is taken apart by the names of its members where lines do not tell hosts', () => {
+  test('is split by member name if its lines state no host', () => {
     const logs = new LogsByHost()
     const own = (name: string) => `Node name: '${name}'\n${LINE}\n`
     logs.push(Buffer.from(own('web-1') + own('web-1') + own('web-2')))
@@ -38,7 +38,7 @@ describe('a log of several hosts', () => {
     assert.deepEqual(told, ['web-1: 2', 'web-2: 1'])
   })
 
-  test('is one where lines do not say whose they are', () => {
+  test('stays one log if its lines do not identify their writer', () => {
     assert.deepEqual(hostsIn([LINE, `    ${LINE}`]), [': 2'])
   })
 })

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { mergeLogs } from '../../../../analysis/compat/member-log/merge-logs.ts'
 import { MemberLogParser } from '../../../../analysis/compat/member-log/parse-member-log.ts'
 
-/** `aheadS`: by how much its clock is ahead. */
+/** `aheadS` is the offset of the log's clock. */
 function logOf(name: string, aheadS: number, events: readonly (readonly [number, string])[]) {
   const parser = new MemberLogParser()
   for (const [atS, said] of events) {
@@ -22,7 +22,7 @@ const shared = [
 ] as const
 
 describe('logs of several members', () => {
-  test('are told by one clock', () => {
+  test('are aligned to one clock', () => {
     const more = [[60, failed('d')]] as const
     const logs = [logOf('a', 0, [...shared, ...more]), logOf('b', 3600, shared)]
     const { changes, aheadS } = mergeLogs(logs)
@@ -33,7 +33,7 @@ describe('logs of several members', () => {
     assert.deepEqual(ofB, [10, 20, 57])
   })
 
-  test('have one name for a member of Docker, whatever its id was at the time', () => {
+  test('use one name for a Docker member across its changing ids', () => {
     const met = (id: string) => `Node ${id}/10.0.0.2, joined gossip cluster`
     const suspect = (id: string) => `memberlist: Suspect ${id} has failed, no acks received`
     const accuser = logOf('web1', 0, [
@@ -57,13 +57,13 @@ describe('logs of several members', () => {
   test('keep their times where the clocks agree', () => {
     assert.equal(mergeLogs([logOf('a', 0, shared), logOf('b', 0.4, shared)]).aheadS.size, 0)
     const every = Array.from({ length: 12 }, (_, index) => [600 * index, failed('x')] as const)
-    // One that joined later, and one that ended earlier.
+    // One member joined later, and the log of another ended earlier.
     for (const part of [every.slice(6), every.slice(0, 6)]) {
       assert.equal(mergeLogs([logOf('a', 0, every), logOf('b', 0, part)]).aheadS.size, 0)
     }
   })
 
-  test('count an accusation once, though both sides tell of it', () => {
+  test('count a suspicion once even if both sides log it', () => {
     const accused = logOf('b', 0, [[2, 'memberlist: Refuting a suspect message (from: a)']])
     const accuser = logOf('a', 0, [[1, 'memberlist: Suspect b has failed, no acks received']])
     const suspicions = (logs: Parameters<typeof mergeLogs>[0]) =>
@@ -72,7 +72,7 @@ describe('logs of several members', () => {
     assert.equal(suspicions([accused]), 1)
   })
 
-  test('tell that a member objected to all who suspected it, and when', () => {
+  test('apply a refutation, with its time, to every member that held the suspicion', () => {
     const suspect = 'memberlist: Suspect x has failed, no acks received'
     const accusers = ['a', 'b'].map((name) =>
       logOf(name, 0, [
@@ -80,7 +80,7 @@ describe('logs of several members', () => {
         [8, suspect],
       ]),
     )
-    // Its clock is behind a little, and it names only one of them.
+    // Its clock is slightly behind, and it names only one of the reporters.
     const objection = 'memberlist: Refuting a suspect message (from: a)'
     const accused = logOf('x', -0.5, [
       [1.2, objection],
@@ -100,7 +100,7 @@ describe('logs of several members', () => {
     }
   })
 
-  test('of one datacenter call servers of Consul by one name', () => {
+  test('from one datacenter use one name for each Consul server', () => {
     const log = (datacenter: string) =>
       logOf('a', 0, [
         [0, `        Datacenter: '${datacenter}' (Segment: '')`],
@@ -113,7 +113,7 @@ describe('logs of several members', () => {
     assert.equal(membersIn(log('dc1'), log('dc2')), 2)
   })
 
-  test('of Alertmanager call members by their addresses, because their names are new at each start', () => {
+  test('from Alertmanager identify members by address, because names change at each start', () => {
     const joined = (node: string, address: string) =>
       `component=cluster received=NotifyJoin node=${node} addr=${address}`
     const [one, other] = ['01MAK2DM5R536G5T3HWKMS8421', '01MAK2DM5C79BNE6FT23403VWT']
@@ -124,7 +124,7 @@ describe('logs of several members', () => {
       [1, `memberlist: Failed ping: ${other} (timeout reached)`],
     ])
     assert.equal(first.log.name, '10.0.0.1:9094')
-    // It begins later, and does not say where they are.
+    // This log begins later, and does not state the addresses of the members.
     const second = logOf('10.0.0.2:9094', 0, [
       [2, `memberlist: Suspect ${other} has failed, no acks received`],
       [3, `component=cluster received=NotifyLeave node=${other} addr=10.0.0.4:9094`],
@@ -140,7 +140,7 @@ describe('logs of several members', () => {
     assert.equal(unreached[0]?.member, '10.0.0.4:9094')
   })
 
-  test('are one where they have one name: a member was started again, or began a new file', () => {
+  test('are joined if they have the same name, as after a restart or log rotation', () => {
     const parts = [logOf('a', 0, [[1, failed('c')]]), logOf('a', 0, [[9, failed('d')]])]
     const { changes } = mergeLogs([...parts, logOf('b', 0, [[5, failed('c')]])])
     assert.deepEqual(

@@ -8,7 +8,7 @@ function logOf(...lines: readonly string[]) {
   return parser.end()
 }
 
-/** The same line as programs write it. */
+/** The same line in the format of each program. */
 const WRITERS: Readonly<Record<string, (said: string) => string>> = {
   Serf: (said) => `    2026/12/17 16:24:39 [INFO] ${said}`,
   Consul: (said) => `2026-12-17T16:24:39.250Z [INFO]  agent.client.memberlist.lan: ${said}`,
@@ -26,9 +26,9 @@ const WRITERS: Readonly<Record<string, (said: string) => string>> = {
   'the journal': (said) => `Dec 17 16:24:39 db-3 consul[812]: ${said}`,
 }
 
-describe('a log of memberlist', () => {
+describe('a memberlist log', () => {
   for (const [program, written] of Object.entries(WRITERS)) {
-    test(`as ${program} writes it tells whom its member suspected`, () => {
+    test(`in the format of ${program} shows the members that its writer suspected`, () => {
       const { changes, told, untimed } = logOf(
         written('memberlist: Suspect node-3 has failed, no acks received'),
       )
@@ -54,14 +54,14 @@ describe('a log of memberlist', () => {
 
   const marked = 'memberlist: Marking a as failed, suspect timeout reached (2 peer confirmations)'
 
-  test('has a line for every ping without an answer, though it is one suspicion', () => {
+  test('has a line for every unanswered ping of one suspicion', () => {
     const lines = [at(0, suspect('a')), at(3, suspect('a')), at(4, marked)]
-    // The last ping was under way when the member was declared dead.
+    // The last ping was in flight when the member was declared dead.
     assert.deepEqual(statuses(...lines, at(7, suspect('a'))), ['suspect', 'suspect', 'dead'])
     assert.deepEqual(statuses(...lines, at(70, suspect('a'))).slice(-2), ['dead', 'suspect'])
   })
 
-  test('has a suspicion end well when no death comes of it in time', () => {
+  test('implies a refutation if the suspect is not declared dead in time', () => {
     const later = at(900, 'serf: EventMemberJoin: b 10.0.0.2')
     assert.deepEqual(statuses(at(0, suspect('a')), later), ['suspect', 'alive', 'alive'])
     assert.deepEqual(statuses(at(0, suspect('a')), at(9, suspect('a')), later), [
@@ -71,7 +71,7 @@ describe('a log of memberlist', () => {
     assert.deepEqual(statuses(at(0, suspect('a'))), ['suspect'])
   })
 
-  test('tells of deaths, also of those that it only heard of', () => {
+  test('shows deaths, including those learned from peers', () => {
     const failed = (member: string) => `serf: EventMemberFailed: ${member} 10.0.0.1`
     const { changes } = logOf(
       at(0, suspect('a')),
@@ -83,11 +83,11 @@ describe('a log of memberlist', () => {
       changes.map(({ member, status }) => `${member} ${status}`),
       ['a suspect', 'a dead', 'a dead', 'b dead'],
     )
-    // Who suspected b is not told.
+    // The log does not state which member suspected b.
     assert.equal(changes.at(-1)?.by, '')
   })
 
-  test('tells who accused its own member', () => {
+  test('shows which member suspected its writer', () => {
     const refuted = at(0, 'memberlist: Refuting a suspect message (from: node-17)')
     const [accusation] = logOf(refuted).changes
     assert.deepEqual(
@@ -96,14 +96,14 @@ describe('a log of memberlist', () => {
     )
   })
 
-  test('of Loki tells its name when it starts', () => {
+  test('from Loki states the name of its writer at start-up', () => {
     const { name } = logOf(
       'level=info ts=2026-05-23T19:54:26.83Z caller=memberlist_client.go:484 msg="Using memberlist cluster label and node name" cluster_label= node=loki-0-69a569b2',
     )
     assert.equal(name, 'loki-0-69a569b2')
   })
 
-  test('of Docker tells who joined, failed and left, by ids that are new with each start', () => {
+  test('from Docker shows joins, failures and leaves, with ids that change at each start', () => {
     const { name, ids, addresses, changes } = logOf(
       at(
         0,
@@ -127,7 +127,7 @@ describe('a log of memberlist', () => {
     )
   })
 
-  test('of MetalLB tells its name by who joins first, and who is gone', () => {
+  test('from MetalLB names its writer by the first join, and shows departures', () => {
     const event = (name: string, what: string, time: string) =>
       `{"caller":"speakerlist.go:310","level":"info","msg":"node event - forcing sync","node addr":"10.0.0.1","node event":"${what}","node name":"${name}","ts":"2026-12-17T${time}Z"}`
     const { name, changes, unclear } = logOf(
@@ -144,14 +144,14 @@ describe('a log of memberlist', () => {
     assert.equal(unclear, 1)
   })
 
-  test('of Nomad tells its name by who joins first after the start', () => {
+  test('from Nomad names its writer by the first join after start-up', () => {
     const joined = (name: string) => at(0, `nomad: serf: EventMemberJoin: ${name}.global 10.0.0.1`)
     const started = '==> Starting Nomad agent...'
     assert.equal(logOf(started, joined('srv1'), joined('srv2')).name, 'srv1.global')
     assert.equal(logOf(joined('srv2')).name, undefined)
   })
 
-  test('tells its name, and who could only be reached through TCP', () => {
+  test('shows the name of its writer, and the peers that were reachable only over TCP', () => {
     const { name, withoutUdp } = logOf(
       "                      Node name: 'node-1'",
       at(
@@ -167,7 +167,7 @@ describe('a log of memberlist', () => {
     assert.deepEqual([...withoutUdp], ['node-4'])
   })
 
-  test('tells whom its member could not reach, by name also where the line has an address', () => {
+  test('shows unreachable peers by name, even if the line has only an address', () => {
     const { unreached } = logOf(
       at(0, 'serf: EventMemberJoin: node-5 10.0.0.5'),
       at(1, 'memberlist: Failed ping: node-4 (timeout reached)'),
@@ -180,7 +180,7 @@ describe('a log of memberlist', () => {
     )
   })
 
-  test('may be about anything else', () => {
+  test('may contain unrelated lines', () => {
     const { changes, told } = logOf('', 'GET /v1/health 200', 'I suspect that this is nothing')
     assert.deepEqual([changes.length, told], [0, 0])
   })

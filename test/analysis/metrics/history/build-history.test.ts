@@ -21,7 +21,7 @@ const labels = ({ points }: History) => points.map(({ label }) => label)
 const codes = ({ warnings }: History) => warnings.map(({ code }) => code)
 
 describe('a history', () => {
-  test('stands in the order of the commits, whenever they were measured', () => {
+  test('is in commit order, regardless of when the commits were measured', () => {
     const history = historyOf({
       runs: [
         run({ sha: shaOf(2), startedAt: '2026-06-01T00:00:00Z' }),
@@ -45,7 +45,7 @@ describe('a history', () => {
     assert.deepEqual(history.points[0]?.runs, ['c000-0', 'c000-1', 'c000-2'])
   })
 
-  test('keeps runs with changes apart, right after their commit', () => {
+  test('has a separate point for runs with uncommitted changes, right after their commit', () => {
     const history = historyOf({
       runs: [
         run({ sha: shaOf(1) }),
@@ -63,7 +63,7 @@ describe('a history', () => {
     assert.equal(history.series[0]?.spreads[0]?.median, null)
   })
 
-  test('leaves out, and says so, what is not on the line of commits', () => {
+  test('omits runs outside the first-parent history, with a warning', () => {
     const history = historyOf({
       runs: [run({ sha: shaOf(0) }), run({ sha: 'f'.repeat(40) }), run({ sha: null })],
     })
@@ -72,7 +72,7 @@ describe('a history', () => {
     assert.match(off?.message ?? '', /^2 runs left out: .*\(ffffffff, no commit\)$/)
   })
 
-  test('stands in the order of time where no repository knows the commits', () => {
+  test('is in time order if no repository has the commits', () => {
     const runs = [
       run({ sha: 'b'.repeat(40), startedAt: '2026-06-02T00:00:00Z' }),
       run({ sha: 'a'.repeat(40), startedAt: '2026-06-03T00:00:00Z' }),
@@ -87,7 +87,7 @@ describe('a history', () => {
     }
   })
 
-  test('is of the kind of run with the most commits, and names the others', () => {
+  test('shows the group of comparable runs with the most commits, and lists the others', () => {
     const crash = { scenario: 'crash', nodes: 4 }
     const runs = [
       run({ sha: shaOf(0), circumstances: crash, run: 1 }),
@@ -109,7 +109,7 @@ describe('a history', () => {
     assert.equal(historyOf({ runs, like: 'c000-2' }).circumstances['scenario'], 'crash')
   })
 
-  test('begins where it is asked to', () => {
+  test('begins at the requested commit or time', () => {
     const runs = [0, 1, 2, 3].map((index) => run({ sha: shaOf(index) }))
     const since = (request: HistoryRequest['since']) => labels(historyOf({ runs, since: request }))
     assert.deepEqual(since({ kind: 'last', commits: 2 }), ['c0020000', 'c0030000'])
@@ -117,7 +117,7 @@ describe('a history', () => {
     assert.deepEqual(since({ kind: 'date', at: '2026-01-03' }), ['c0020000', 'c0030000'])
   })
 
-  test('counts a commit and its runs with changes as one of the last', () => {
+  test('counts a commit and its runs with uncommitted changes as one of the last N commits', () => {
     const runs = [
       run({ sha: shaOf(0) }),
       run({ sha: shaOf(1) }),
@@ -127,27 +127,27 @@ describe('a history', () => {
     assert.deepEqual(labels(history), ['c0010000', 'c0010000+'])
   })
 
-  test('is nothing where nothing is left', () => {
+  test('is undefined if no run qualifies', () => {
     const request = { runs: [run({ sha: shaOf(0) })], metrics, commits }
     const since = { kind: 'date', at: '2027-01-01' } as const
     assert.equal(buildHistory({ ...request, since, like: undefined }), undefined)
     assert.equal(buildHistory({ ...request, since: undefined, like: 'other' }), undefined)
   })
 
-  test('of few commits says that change points need more', () => {
+  test('warns if there are too few commits for change points', () => {
     const history = historyOf({ runs: steppedRuns(commits.slice(0, 19), 10, 2) })
     assert.deepEqual(history.series[0]?.steps, [])
     const told = history.warnings.find(({ code }) => code === 'too-few-for-change-points')
     assert.equal(told?.message, 'change points need 20 clean commits; there are 19')
   })
 
-  test('says where a single run of each commit hides the spread', () => {
+  test('warns that a single run per commit hides the spread', () => {
     assert.ok(codes(historyOf({ runs: [run({ sha: shaOf(0) })] })).includes('single-runs'))
     assert.ok(!codes(historyOf({ runs: steppedRuns(commits, 99, 1) })).includes('single-runs'))
   })
 })
 
-test('plain samples stand in the order in which they were given', () => {
+test('plain samples keep the order in which they were given', () => {
   const runs = [3, 1, 2].map((value, index) => ({
     id: `#${index + 1}`,
     values: { value },

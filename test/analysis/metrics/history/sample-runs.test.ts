@@ -17,7 +17,7 @@ test('every number of a flat list is a run', () => {
   )
 })
 
-test('a list for each run is summed up, and metrics that no run has are left out', () => {
+test('a list per run is summarized, and metrics that no run has are omitted', () => {
   const hundred = Array.from({ length: 100 }, (_, index) => index + 1)
   const lists = [
     { name: 'one', samples: hundred },
@@ -45,7 +45,7 @@ test('a list for each run is summed up, and metrics that no run has are left out
   )
 })
 
-test('of rates more is better', () => {
+test('higher is better for rates', () => {
   const { quantities } = sampleRuns('values', [{ name: 'a', samples: [5000] }], '/s')
   assert.deepEqual([quantities[0]?.unit, quantities[0]?.better], ['per-second', 'higher'])
 })

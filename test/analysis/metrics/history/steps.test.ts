@@ -38,7 +38,7 @@ describe('a step', () => {
     assert.ok(step.p < 0.001)
   })
 
-  test('down is for the better', () => {
+  test('downwards is an improvement', () => {
     assert.equal(stepsOf(steppedRuns(commits, 20, 0.9))[0]?.direction, 'better')
   })
 
@@ -49,7 +49,7 @@ describe('a step', () => {
     assert.equal(step?.commits, 3)
   })
 
-  test('is not made by a working tree with changes', () => {
+  test('is not caused by runs with uncommitted changes', () => {
     const runs = steppedRuns(commits, 99, 1)
     const dirty = commits
       .slice(20)
@@ -57,11 +57,11 @@ describe('a step', () => {
     assert.deepEqual(stepsOf([...runs, ...dirty]), [])
   })
 
-  test('of nothing but noise is none', () => {
+  test('is not found in pure noise', () => {
     assert.deepEqual(stepsOf(steppedRuns(commits, 99, 1)), [])
   })
 
-  test('is neither made nor moved by a value that stands apart, which is named', () => {
+  test('is neither created nor moved by an outlier, which is reported', () => {
     const wild = commits[21]?.sha
     const runs = steppedRuns(commits, 25, 1.1).map((run) =>
       run.commit?.sha === wild ? { ...run, values: { 'rtt.p50': 0.0005 } } : run,
@@ -79,14 +79,14 @@ describe('a step', () => {
     assert.match(told?.advice ?? '', /`swimbench compare c0200000 c0210000 --measure`/)
   })
 
-  test('that is smaller than a change that matters is slight', () => {
+  test('below the margin is marked as slight', () => {
     assert.deepEqual(
       [1.03, 1.1].map((factor) => stepsOf(steppedRuns(commits, 25, factor))[0]?.isSlight),
       [true, false],
     )
   })
 
-  test('names what else moved there', () => {
+  test('lists the other things that changed at the same commit', () => {
     const runs = steppedRuns(commits, 25, 1.1).map((run, index) => ({
       ...run,
       versions: { Node: index < 75 ? '24.1.0' : '24.2.0', kernel: '6.1' },

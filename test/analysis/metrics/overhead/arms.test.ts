@@ -20,7 +20,7 @@ const latency = fc.double({ min: 1e-6, max: 10, noNaN: true })
 const pairs = fc.array(fc.tuple(latency, latency), { minLength: 3, maxLength: 20 })
 
 describe('the ratio of an arm to its baseline', () => {
-  test('cancels what slows a whole round', () => {
+  test('is unaffected by a slowdown of a whole round', () => {
     const { ratio, interval, rounds } = ratioOf(runs(2, 20, 200), runs(1, 10, 100), 'rttP50S')
     assert.equal(rounds, 3)
     assert.ok(Math.abs((ratio ?? 0) - 2) < 1e-12)
@@ -38,7 +38,7 @@ describe('the ratio of an arm to its baseline', () => {
     assert.ok(Math.abs((interval?.[1] ?? 0) - Math.exp(mean + half)) < 1e-9)
   })
 
-  test('takes only rounds in which both have the figure, whatever order they were run in', () => {
+  test('uses only rounds in which both arms have the metric, in any run order', () => {
     const arm = [run(3, 30), run(1, null), run(4, 4), run(2, 8)]
     const baseline = [run(1, 1), run(2, 2), run(3, 10), run(5, 1)]
     const { ratio, rounds } = ratioOf(arm, baseline, 'rttP50S')
@@ -56,7 +56,7 @@ describe('the ratio of an arm to its baseline', () => {
     assert.equal(ratioOf(runs(1), runs(0), 'rttP50S').ratio, null)
   })
 
-  test('lies in its interval; turned round it is its inverse; units do not matter', () => {
+  test('lies in its interval, inverts when the arms are swapped, and does not depend on units', () => {
     fc.assert(
       fc.property(pairs, latency, (drawn, unit) => {
         const arm = runs(...drawn.map(([one]) => one))
@@ -75,8 +75,8 @@ describe('the ratio of an arm to its baseline', () => {
   })
 })
 
-describe('what arms cost', () => {
-  test('is told per arm, against those of its baselines that were measured', () => {
+describe('the cost of arms', () => {
+  test('is reported per arm, against each of its baselines that was measured', () => {
     const costs = armCosts([
       { name: 'off', runs: runs(1, 4), baselines: [] },
       { name: 'tool', runs: runs(2, 8), baselines: ['off', 'on'] },
@@ -94,7 +94,7 @@ describe('what arms cost', () => {
     )
   })
 
-  test('is null where no run has the figure', () => {
+  test('is null if no run has the metric', () => {
     const [cost] = armCosts([{ name: 'off', runs: runs(null), baselines: ['off'] }])
     for (const metric of OVERHEAD_METRICS) {
       assert.equal(cost?.typical[metric], null)

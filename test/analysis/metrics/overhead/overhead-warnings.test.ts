@@ -22,12 +22,12 @@ function said(...given: Parameters<typeof costs>): string[] {
   return overheadWarnings(costs(...given)).map(({ code, message }) => `${code}: ${message}`)
 }
 
-describe('doubts about what instruments cost', () => {
-  test('are none after six whole rounds', () => {
+describe('overhead warnings', () => {
+  test('are absent after six complete rounds', () => {
     assert.deepEqual(said(6), [])
   })
 
-  test('tell of few rounds, and of too few to conclude anything', () => {
+  test('report few rounds, and too few for any conclusion', () => {
     assert.deepEqual(said(5), [
       'few-rounds: some ratios are based on 5 rounds with both configurations: their intervals are wide',
     ])
@@ -36,13 +36,13 @@ describe('doubts about what instruments cost', () => {
     ])
   })
 
-  test('tell why there is no p99', () => {
+  test('explain a missing p99', () => {
     assert.deepEqual(said(6, { rttP99S: null, probes: 200 }), [
       'no-p99: 6 of 12 runs had too few probes for a p99: it needs 368, and the smallest run had 200',
     ])
   })
 
-  test('tell of probes that timed out, by arm', () => {
+  test('report timed-out probes by arm', () => {
     assert.deepEqual(said(6, { timedOut: 2 }), [
       'probes-timed-out: probes timed out and have no RTT (on: 12 of 2,400)',
     ])

@@ -36,7 +36,7 @@ describe('a difference of profiles', () => {
     )
   })
 
-  test('turned round is the opposite', () => {
+  test('is reversed when the sides are swapped', () => {
     fc.assert(
       fc.property(arbitraryProfile('wall'), arbitraryProfile('wall'), (a, b) => {
         const byName = (one: ProfileDiff, way: number) =>
@@ -51,7 +51,7 @@ describe('a difference of profiles', () => {
     )
   })
 
-  test('compares shares, so that a longer capture is no change', () => {
+  test('compares shares, so that the length of a capture does not matter', () => {
     const before = profileFrom({ 'main;f': 100, 'main;g': 300, 'main;h': 100 })
     const after = profileFrom({ 'main;f': 600, 'main;g': 400, 'main;h': 1000 })
     assert.deepEqual(changes(diff(before, after)), [
@@ -61,7 +61,7 @@ describe('a difference of profiles', () => {
     ])
   })
 
-  test('compares seconds a second where that is asked for', () => {
+  test('compares time per second of capture on request', () => {
     const before = profileFrom({ 'main;f': 100, 'main;g': 300 })
     const after = { ...profileFrom({ 'main;f': 100, 'main;g': 600 }), durationS: 2 }
     assert.deepEqual(changes(diff(before, after, 'second')), [
@@ -70,7 +70,7 @@ describe('a difference of profiles', () => {
     ])
   })
 
-  test('does not see that code moved, or was built', () => {
+  test('ignores changed line numbers, and whether the code was built', () => {
     const at = (file: string, line: number) => {
       const profile = profileFrom({ [`main;f@${file}`]: 10 })
       return { ...profile, frames: profile.frames.map((frame) => ({ ...frame, line })) }
@@ -82,7 +82,7 @@ describe('a difference of profiles', () => {
     )
   })
 
-  test('has what is new and what is gone', () => {
+  test('includes new and removed functions', () => {
     const result = diff(
       profileFrom({ 'main;old': 50, 'main;f': 50 }),
       profileFrom({ 'main;new': 50, 'main;f': 50 }),
@@ -97,7 +97,7 @@ describe('a difference of profiles', () => {
     assert.deepEqual(thread?.tree.after, [0, 0, 0.5, 0.5])
   })
 
-  test('says that a few samples prove nothing', () => {
+  test('does not treat a few samples as significant', () => {
     const result = diff(
       profileFrom({ 'main;f': 4, 'main;g': 6 }),
       profileFrom({ 'main;f': 6, 'main;g': 4 }),
@@ -114,7 +114,7 @@ describe('a difference of profiles', () => {
     assert.deepEqual(changes(diff(before, after)), [['f', 0, false]])
   })
 
-  test('does not judge time off the CPU by how many waits there were', () => {
+  test('does not test off-CPU time by the number of waits', () => {
     const before = profileFrom({ 'main;f': 100, 'main;g': 100 }, { kind: 'off-cpu' })
     const after = profileFrom({ 'main;f': 900, 'main;g': 100 }, { kind: 'off-cpu' })
     assert.deepEqual(changes(diff(before, after)), [
@@ -123,7 +123,7 @@ describe('a difference of profiles', () => {
     ])
   })
 
-  test('starts with the thread that a person wants to see, and has those of both sides', () => {
+  test('starts with the most relevant thread, and includes the threads of both sides', () => {
     const { threads } = diff(
       profileFrom({ 'main;f': 9, 'gone;f': 1 }),
       profileFrom({ 'main;f': 9, 'protocol;handle@agent/protocol/swim.ts': 1 }),
@@ -134,7 +134,7 @@ describe('a difference of profiles', () => {
     )
   })
 
-  test('is refused where there is nothing to compare by', () => {
+  test('is refused if the profiles are not comparable', () => {
     const profile = profileFrom({ 'main;f': 1 })
     const refused = (before: Profile, after: Profile, measure: ProfileDiff['measure']) => {
       const result = diffProfiles(before, after, { title: '', measure })

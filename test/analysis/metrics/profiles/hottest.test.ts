@@ -5,7 +5,7 @@ import { mainThread, summarizeProfile } from '../../../../analysis/metrics/profi
 import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profile.ts'
 
 describe('the hottest functions', () => {
-  test('have their own time and that of what they called, each stack counted once', () => {
+  test('have self and total time, with each stack counted once', () => {
     const { functions, busySamples } = summarizeProfile(
       profileFrom({ 'main;f;g;f': 2, 'main;f;g': 3, 'main;f': 1, 'other;g': 4 }),
     )
@@ -29,7 +29,7 @@ describe('the hottest functions', () => {
     assert.equal(summary.waiting.toFixed(3), '0.090')
   })
 
-  test('share out all time among functions and among layers', () => {
+  test('divide all time among functions and among layers', () => {
     fc.assert(
       fc.property(arbitraryProfile(), (profile) => {
         const { functions, layers, busySamples, samples } = summarizeProfile(profile)
@@ -60,7 +60,7 @@ describe('the thread to look at first', () => {
     assert.equal(mainThread(profile)?.name, 'a worker')
   })
 
-  test('of a foreign process is the busiest', () => {
+  test('is the busiest thread in any other program', () => {
     assert.equal(mainThread(profileFrom({ 'a;f': 1, 'b;f': 3, 'c;f': 2 }))?.name, 'b')
     assert.equal(mainThread(profileFrom({})), undefined)
   })

@@ -9,8 +9,8 @@ import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profil
 const lines = (profiles: readonly Profile[]) =>
   profiles.map((one) => foldedStacks(one).split('\n').sort())
 
-describe('profiles put together', () => {
-  test('are the same in whatever order', () => {
+describe('merged profiles', () => {
+  test('do not depend on the order of the inputs', () => {
     fc.assert(
       fc.property(arbitraryProfile(), arbitraryProfile(), (a, b) => {
         assert.deepEqual(lines(mergeProfiles('x', [a, b])), lines(mergeProfiles('x', [b, a])))
@@ -18,7 +18,7 @@ describe('profiles put together', () => {
     )
   })
 
-  test('with nothing are themselves, and with themselves are twice as much', () => {
+  test('are unchanged by an empty profile, and doubled by merging with themselves', () => {
     fc.assert(
       fc.property(arbitraryProfile('on-cpu'), (profile) => {
         assert.deepEqual(lines(mergeProfiles('x', [profile])), lines([profile]))
@@ -31,7 +31,7 @@ describe('profiles put together', () => {
     )
   })
 
-  test('keep times of different kinds apart', () => {
+  test('keep different kinds of profile separate', () => {
     const on = profileFrom({ 'main;f': 1 })
     const off = profileFrom({ 'main;f': 1 }, { kind: 'off-cpu' })
     assert.deepEqual(
@@ -40,7 +40,7 @@ describe('profiles put together', () => {
     )
   })
 
-  test('count samples when one of them knows no seconds', () => {
+  test('are weighted by samples if any input has no times', () => {
     const [merged] = mergeProfiles('x', [
       profileFrom({ 'main;f': 2 }),
       profileFrom({ 'main;f': 3 }, { unit: 'samples' }),

@@ -1,4 +1,4 @@
-/** What a record keeps of a profile. */
+/** Tests the profile summary that a capture record stores. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
@@ -19,7 +19,7 @@ const OPTIONS = {
   hasThreads: true,
 } as const
 
-test('the busiest thread comes first, and the protocol is what is shown', () => {
+test('the busiest thread is listed first, and the protocol thread is shown', () => {
   const [view] = reportProfiles([parseFolded(FOLDED, OPTIONS)], 1000).views
   assert.deepEqual(
     view?.threads.map(({ name, tid, samples }) => [name, tid, samples]),
@@ -45,12 +45,12 @@ test('the busiest thread comes first, and the protocol is what is shown', () => 
   )
 })
 
-test('nothing seen is a view without a thread', () => {
+test('an empty profile gives a view without threads', () => {
   const [view] = reportProfiles([parseFolded('', OPTIONS)], 997).views
   assert.deepEqual([view?.shown, view?.functions, view?.samples], [null, [], 0])
 })
 
-test('whatever the profile, the record can be read back', () => {
+test('the record can be read back for any profile', () => {
   const line = fc.tuple(fc.array(fc.string(), { minLength: 1 }), fc.nat(1000))
   fc.assert(
     fc.property(fc.array(line), (lines) => {

@@ -12,7 +12,7 @@ import {
 const SHARE: Exposure = { per: 'share', before: 1000, after: 2000 }
 
 describe('a difference between counts of samples', () => {
-  test('is as likely by chance as the test of two proportions says', () => {
+  test('has the p-value of the two-proportion test', () => {
     // 50 of 1000 and 130 of 2000: pooled share 0.06, standard error 0.009198, z 1.6308.
     assert.ok(Math.abs(chanceOf({ before: 50, after: 130 }, SHARE) - 0.10294) < 1e-4)
     // 50 in 10 s and 130 in 20 s: pooled rate 6, standard error 0.94868, z 1.5811.
@@ -20,7 +20,7 @@ describe('a difference between counts of samples', () => {
     assert.ok(Math.abs(chanceOf({ before: 50, after: 130 }, rate) - 0.11385) < 1e-4)
   })
 
-  test('is no difference where shares are equal', () => {
+  test('is not significant if the shares are equal', () => {
     fc.assert(
       fc.property(fc.nat(1000), (count) => {
         const [real] = beyondChance([{ before: count, after: 2 * count }], SHARE)
@@ -29,11 +29,11 @@ describe('a difference between counts of samples', () => {
     )
   })
 
-  test('of a few samples is never called real', () => {
+  test('is never significant for a few samples', () => {
     assert.deepEqual(beyondChance([{ before: 9, after: 0 }], SHARE), [false])
   })
 
-  test('is called real where it is large', () => {
+  test('is significant if it is large', () => {
     assert.deepEqual(
       beyondChance(
         [
@@ -47,7 +47,7 @@ describe('a difference between counts of samples', () => {
     )
   })
 
-  test('is asked of many functions without more false alarms for that', () => {
+  test('keeps its error rate when many functions are tested', () => {
     const random = seededRandom(1, 0)
     const draw = (count: number, share: number) => {
       let hits = 0
@@ -63,7 +63,7 @@ describe('a difference between counts of samples', () => {
       }))
       if (beyondChance(counts, SHARE).includes(true)) alarms += 1
     }
-    // Expected are at most 10 of 200; more than 20 would be chance once in a thousand.
+    // At most 10 of 200 are expected. More than 20 would occur by chance once in a thousand.
     assert.ok(alarms <= 2 * ERROR_RATE * rounds, `${alarms} of ${rounds}`)
   })
 })

@@ -40,7 +40,7 @@ describe('the busiest moment', () => {
     )
   })
 
-  test('is found again long after, when its calls have left the ring', () => {
+  test('is kept after its calls have left the ring buffer', () => {
     const burst = Array.from({ length: 50 }, (_, index) => call({ startNs: 1e9 + index * 1e5 }))
     const quiet = Array.from({ length: 30_000 }, (_, index) => call({ startNs: 2e9 + index * 1e6 }))
     const moment = momentOf([...burst, ...quiet])
@@ -54,14 +54,14 @@ describe('the busiest moment', () => {
     assert.deepEqual([moment?.calls, moment?.bars.length], [1, 2])
   })
 
-  test('has an end, however many calls there are', () => {
+  test('shows a limited number of calls', () => {
     const calls = Array.from({ length: 20_000 }, (_, index) => call({ startNs: index * 10 }))
     const moment = momentOf(calls)
     assert.equal(moment?.bars.length, 400)
     assert.equal(moment?.left, 8192 - 400)
   })
 
-  test('does not mix the files of a set whose times begin anew', () => {
+  test('does not mix the files of a capture whose times start over', () => {
     const one = Array.from({ length: 5 }, (_, index) =>
       call({ tid: 1, startNs: index * 1e6 + 1e9 }),
     )
@@ -70,7 +70,7 @@ describe('the busiest moment', () => {
     assert.deepEqual(moment?.threads, [{ tid: 1, name: null }])
   })
 
-  test('is not there without calls', () => {
+  test('is null without calls', () => {
     assert.equal(momentOf([]), null)
   })
 })

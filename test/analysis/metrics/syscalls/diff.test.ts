@@ -17,7 +17,7 @@ const getpids = (count: number, tookUs: number): FakeSyscall[] =>
   }))
 
 describe('two captures side by side', () => {
-  test('are the same when they are the same', () => {
+  test('show no difference if they are identical', () => {
     const report = reportOf(probing(40))
     const diff = diffSummaries(report, report)
     assert.equal(diff?.per, 'cycle')
@@ -44,7 +44,7 @@ describe('two captures side by side', () => {
     assert.equal(rowOf(diff, 'epoll_pwait2')?.calls.a, null)
   })
 
-  test('say what takes longer only where intervals lie apart', () => {
+  test('report a longer duration only if the intervals do not overlap', () => {
     const longer = diffSummaries(reportOf(getpids(50, 10)), reportOf(getpids(50, 20)))
     assert.equal(longer?.per, 'second')
     assert.equal(rowOf(longer, 'getpid')?.p50S.verdict, 'more')
@@ -58,13 +58,13 @@ describe('two captures side by side', () => {
     assert.equal(rowOf(diff, 'epoll_pwait')?.p50S.verdict, 'waits')
   })
 
-  test('put first what moved the most working time', () => {
+  test('list the largest change in active time first', () => {
     const more = [...probing(40), ...getpids(40, 400)]
     const diff = diffSummaries(reportOf(probing(40)), reportOf(more))
     assert.equal(diff?.rows[0]?.name, 'getpid')
   })
 
-  test('cannot be put in relation without cycles and without times', () => {
+  test('cannot be compared without cycles or timestamps', () => {
     const timeless = reportOf([{ atUs: Number.NaN, tookUs: Number.NaN }])
     assert.equal(diffSummaries(timeless, timeless), undefined)
   })

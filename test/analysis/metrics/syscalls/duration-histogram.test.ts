@@ -17,10 +17,10 @@ function histogramOf(ns: readonly number[]): DurationHistogram {
 }
 
 describe('a histogram of durations', () => {
-  test('has percentiles within 1 % of the exact ones, and none where those have none', () => {
+  test('has percentiles within 1 % of the exact ones, and withholds the same percentiles', () => {
     fc.assert(
       fc.property(durations, (ns) => {
-        // Below a microsecond whole nanoseconds are coarser than 1 %; far above, time ends at 13 days.
+        // Below a microsecond, whole nanoseconds are coarser than 1 %. At the other end, durations are capped at 13 days.
         const usual = ns.map((one) => Math.min(1e14, Math.max(1000, one)))
         const exact = summarizeLatency([Float64Array.from(usual, (one) => one / 1e9)])
         const timing = histogramOf(usual).timing()
@@ -40,7 +40,7 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('keeps count, total, least and most exactly', () => {
+  test('keeps the exact count, total, minimum and maximum', () => {
     fc.assert(
       fc.property(durations, (ns) => {
         const { count, totalS, minS, maxS, meanS } = histogramOf(ns).timing()
@@ -64,7 +64,7 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('counts every sample in one of its doubling bins, which follow on each other', () => {
+  test('counts every sample in exactly one of its contiguous doubling bins', () => {
     fc.assert(
       fc.property(durations, (ns) => {
         const bins = histogramOf(ns).octaves()
@@ -80,11 +80,11 @@ describe('a histogram of durations', () => {
     )
   })
 
-  test('takes a clock that was set back for no time at all', () => {
+  test('counts a negative duration as zero', () => {
     assert.equal(histogramOf([-5]).timing().maxS, 0)
   })
 
-  test('says nothing about nothing', () => {
+  test('reports no values when it is empty', () => {
     const histogram = new DurationHistogram()
     assert.deepEqual(histogram.octaves(), [])
     assert.deepEqual([histogram.timing().meanS, histogram.timing().p50S], [null, null])

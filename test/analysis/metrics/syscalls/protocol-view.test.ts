@@ -39,7 +39,7 @@ describe('the protocol as system calls show it', () => {
     assert.equal(cycles.work.maxS, 35e-6)
   })
 
-  test('leaves calls that answer others out of the cycle, and times them by themselves', () => {
+  test('excludes replies to peers from the cycle, and times them separately', () => {
     const { cycles, answers } = protocolOf([
       sends('ping 1', { atUs: 0, tookUs: 10 }),
       receives('ping 77', { atUs: 20, tookUs: 10, peer: '127.0.0.1:9002' }),
@@ -63,7 +63,7 @@ describe('the protocol as system calls show it', () => {
     assert.deepEqual(calls, { sendto: 1, recvfrom: 1, epoll_wait: 0.5 })
   })
 
-  test('finds an ack that another thread receives, or that comes with others', () => {
+  test('finds an ack that another thread receives, or that arrives in a batch', () => {
     const batch: FakeSyscall = {
       ...receives('', { tid: 2, atUs: 50, tookUs: 10 }),
       name: 'recvmmsg',
@@ -94,7 +94,7 @@ describe('the protocol as system calls show it', () => {
     assert.deepEqual([cycles.rtt.minS, cycles.rtt.maxS], [90e-6, 200e-6])
   })
 
-  test('tells pings that are still open from those that got no ack', () => {
+  test('distinguishes pings still in flight from unanswered ones', () => {
     const { cycles } = protocolOf([
       sends('ping 1', { atUs: 0 }),
       { name: 'epoll_wait', atUs: 20, tookUs: 2_000_000, result: 0 },
@@ -103,7 +103,7 @@ describe('the protocol as system calls show it', () => {
     assert.deepEqual([cycles.unanswered, cycles.open, cycles.callsPerCycle], [1, 1, null])
   })
 
-  test('leaves out what a socket says to itself, known by its address', () => {
+  test('ignores the messages of a socket to itself, recognized by its address', () => {
     const stage = { fd: 9, descriptor: 'UDP:[127.0.0.1:5555]', peer: '127.0.0.1:5555' }
     const { cycles, answers, toItself } = protocolOf([
       sends('ping 1', stage),
@@ -113,7 +113,7 @@ describe('the protocol as system calls show it', () => {
     assert.deepEqual([cycles.pings, answers.pings, toItself], [1, 0, 2])
   })
 
-  test('leaves it out as well where the capture does not know addresses', () => {
+  test('also ignores them if the capture has no socket addresses', () => {
     const stage = { fd: 9, descriptor: '', peer: '' }
     const unnamed = { fd: 5, descriptor: '', peer: '' }
     const { cycles, answers } = protocolOf([
@@ -137,7 +137,7 @@ describe('the protocol as system calls show it', () => {
     assert.equal(cycles.reported?.agentP50S, 120e-6)
   })
 
-  test('reads what a call carried into the picture of the busiest moment', () => {
+  test('labels the calls of the busiest moment with their messages', () => {
     const { busiest } = feed(new SyscallSummary({ decode: decodeWords }), probing(1)).summary()
     const texts = busiest?.bars.map(({ text }) => text).filter((text) => text !== '')
     assert.deepEqual(texts, ['ping #0 to 127.0.0.1:9001', 'ack #0 from 127.0.0.1:9001'])

@@ -33,7 +33,7 @@ describe('a summary of system calls', () => {
     assert.deepEqual([report.calls, report.errors], [3, 1])
   })
 
-  test('has sums that agree whichever way they are taken', () => {
+  test('has consistent totals across its tables', () => {
     fc.assert(
       fc.property(fc.array(anyCall, { maxLength: 200 }), (fakes) => {
         const report = summaryOf(fakes)
@@ -66,7 +66,7 @@ describe('a summary of system calls', () => {
     )
   })
 
-  test('does not depend on the order in which threads are told of', () => {
+  test('does not depend on how the calls of threads are interleaved', () => {
     fc.assert(
       fc.property(fc.array(anyCall, { maxLength: 100 }), (fakes) => {
         const ofOrder = ({ busiest, inOrder, bySyscall, ...rest }: SyscallReport) => ({
@@ -91,7 +91,7 @@ describe('a summary of system calls', () => {
     )
   })
 
-  test('keeps waiting apart from working', () => {
+  test('separates waiting from active time', () => {
     const report = summaryOf([
       { name: 'epoll_wait', tookUs: 20, result: 1 },
       { name: 'epoll_wait', tookUs: 500, result: 1 },
@@ -138,7 +138,7 @@ describe('a summary of system calls', () => {
     assert.equal(report.wakeUpsPerDatagram, 2)
   })
 
-  test('tells a descriptor apart from what its number stood for before', () => {
+  test('distinguishes successive uses of one descriptor number', () => {
     const { descriptors } = summaryOf([
       { name: 'read', fd: 3, descriptor: '/etc/hosts', result: 10 },
       { name: 'write', fd: 3, descriptor: 'pipe:[7]', result: 4 },
@@ -158,19 +158,19 @@ describe('a summary of system calls', () => {
     )
   })
 
-  test('says what a capture without times does not know', () => {
+  test('reports timings as unknown for a capture without times', () => {
     const call = { name: 'sendto', atUs: Number.NaN, tookUs: Number.NaN }
     const report = summaryOf([call, call])
     assert.deepEqual([report.calls, report.spanS, report.callsPerSecond], [2, null, null])
     assert.deepEqual([rowOf(report, 'sendto')?.timing.count, report.busiest], [0, null])
   })
 
-  test('notices that calls do not come in the order of time', () => {
+  test('notices that calls are out of time order', () => {
     assert.equal(summaryOf(probing(3)).inOrder, true)
     assert.equal(summaryOf([...probing(3), ...probing(3)]).inOrder, false)
   })
 
-  test('keeps its memory whatever the capture holds, and counts the rest', () => {
+  test('uses bounded memory for any capture, and counts the overflow', () => {
     const strange = Array.from({ length: 5000 }, (_, index): FakeSyscall => {
       const peer = `10.0.${index >> 8}.${index & 255}:1`
       const fake = { tid: index + 1, fd: index, descriptor: `UDP:[0.0.0.0:${index}]`, peer }

@@ -25,23 +25,23 @@ function codesOf(fakes: readonly FakeSyscall[], tool: string | null = 'bpftrace'
   return syscallWarnings(report, tool).map(({ code }) => code)
 }
 
-describe('reasons to doubt a capture', () => {
-  test('are none where all is well', () => {
+describe('warnings about a capture', () => {
+  test('are absent for a clean capture', () => {
     assert.deepEqual(codesOf(probing(20)), [])
   })
 
-  test('are the tool itself, where it slows every call down', () => {
+  test('report a tracer that slows down every call', () => {
     assert.deepEqual(codesOf(probing(20), 'strace'), ['slow-tool'])
   })
 
-  test('are lines that were not recognized and calls that were lost', () => {
+  test('report unrecognized lines and lost calls', () => {
     const outcome = { counts, unrecognized: [], unfinished: 0, originS: 0, lost: 4 }
     const report = feed(new SyscallSummary(), probing(1)).summary({ outcome })
     const codes = syscallWarnings(report, null).map(({ code }) => code)
     assert.deepEqual(codes, ['unrecognized-lines', 'lost-calls'])
   })
 
-  test('are times that are missing or out of order', () => {
+  test('report times that are missing or out of order', () => {
     const adviceOf = (missing: FakeSyscall) => {
       const calls = [
         { atUs: 1, ...missing },
@@ -61,7 +61,7 @@ describe('reasons to doubt a capture', () => {
     assert.deepEqual(codesOf([]), ['no-calls'])
   })
 
-  test('are pings without acks and datagrams that cannot be read', () => {
+  test('report unanswered pings and undecodable datagrams', () => {
     const late: FakeSyscall = { name: 'epoll_wait', atUs: 10, tookUs: 3e6, result: 0 }
     assert.deepEqual(codesOf([sends('ping 1'), late]), ['unanswered-pings'])
     assert.deepEqual(codesOf([...probing(2), sends('?', { atUs: 1e5 })]), ['undecoded'])

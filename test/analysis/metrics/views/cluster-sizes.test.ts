@@ -24,7 +24,7 @@ test('a member counts itself and those that it sees alive, for as long as it run
   assert.deepEqual(at(9), { atS: 9, least: 1, median: 2, most: 2 })
 })
 
-test('who is back counts from when it sees somebody', () => {
+test('a restarted member counts again once it sees a peer', () => {
   const sizes = clusterSizes(
     [sees('a', 'b', 0, 10), sees('b', 'a', 0, 2), sees('b', 'a', 7, 10)],
     ['a', 'b'],

@@ -4,7 +4,7 @@ import { sizesOverRuns } from '../../../../analysis/metrics/views/sizes-over-run
 
 const from = (atS: number, least: number) => ({ atS, least, median: 4, most: 4 })
 
-test('sizes are means over the runs that go on, and the fewest of any', () => {
+test('sizes are means over the runs still in progress, with the minimum of any run', () => {
   const sizes = sizesOverRuns([
     { durationS: 10, sizes: [from(0, 4), from(2, 1), from(4, 4)] },
     { durationS: 5, sizes: [from(0, 4)] },

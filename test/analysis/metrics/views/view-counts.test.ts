@@ -19,7 +19,7 @@ function countsOf(
 }
 
 describe('counts of views', () => {
-  test('say how many agents thought what, and from when to when', () => {
+  test('give the number of agents with each status over time', () => {
     const changes = [
       says('a', 'c', 'alive', -1),
       says('b', 'c', 'alive', 2),

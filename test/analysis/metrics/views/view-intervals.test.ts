@@ -6,7 +6,7 @@ import { faultOf } from '../../../support/fault-of.ts'
 import { says } from '../../../support/view-script.ts'
 
 describe('view intervals', () => {
-  test('last until the same agent changes its mind about the same member', () => {
+  test('last until the agent changes its status for that member', () => {
     const intervals = viewIntervals(
       [
         says('a', 'b', 'alive', 0),
@@ -50,7 +50,7 @@ describe('view intervals', () => {
     )
   })
 
-  test('end with the agent that held them, and begin anew with what it says after its return', () => {
+  test('end when their agent stops, and begin again with its reports after a restart', () => {
     const intervals = viewIntervals(
       [says('a', 'b', 'alive', 0), says('c', 'b', 'alive', 0), says('a', 'b', 'alive', 6)],
       10,

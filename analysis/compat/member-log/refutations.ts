@@ -1,16 +1,16 @@
-/** When suspicions ended well: no log of those who suspected tells of it, but the log of the accused does. */
+/** Finds when suspicions were refuted. The reporter's log does not show this, but the suspect's own log does. */
 import type { ViewChange } from '../../records/view-change.ts'
 
 /** Many logs have whole seconds only. */
 const CLOCK_ERROR_S = 1.1
 
-/** Who objects does so to all who suspect it. Both are in the order of time. */
-export function endedBy(
-  objections: readonly { readonly name: string; readonly objectedS: readonly number[] }[],
+/** Returns an `alive` change for each refuted suspicion. A refutation reaches every reporter. Both inputs are in time order. */
+export function refutedSuspicions(
+  refutations: readonly { readonly name: string; readonly objectedS: readonly number[] }[],
   changes: readonly ViewChange[],
 ): ViewChange[] {
   const byMember = Map.groupBy(changes, ({ member }) => member)
-  return objections.flatMap(({ name: member, objectedS }) => {
+  return refutations.flatMap(({ name: member, objectedS }) => {
     if (objectedS.length === 0) return []
     const byAgent = Map.groupBy(byMember.get(member) ?? [], ({ agent }) => agent)
     return [...byAgent].flatMap(([agent, own]) => {
@@ -19,7 +19,7 @@ export function endedBy(
         while ((objectedS[at] ?? Number.POSITIVE_INFINITY) < atS - CLOCK_ERROR_S) at += 1
         const endS = Math.max(atS, objectedS[at] ?? Number.POSITIVE_INFINITY)
         const next = own[index + 1]
-        // Where a death came of it, the objection was not heard.
+        // If the member was then declared dead, the refutation did not reach this reporter.
         const isOver = next !== undefined && (next.status === 'dead' || next.atS <= endS)
         if (status !== 'suspect' || isOver || endS === Number.POSITIVE_INFINITY) return []
         return [
