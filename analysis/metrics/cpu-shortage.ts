@@ -23,7 +23,7 @@ const LABELS: Readonly<Record<Delay['source'], string>> = {
 /**
  * One stall matters if it can expire a probe or use up much of the time for a refutation. A lasting delay matters at
  * half the probe timeout, because both the ping and the ack suffer it. A stall of the harness delays only
- * timestamps and faults, so it is held against the suspicion timeout.
+ * timestamps and faults, so it is compared with the suspicion timeout.
  */
 export function delayLimits({ probeTimeoutS, suspicionS }: Timeouts): CpuDelay['limits'] {
   const peakS = Math.max(probeTimeoutS, Math.min(STALL_S_MIN, suspicionS / 2))

@@ -1,4 +1,4 @@
-/** The process that an agent ran in, by a name: their ids are unique on one host only. */
+/** A key for the process that an agent ran in. It includes the host, because pids are unique only within one host. */
 import type { AgentRecord } from '../records/run-record.ts'
 
 export function processOf({ agent, pid }: Pick<AgentRecord, 'agent' | 'pid'>): string {

@@ -1,4 +1,4 @@
-/** Figures of several runs, in words. */
+/** Formats a metric that was estimated over several runs: its mean, interval and predicted range. */
 import { formatBytes, formatDuration, formatNumber } from '../formatting/format.ts'
 import { TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import type { RunsFigure } from './repeated-runs.ts'

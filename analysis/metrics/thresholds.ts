@@ -1,6 +1,6 @@
 /**
- * Thresholds as in k6: `rtt.p99<1ms` says what a run must reach. A limit has the unit of its metric. A
- * threshold is missed where the number was not measured or has too few samples.
+ * Parses and checks k6-style thresholds such as `rtt.p99<1ms`, which a run must meet. A limit has the unit of its metric.
+ * A threshold is missed if the metric was not measured or has too few samples.
  */
 
 import { currentName } from '../records/former-names.ts'
@@ -35,7 +35,7 @@ export type ParsedThreshold =
 const FORM = /^\s*([A-Za-z][\w.-]*)\s*(<=|>=|==|!=|<|>|=)\s*(.+?)\s*$/
 const NUMBER = /^([+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?)\s*(.*)$/i
 
-/** What each suffix is in the base unit. Durations and sizes need one: a bare number could mean anything. */
+/** The value of each suffix in the base unit. Durations and sizes require a suffix, because a bare number is ambiguous. */
 const SUFFIXES: Readonly<Record<Threshold['unit'], Readonly<Record<string, number>>>> = {
   seconds: { ns: 1e-9, us: 1e-6, µs: 1e-6, μs: 1e-6, ms: 1e-3, s: 1, m: 60, h: 3600 },
   bytes: { B: 1, kB: 1e3, MB: 1e6, GB: 1e9, KiB: 1024, MiB: 1024 ** 2, GiB: 1024 ** 3 },

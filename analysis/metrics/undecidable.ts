@@ -1,22 +1,22 @@
-/** Finds, before a run begins, the thresholds that it can only miss because it will not have what they need. */
+/** Finds, before a run begins, thresholds that are certain to be missed because the run cannot measure their metric. */
 import { formatCount, plural } from '../formatting/format.ts'
 import { durationFor, secondsFor } from './latency/missing-percentile.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
 import { PERCENTILE_LABELS, PERCENTILE_NAMES, PERCENTILES } from './latency/summarize-latency.ts'
 import type { Threshold } from './thresholds.ts'
 
-/** What can be expected of the measured part of a run. */
+/** The expected properties of a run's measurement. */
 export type RunPlan = {
   readonly durationS: number
   readonly probeIntervalS: number
   readonly members: number
-  /** How many of an interval's probes are answered at the least. */
+  /** The minimum number of probes that are answered per probe interval. */
   readonly answeredMin: number
-  /** How long one crash takes until the next one; undefined where nobody crashes. */
+  /** The time from one crash to the next. Undefined if the scenario has no crashes. */
   readonly crashS: number | undefined
-  /** Somebody may kill members by hand. */
+  /** Whether the user can kill members interactively. */
   readonly isPlayedWith: boolean
-  /** The run ends after so many, whatever its duration. */
+  /** The run ends after this many crashes, regardless of its duration. */
   readonly crashes: number | undefined
   readonly bareRtt: boolean
   /** The members may yield more than one sample per `probeIntervalS`. */
@@ -43,8 +43,8 @@ export function findUndecidable(
       return { problem: `${problem}: this run does not measure it`, advice }
     }
   }
-  // All that can be sent are counted as answered, and one more for each member, whose probes may fall on both
-  // ends: what is refused could not be decided by any luck.
+  // This is an upper bound, so that a run which could succeed is never refused. It counts every probe as answered, and
+  // adds one per member because a probe may fall on both ends of the measurement.
   const samples = Math.floor(plan.members * (plan.durationS / plan.probeIntervalS + 1))
   const most = mostDemanding(thresholds)
   if (most === undefined || samples >= most.samples || plan.isRateUnknown) return undefined

@@ -1,4 +1,4 @@
-/** The little of CSV (RFC 4180) that the text tables need: quoting a field, splitting a line, reading rows. */
+/** The subset of CSV (RFC 4180) that our tables need: quoting a field, splitting a line and reading rows. */
 import { TextLines } from './text-lines.ts'
 
 /** Spreadsheets may also split fields at semicolons and tabs. */
@@ -54,8 +54,9 @@ function splitQuoted(line: string): string[] | undefined {
 const ZERO = 48
 
 /**
- * Seconds as `toFixed(9)` writes them; NaN for anything else. Up to 2⁵³ nanoseconds both parts of the quotient are
- * exact, so the result is the double nearest to the text. Tables have millions of these: they are read digit by digit.
+ * Parses seconds as `toFixed(9)` writes them, and returns NaN for anything else. Up to 2⁵³ nanoseconds both operands of the
+ * division are exact, so the result is the double nearest to the text. Tables have millions of these values, so they are
+ * read digit by digit for speed.
  */
 export function secondsIn(text: string): number {
   const isNegative = text.charCodeAt(0) === 45
@@ -75,13 +76,13 @@ export function secondsIn(text: string): number {
   }
   const nanoseconds = digits * 10 ** (9 - Math.max(0, decimals))
   if (text.length === start || !Number.isSafeInteger(nanoseconds)) return Number.NaN
-  // Subtracted, so that there is no zero below zero.
+  // Subtraction instead of negation avoids −0.
   return isNegative ? 0 - nanoseconds / 1e9 : nanoseconds / 1e9
 }
 
-/** Something in a text that could not be read. */
+/** A parse error. */
 export type LineProblem = {
-  /** Counted from 1; of the row's first line. */
+  /** The number of the row's first line, counted from 1. */
   readonly line: number
   readonly reason: string
 }
@@ -100,19 +101,19 @@ export class ProblemList {
   }
 }
 
-/** No row is longer: where quotes are open for more, one of them is astray. */
+/** The maximum length of a row. A quote that stays open for longer is treated as a stray quote. */
 const ROW_CHARS_MAX = 65_536
 
 /**
- * Reads a table that comes in pieces. A row that cannot be read is a problem and costs no other row: a quote
- * that nothing closes would take all that follow into its field, so they are then read once more without it.
+ * A streaming CSV reader. An invalid row is reported as a problem and does not affect other rows. An unclosed quote would
+ * absorb all following lines into its field, so those lines are then parsed again without it.
  */
 export class TableReader {
   readonly #headers: readonly string[]
   readonly #take: (fields: readonly string[]) => string | undefined
   readonly #lines = new TextLines()
   readonly #problems = new ProblemList()
-  /** As the header says; 0 before it was read. */
+  /** The number of columns in the header, or 0 before it has been read. */
   #columns = 0
   /** The lines of a row whose quotes are still open, and the number of the first. */
   #row = ''
@@ -122,7 +123,7 @@ export class TableReader {
   #head: string | undefined = ''
   #hasCrLineEnds = false
 
-  /** The table has one of the headers. `take` gets as many fields as that names, and says why they are no row. */
+  /** The table must start with one of `headers`. `take` receives each row's fields, and returns a reason if they are invalid. */
   constructor(
     headers: readonly [string, ...string[]],
     take: (fields: readonly string[]) => string | undefined,
@@ -153,7 +154,7 @@ export class TableReader {
     return { problems: this.#problems.kept, problemCount: this.#problems.count }
   }
 
-  /** A line break ends a row unless it stands between quotes, of which there has been an odd number then. */
+  /** A line break ends the row unless it is inside quotes, which is the case after an odd number of them. */
   #line(line: string): void {
     this.#row = this.#row === '' ? line : `${this.#row}\n${line}`
     if (hasOddQuotes(line)) this.#hasOpenQuote = !this.#hasOpenQuote

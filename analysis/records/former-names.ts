@@ -2,7 +2,7 @@
 
 const CURRENT: ReadonlyMap<string, string> = new Map([
   ['floor.p50', 'bareRtt.p50'],
-  // What a comparison is normalized by, and the unit of what was.
+  // The value of a comparison's `normalizeBy`, and the unit of normalized metrics.
   ['floor', 'bare-rtt'],
   ['floors', 'bare-rtts'],
 ])

@@ -1,4 +1,4 @@
-/** What `perf stat` counted in a process, as capture records hold it. */
+/** The `perf stat` counters of a process, as stored in a capture record. */
 import { z } from 'zod'
 import { probeCycles } from './probe-cycles.ts'
 

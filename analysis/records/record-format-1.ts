@@ -1,12 +1,12 @@
 /**
- * Run records of format 1, made into records of format 2 with all their values. Only what changed is
- * looked at here; everything else is passed on for the schema of format 2 to check.
+ * Upgrades run records from format 1 to format 2 without losing any value. Only the fields that changed are handled here.
+ * All others are passed through, to be validated by the schema of format 2.
  */
 import { z } from 'zod'
 import type { Fault } from './fault.ts'
 import { currentName } from './former-names.ts'
 
-/** Crashes and their ends were events of their own. */
+/** In format 1, a crash and the restart that ends it were separate events. */
 const faultEvent = z.object({
   kind: z.enum(['crash', 'died', 'restart']),
   member: z.string(),
@@ -34,7 +34,7 @@ const format1 = z.looseObject({
   slowest: z.array(z.looseObject({})),
   thresholds: z.array(threshold).default([]),
   warnings: z.array(z.unknown()),
-  /** The bare round trip. */
+  /** The baseline RTT. */
   floor: z.unknown().default(null),
 })
 
@@ -42,7 +42,7 @@ type FaultEvent = { kind: Fault['kind'] | 'restart'; member: string; atS: number
 
 export const fromFormat1 = format1.transform((record) => {
   const { floor, config, probes, ...same } = record
-  const { crashes, protocol, ...asked } = config
+  const { crashes, protocol, ...keptConfig } = config
   return {
     runtime: null,
     ...same,
@@ -50,7 +50,7 @@ export const fromFormat1 = format1.transform((record) => {
     world: 'local',
     implementation: { ...record.implementation, settings: protocol },
     measuredUnder: { realtime: false, methodVersion: 1, ...record.measuredUnder },
-    config: { ...asked, scenarioOptions: crashes === null ? {} : { crashes } },
+    config: { ...keptConfig, scenarioOptions: crashes === null ? {} : { crashes } },
     rtt: { segments: null, ...record.rtt },
     relayed: null,
     bareRtt: floor,
@@ -69,7 +69,7 @@ export const fromFormat1 = format1.transform((record) => {
   }
 })
 
-/** A member that came back ends what was last done to it. */
+/** Converts events to faults. A member's next event, usually its restart, ends its open fault. */
 export function faultsOf(events: readonly FaultEvent[]): Fault[] {
   const faults: Fault[] = []
   for (const { kind, member, atS } of events.toSorted((a, b) => a.atS - b.atS)) {

@@ -14,7 +14,7 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { trialChanges } from './trial-changes.ts'
 
 const SECONDARY_ALPHA = 0.005
-/** Fewer values say too little about their spread. */
+/** Fewer values give too poor an estimate of their spread. */
 const RUNS_MIN = 4
 /** These do not depend on the machine's speed, which drifts between runs that were not interleaved. */
 const UNTIMED = /^(?:memory|messages|traffic)\./

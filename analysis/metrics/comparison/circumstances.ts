@@ -1,10 +1,10 @@
 /**
- * What a run was made under, apart from the commit: two runs that differ in any of it cannot be held against
- * each other. Keys and values are those of the run record, so that no wording decides what is comparable.
+ * The conditions of a run, apart from its commit. Two runs that differ in any of them are not comparable. Keys and
+ * values come from the run record, so that comparability never depends on display text.
  *
- * Left out is what changes from run to run (seed, load), and versions of Node and the kernel: a commit may bring
- * a new Node with it, and a history that began anew with every update of the machine would never grow long. Histories
- * name a changed version beside the step that it may explain.
+ * Values that change from run to run (seed, load) are excluded, and so are the versions of Node and the kernel. A commit
+ * may bring a new Node with it, and a history that restarted at every system update would never grow long. Instead,
+ * histories list a changed version beside the change point that it may explain.
  */
 
 import { formatCount, formatDurationShort } from '../../formatting/format.ts'
@@ -28,14 +28,14 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     host: environment.host,
     cpuModel: environment.cpuModel,
     cores: environment.cores,
-    // Whole GiB: the kernel keeps a little more or less of it for itself at each boot.
+    // Rounded to whole GiB, because the kernel reserves a slightly different amount at each boot.
     memoryGiB: Math.ceil(environment.memoryBytes / 2 ** 30),
     platform: environment.platform,
     arch: environment.arch,
   }
 }
 
-/** What the run was asked for; settings of the implementation as `settings.probeIntervalS`. */
+/** The requested configuration of a run. The implementation's settings have keys such as `settings.probeIntervalS`. */
 export function settingsOf({ config, implementation }: RunRecord): Circumstances {
   const { scenario, nodes, agentsPerProcess, requestedDurationS, warmupS, preset } = config
   const settings = Object.entries(implementation.settings)
@@ -55,13 +55,13 @@ function settingKey(name: string): string {
   return `settings.${name}`
 }
 
-/** `crashes 3`: one value, since a scenario without an option differs from one with it. */
+/** Joins the options into one value, such as `crashes 3`, so that an omitted option also counts as a difference. */
 function optionsText(options: RunRecord['config']['scenarioOptions']): string {
   const texts = Object.entries(options).map(([name, value]) => `${name} ${value}`)
   return texts.length === 0 ? 'none' : texts.sort().join(', ')
 }
 
-/** For display only, where a key is unclear. Nothing is decided by these words. */
+/** Display names for keys that are unclear on their own. No decision depends on them. */
 const NAMES: Readonly<Record<string, string>> = {
   nodes: 'agents',
   requestedDurationS: 'requested duration',
@@ -93,7 +93,7 @@ export function circumstanceText(key: string, value: Circumstances[string]): str
   if (typeof value === 'boolean') return value ? 'yes' : 'no'
   if (key === 'memoryGiB') return `${value} GiB`
   if (!/[a-z]S$/.test(key)) return formatCount(value)
-  // An interval of zero switches off what would happen at it.
+  // An interval of zero disables the periodic task.
   return value === 0 && key.startsWith('settings.') ? 'off' : formatDurationShort(value)
 }
 
@@ -114,7 +114,7 @@ export function groupComparable<R extends { readonly circumstances: Circumstance
 ): R[][] {
   const groups: { key: string; known: Circumstances; runs: R[] }[] = []
   const sizeOf = ({ circumstances }: R) => Object.keys(circumstances).length
-  // Those that say most come first, so that the groups exist when those that say less look for theirs.
+  // Runs that record the most conditions go first, so that the groups exist when older runs with fewer are assigned.
   const fullestFirst = [...runs].sort((a, b) => sizeOf(b) - sizeOf(a))
   for (const run of fullestFirst) {
     const known = run.circumstances

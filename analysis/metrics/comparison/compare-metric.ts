@@ -1,4 +1,4 @@
-/** One metric of two sides: the values of their runs, and how far they lie apart. The verdict comes later. */
+/** Collects one metric's values from both sides and estimates the effect between them. `judge.ts` gives the verdict. */
 
 import { mean, median } from 'simple-statistics'
 import type {
@@ -15,7 +15,7 @@ import { rttSourceConflict } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 import { levelOf, type Ruler, rulerOf } from './scale.ts'
 
-/** Chance of a false claim, two-sided, unless asked for less. */
+/** The default two-sided significance level. */
 export const ALPHA = 0.05
 
 export type MetricEffect = {
@@ -24,9 +24,9 @@ export type MetricEffect = {
   readonly ruler: Ruler
   readonly base: Spread
   readonly candidate: Spread
-  /** What the effect lies between. */
+  /** The mean of each side. The effect is the difference between these. */
   readonly levels: { readonly base: number | null; readonly candidate: number | null }
-  /** Undefined where a side has no value, or no block has one on both sides. */
+  /** Undefined if a side has no values, or no block has a value on both sides. */
   readonly effect: Effect | undefined
   /** Why there is no effect although both sides have values. */
   readonly conflict?: string
@@ -48,7 +48,7 @@ export function effectOf(
   const blocks = isPaired ? blocksOf(base, candidate, read, ruler) : []
   const isRtt = quantity.id.startsWith('rtt.')
   const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
-  // A run without its pair has no part in the change, nor in the levels that stand beside it.
+  // An unpaired run is excluded from both the change and the levels that are reported with it.
   const [before, after] =
     blocks.length > 0
       ? [blocks.map((each) => each.base), blocks.map((each) => each.candidate)]
@@ -95,7 +95,7 @@ function isNormalized({ scalesWithBareRtt }: Quantity, { normalizeBy }: CompareO
   return normalizeBy === 'bare-rtt' && scalesWithBareRtt
 }
 
-/** Both sides of a block, on the scale. */
+/** The values of both sides in one block, on the comparison scale. */
 type Block = {
   readonly block: number
   readonly base: number
@@ -107,14 +107,14 @@ function differenceIn({ base, candidate }: Block): number {
   return candidate - base
 }
 
-/** Those that have a value on both sides. Several runs of a side in one block count as their mean. */
+/** The blocks that have a value on both sides. Several runs of a side in one block count as their mean. */
 function blocksOf(base: Side, candidate: Side, read: Read, ruler: Ruler): Block[] {
-  const inside = (runs: Pair['base']) => {
+  const meanOnScale = (runs: Pair['base']) => {
     const values = valuesOf(runs, read).map(ruler.toScale)
     return values.length === 0 ? undefined : mean(values)
   }
   return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
-    const [before, after] = [inside(pair.base), inside(pair.candidate)]
+    const [before, after] = [meanOnScale(pair.base), meanOnScale(pair.candidate)]
     if (before === undefined || after === undefined) return []
     return [
       {
@@ -132,8 +132,8 @@ function valuesOf(runs: readonly RunValues[], read: Read): number[] {
 }
 
 /**
- * How often a rare event could have happened in a run: once where whole events are counted, with every probe
- * where it is a share of probes. Null where runs do not tell how many probes they sent.
+ * The number of opportunities for a rare event in one run: one for an event count, and one per probe for a share of
+ * probes. Null if a run does not report how many probes it sent.
  */
 function exposureOf({ unit }: Quantity, base: Side, candidate: Side): number | null {
   if (unit !== 'share') return 1

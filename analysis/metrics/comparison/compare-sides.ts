@@ -1,18 +1,16 @@
 /**
- * Did it get faster? Compares the runs of two builds metric by metric and comes to a verdict. How, and why:
+ * Compares the runs of two builds metric by metric and gives a verdict. The method:
  *
- * - The run is the unit. Samples of one run resemble each other more than those of another, so tests on
- *   pooled samples find differences between identical builds in nearly half of all cases.
- * - Runs of one block are compared with each other: what slows a whole block cancels out. Runs that were not
- *   measured in blocks are compared side against side, with the warning that the machine may have changed
- *   meanwhile.
- * - The interval is held against the smallest change that matters, so that "no change" is a finding of its
- *   own and not the lack of one.
- * - One to three primary metrics make the verdict (and the exit code). Their p values are adjusted by Holm,
- *   which keeps the chance of any false claim below 5 %. All others are there to be explored and have q
- *   values.
+ * - The run is the unit. Samples within a run are correlated, so tests on pooled samples find a difference between
+ *   identical builds nearly half the time.
+ * - Runs of the same block are compared with each other, so anything that slows a whole block cancels out. Runs that
+ *   were not measured in blocks are compared as two groups, with a warning that the machine may have changed in between.
+ * - The confidence interval is compared with the margin, which is the smallest change that matters. "No change" is
+ *   therefore a positive finding, and not merely the absence of one.
+ * - One to three primary metrics determine the verdict and the exit code. Their p-values are Holm-adjusted, which keeps
+ *   the chance of any false claim below 5 %. All other metrics are exploratory and get q-values.
  *
- * test/simulation/comparison.test.ts holds all of this to its error rates.
+ * test/simulation/comparison.test.ts checks these error rates.
  */
 
 import type {
@@ -30,7 +28,12 @@ import { judge } from './judge.ts'
 import { METRICS } from './metrics.ts'
 
 /** The worst first. */
-const GRAVITY: readonly Verdict[] = ['regression', 'inconclusive', 'improvement', 'equivalent']
+const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
+  'regression',
+  'inconclusive',
+  'improvement',
+  'equivalent',
+]
 
 export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
   const effects = quantitiesOf(base, candidate, options.metrics ?? METRICS).map((quantity) =>
@@ -71,7 +74,7 @@ function isOf({ quantity }: MetricEffect, id: string): boolean {
   return quantity.id === id
 }
 
-/** Every metric that some run has; those of which only the id is known come last. */
+/** Every metric that at least one run has. Metrics without a definition come last. */
 function quantitiesOf(base: Side, candidate: Side, known: readonly Quantity[]): Quantity[] {
   const measured = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ values }) =>
@@ -150,6 +153,8 @@ function missing(baseRuns: number, candidateRuns: number): string {
 }
 
 function worst(metrics: readonly MetricComparison[]): Verdict {
-  const found = GRAVITY.find((verdict) => metrics.some((metric) => metric.verdict === verdict))
+  const found = VERDICTS_BY_SEVERITY.find((verdict) =>
+    metrics.some((metric) => metric.verdict === verdict),
+  )
   return found ?? 'inconclusive'
 }

@@ -1,4 +1,4 @@
-/** The reasons to doubt a comparison, each with what to do about it. */
+/** The warnings about a comparison, each with advice. */
 
 import { linearRegression, mean } from 'simple-statistics'
 import { formatDuration, formatPercent, plural } from '../../formatting/format.ts'
@@ -22,7 +22,7 @@ import { METRICS } from './metrics.ts'
 
 type Rule = (compared: Compared) => readonly Warning[]
 
-/** In the order in which a reader should hear of them. */
+/** In the order in which the warnings are shown. */
 const RULES: readonly Rule[] = [
   nothingMeasured,
   ({ base, candidate }) => methodWarnings([base, candidate]),
@@ -67,7 +67,7 @@ function tooFewRuns({ base, candidate, options }: Compared): Warning[] {
   )
 }
 
-/** Whoever stops as soon as the numbers look good takes chance for a finding. */
+/** Stopping as soon as the numbers look good can turn noise into a finding. */
 function notAllBlocks({ base, candidate, options }: Compared): Warning[] {
   const { plannedBlocks = 0 } = options
   const { length } = pairUp(base.runs, candidate.runs).pairs
@@ -150,7 +150,7 @@ function outliers(compared: Compared): Warning[] {
   return primaryOf(compared).flatMap((metric) => {
     const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
     const read = valueReader(metric, compared.options)
-    const odd = [compared.base, compared.candidate].flatMap(({ runs }) => {
+    const outlying = [compared.base, compared.candidate].flatMap(({ runs }) => {
       const known = runs.filter(
         (run) => read(run) !== null && !noisy.some((one) => one === run.block),
       )
@@ -159,9 +159,9 @@ function outliers(compared: Compared): Warning[] {
       return outliersOf(scaled).flatMap((index) => known[index] ?? [])
     })
     return when(
-      odd.length > 0,
+      outlying.length > 0,
       'outliers',
-      `${metric.title} of ${plural(odd.length, 'run')} is an outlier (${named(odd)}); no run was excluded`,
+      `${metric.title} of ${plural(outlying.length, 'run')} is an outlier (${named(outlying)}); no run was excluded`,
       'If machine load was the cause, measure again on a quiet machine.',
     )
   })
@@ -181,18 +181,29 @@ function normalized({ options, metrics }: Compared): Warning[] {
 
 type Value = Circumstances[string]
 
-const OF_MACHINE: readonly string[] = ['host', 'cpuModel', 'cores', 'memoryGiB', 'platform', 'arch']
+const MACHINE_KEYS: readonly string[] = [
+  'host',
+  'cpuModel',
+  'cores',
+  'memoryGiB',
+  'platform',
+  'arch',
+]
 
 /** Interleaved runs get the same options, so these fields differ only because the two sides do. */
-const OF_SIDES: readonly string[] = ['implementation', 'transport']
+const SUBJECT_KEYS: readonly string[] = ['implementation', 'transport']
 
 function circumstanceWarnings({ base, candidate, options }: Compared): Warning[] {
-  const isInTurns = options.design === 'interleaved'
-  return [...differing(base, candidate, isInTurns), ...dirtyTrees(base), ...dirtyTrees(candidate)]
+  const isInterleaved = options.design === 'interleaved'
+  return [
+    ...differing(base, candidate, isInterleaved),
+    ...dirtyTrees(base),
+    ...dirtyTrees(candidate),
+  ]
 }
 
-/** One side whose own runs differ is as bad as two sides that differ: it is noise that nobody asked for. */
-function differing(base: Side, candidate: Side, isInTurns: boolean): Warning[] {
+/** Warns about conditions that differ between the sides or within one side, since either can distort the result. */
+function differing(base: Side, candidate: Side, isInterleaved: boolean): Warning[] {
   const keys = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ circumstances }) =>
       Object.keys(circumstances ?? {}),
@@ -201,19 +212,19 @@ function differing(base: Side, candidate: Side, isInTurns: boolean): Warning[] {
   return [...keys].flatMap((key) => {
     const [here, there] = [valuesOf(key, base), valuesOf(key, candidate)]
     const isOneEach = here.length === 1 && there.length === 1
-    if (isInTurns && OF_SIDES.includes(key) && isOneEach) return []
+    if (isInterleaved && SUBJECT_KEYS.includes(key) && isOneEach) return []
     const listed = (values: readonly Value[]) =>
       values.map((value) => circumstanceText(key, value)).join(' and ') || 'nothing'
     return when(
       new Set([...here, ...there]).size > 1,
-      OF_MACHINE.includes(key) ? 'different-machines' : `different-${kebabCase(key)}`,
+      MACHINE_KEYS.includes(key) ? 'different-machines' : `different-${kebabCase(key)}`,
       `${circumstanceName(key)} differs: ${base.label} has ${listed(here)}, ${candidate.label} has ${listed(there)}`,
       'This may explain the change. Compare runs that differ only in the build.',
     )
   })
 }
 
-/** Each once. */
+/** The distinct values of one condition among a side's runs. */
 function valuesOf(key: string, { runs }: Side): Value[] {
   return [...new Set(runs.flatMap(({ circumstances }) => circumstances?.[key] ?? []))]
 }
@@ -236,10 +247,7 @@ function dirtyTrees({ label, runs }: Side): Warning[] {
   )
 }
 
-/**
- * Up to three tests for a trend are made of every metric. With 5 % for each, noise alone would often raise a
- * warning.
- */
+/** The level of the trend tests. Each metric gets up to three, so at 5 % noise alone would often raise a warning. */
 const P_MAX = 0.01
 
 /** The machine changed during the comparison, or the difference between the builds did. */
@@ -248,7 +256,7 @@ function timeWarnings(compared: Compared): Warning[] {
     ...notInterleaved(compared),
     ...primaryOf(compared).flatMap((metric) => [
       ...drift(compared, metric),
-      ...changingChange(compared, metric),
+      ...effectDrift(compared, metric),
     ]),
     ...bareRttMoved(compared),
     ...bareRttDiffers(compared),
@@ -265,10 +273,7 @@ function notInterleaved({ options }: Compared): Warning[] {
   )
 }
 
-/**
- * Whether everything became slower or faster: by blocks, both sides together, or of each side by time where
- * there are none.
- */
+/** Tests for a trend over time: across blocks with both sides together, or within each side if there are no blocks. */
 function drift({ base, candidate, options }: Compared, metric: MetricComparison): Warning[] {
   const read = valueReader(metric, options)
   const levels =
@@ -292,7 +297,7 @@ function drift({ base, candidate, options }: Compared, metric: MetricComparison)
   })
 }
 
-function changingChange(_: Compared, { title, blocks, scale }: MetricComparison): Warning[] {
+function effectDrift(_: Compared, { title, blocks, scale }: MetricComparison): Warning[] {
   const changes = blocks.map(({ change }) => (scale === 'ratio' ? Math.log1p(change) : change))
   const trend = trendOf(changes)
   return when(
@@ -367,7 +372,7 @@ function primaryOf({ metrics }: Compared): readonly MetricComparison[] {
   return metrics.filter(({ role }) => role === 'primary')
 }
 
-/** A few of them by name. */
+/** Lists the ids of the first three runs, and the number of others. */
 function named(runs: readonly RunValues[]): string {
   const ids = runs.slice(0, 3).map(({ id }) => id)
   return runs.length > 3 ? `${ids.join(', ')} and ${runs.length - 3} more` : ids.join(', ')

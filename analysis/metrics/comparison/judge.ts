@@ -1,15 +1,14 @@
 /**
- * From a measured change to a verdict, by its interval and the margin, the smallest change that matters:
+ * Turns a measured change into a verdict, using its confidence interval and the margin (the smallest change that matters):
  *
- * - regression, improvement: zero lies outside the interval, and the estimate is at least the margin;
- * - equivalent: the whole interval lies within the margins. Too little data cannot bring that about: it makes
- *   intervals wide;
- * - inconclusive: neither, or too few blocks.
+ * - regression, improvement: the interval excludes zero, and the estimate is at least the margin.
+ * - equivalent: the whole interval lies within the margins. Too little data cannot cause this, because it widens the
+ *   interval.
+ * - inconclusive: neither of these, or there are too few blocks.
  *
- * The estimate has to reach the margin, and not the whole interval: that stricter rule would miss half of all
- * changes of 10 % at ten blocks. A regression or an improvement also needs a p that holds after the
- * adjustment for the other primary metrics, so that looking at more of them does not find more. No change is
- * 0 on every scale here.
+ * Only the estimate has to reach the margin. Requiring that of the whole interval would miss half of all 10 % changes at
+ * ten blocks. A regression or improvement also needs a p-value that is significant after adjustment for the other
+ * primary metrics, so that adding metrics does not add false claims. On every scale used here, zero means no change.
  */
 
 import { formatPercent } from '../../formatting/format.ts'
@@ -30,12 +29,12 @@ export const BLOCKS_MIN = 6
 export const DEFAULT_MARGIN = 0.05
 const BLOCKS_MAX = 1000
 
-export type Bar = {
+export type Criteria = {
   readonly better: 'lower' | 'higher'
   /** The smallest change that matters, on the scale that the metric is compared on. */
   readonly margin: number
   readonly alpha: number
-  /** How many metrics share the chance of a false claim. */
+  /** The number of metrics that share the significance level. */
   readonly tests: number
 }
 
@@ -46,45 +45,52 @@ export type Judgement = {
 }
 
 /** `p` is already adjusted for the other metrics. */
-export function judge(effect: Effect, p: number | null, bar: Bar): Judgement {
+export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {
   const { count, estimate, interval } = effect
-  const { margin, alpha } = bar
+  const { margin, alpha } = criteria
   if (count < BLOCKS_MIN) {
-    return undecided(effect, bar, `only ${count} of the ${BLOCKS_MIN} runs needed per side`)
+    return undecided(effect, criteria, `only ${count} of the ${BLOCKS_MIN} runs needed per side`)
   }
   if (interval === null || p === null) {
-    return undecided(effect, bar, 'the number of probes behind these rates is unknown')
+    return undecided(effect, criteria, 'the number of probes behind these rates is unknown')
   }
   const [low, high] = interval
-  const isReal = low > 0 || high < 0
+  const excludesZero = low > 0 || high < 0
   const matters = Math.abs(estimate) >= margin
-  if (isReal && matters && p <= alpha) {
-    const worse = bar.better === 'lower' ? estimate > 0 : estimate < 0
+  if (excludesZero && matters && p <= alpha) {
+    const worse = criteria.better === 'lower' ? estimate > 0 : estimate < 0
     return decided(worse ? 'regression' : 'improvement')
   }
   if (-margin <= low && high <= margin) return decided('equivalent')
-  if (!isReal)
-    return undecided(effect, bar, 'the interval includes both zero and changes beyond the margin')
+  if (!excludesZero)
+    return undecided(
+      effect,
+      criteria,
+      'the interval includes both zero and changes beyond the margin',
+    )
   if (!matters)
-    return undecided(effect, bar, 'there is a change, but it may be smaller than the margin')
-  return undecided(effect, bar, 'the change is not significant with this many metrics and blocks')
+    return undecided(effect, criteria, 'there is a change, but it may be smaller than the margin')
+  return undecided(
+    effect,
+    criteria,
+    'the change is not significant with this many metrics and blocks',
+  )
 }
 
 function decided(verdict: Verdict): Judgement {
   return { verdict, reason: null, blocksToDecide: null }
 }
 
-function undecided(effect: Effect, bar: Bar, reason: string): Judgement {
-  return { verdict: 'inconclusive', reason, blocksToDecide: blocksToDecide(effect, bar) }
+function undecided(effect: Effect, criteria: Criteria, reason: string): Judgement {
+  return { verdict: 'inconclusive', reason, blocksToDecide: blocksToDecide(effect, criteria) }
 }
 
 /**
- * Advice on how many blocks to measure: the fewest that would come to a verdict in four of five measurements,
- * if estimate and spread stay as they are. Null where the spread is not known, and where it would take more
- * than a thousand: then the change is as large as the margin, and no number of blocks tells on which side of
- * it.
+ * Estimates the fewest blocks that would reach a verdict with 80 % probability, if the estimate and spread stay as they
+ * are. Null if the spread is unknown, or if more than a thousand blocks would be needed. In that case the change is so
+ * close to the margin that no practical number of blocks could show on which side of it the change lies.
  */
-function blocksToDecide(effect: Effect, { margin, alpha, tests }: Bar): number | null {
+function blocksToDecide(effect: Effect, { margin, alpha, tests }: Criteria): number | null {
   if (effect.count < 2) return null
   const claims = Math.abs(effect.estimate) >= margin
   const room = claims ? Math.abs(effect.estimate) : margin - Math.abs(effect.estimate)

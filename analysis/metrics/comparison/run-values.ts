@@ -1,4 +1,4 @@
-/** From run records to what is compared. */
+/** Extracts the values and conditions that comparisons use from a run record. */
 
 import type { RunValues } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -21,7 +21,7 @@ export function runValues(record: RunRecord, place?: Place): RunValues {
     ...(rttError !== undefined && { rttError }),
     probes: record.probes.sent,
     dirty: record.commit?.dirty === true,
-    // What a commit changed of its own defaults is worth a word, too.
+    // Default settings are included too, so that a comparison warns if a commit changed them.
     circumstances: { ...circumstancesOf(record), ...settingsOf(record) },
     methods: methodsOf(record),
   }

@@ -1,7 +1,7 @@
 /**
- * On what scale a metric is compared. Times and sizes change by factors (a slower machine makes everything 20
- * % slower), so their logarithms are compared. Counts that are zero when all is well, such as deaths of
- * healthy members, have no factors: their differences are compared.
+ * Chooses the scale on which a metric is compared. Times and sizes change by factors (a slower machine makes everything
+ * 20 % slower), so their logarithms are compared. Counts that are normally zero, such as false deaths, have no meaningful
+ * ratio, so their differences are compared.
  */
 import { median } from 'simple-statistics'
 import type { Scale } from '../../records/comparison.ts'
@@ -10,19 +10,19 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 
 export type Ruler = {
   readonly scale: Scale
-  /** The smallest change that matters, as reports tell it. */
+  /** The smallest change that matters, as reports show it. */
   readonly margin: number
-  /** The same on the scale. */
+  /** The margin converted to the scale. */
   readonly marginOnScale: number
-  /** From a value of the metric to where it lies on the scale. */
+  /** Converts a value of the metric to the scale. */
   readonly toScale: (value: number) => number
-  /** And back. */
-  readonly fromScale: (place: number) => number
-  /** From a difference on the scale to a change as reports tell it. */
+  /** The inverse of `toScale`. */
+  readonly fromScale: (scaled: number) => number
+  /** Converts a difference on the scale to a change as reports show it. */
   readonly toChange: (difference: number) => number
 }
 
-/** A margin m of factors stands for 1 + m and 1 ÷ (1 + m), so that base and candidate could be exchanged. */
+/** On the ratio scale, a margin m means the factors 1 + m and 1 ÷ (1 + m), so that base and candidate are symmetric. */
 export function rulerOf(
   quantity: Pick<Quantity, 'marginAbsolute'>,
   base: readonly number[],
@@ -44,13 +44,13 @@ export function rulerOf(
   }
 }
 
-/** The mean of places on the scale as a value: a geometric mean where factors are compared. Null of none. */
+/** The mean of scaled values in the metric's unit, which is the geometric mean on the ratio scale. Null if there are none. */
 export function levelOf(
-  places: readonly number[],
+  scaled: readonly number[],
   { fromScale }: Ruler,
   weights?: readonly number[],
 ): number | null {
-  return places.length === 0 ? null : fromScale(weightedMean(places, weights).mean)
+  return scaled.length === 0 ? null : fromScale(weightedMean(scaled, weights).mean)
 }
 
 function differences(margin: number): Ruler {

@@ -1,13 +1,11 @@
 /**
  * How the distributions of two builds differ, quantile by quantile (Doksum's shift function; see G. Rousselet
  * et al., *Beyond differences in means*, Eur. J. Neurosci. 46, 2017). The histograms of a side's runs are
- * merged. Each quantile has a 95 % band, so that of twenty quantiles of identical builds one lies outside of
- * its own.
+ * merged. Each quantile has its own 95 % band, so for identical builds about one in twenty bands excludes zero.
  *
- * Bands come from a bootstrap: runs are drawn again and again, with repetition, and the spread of the results
- * is the band. Drawn are whole runs (or blocks, where runs are paired) and never samples, since samples of
- * one run resemble each other. With few runs such bands are too narrow and are widened (the expanded
- * percentile interval of T. Hesterberg, *What Teachers Should Know About the Bootstrap*, 2015).
+ * The bands come from a bootstrap. It resamples whole runs, or blocks if runs are paired, and never single samples,
+ * because the samples within a run are correlated. With few runs, bootstrap bands are too narrow, so they are widened
+ * (the expanded percentile interval of T. Hesterberg, *What Teachers Should Know About the Bootstrap*, 2015).
  */
 import { errorFunction, quantile as quantileOf } from 'simple-statistics'
 import { type Cumulated, decodeToGrid, quantilesOf, totalOf } from '../../statistics/count-grid.ts'
@@ -58,7 +56,7 @@ export type ShiftOptions = {
 }
 
 const RESAMPLES = 1000
-/** Twentieths, and the tail by nines. */
+/** Every 5 %, plus p1 and the tail quantiles p99, p99.9 and p99.99. */
 const QUANTILES = [
   0.01,
   ...Array.from({ length: 19 }, (_, index) => (index + 1) / 20),
@@ -170,10 +168,7 @@ function bandOf(values: readonly number[], tail: number): readonly [number, numb
   return [quantileOf([...values], tail), quantileOf([...values], 1 - tail)]
 }
 
-/**
- * Which share of the drawn results to cut off at either end: less than 2.5 %, so that the band is as wide as
- * Student's t asks for.
- */
+/** The share of resampled results to cut off at each end. It is below 2.5 %, which widens the band to match Student's t. */
 function tailFor(runs: number): number {
   const t = Math.sqrt(runs / (runs - 1)) * studentTQuantile(CONFIDENCE, runs - 1)
   return (1 - errorFunction(t / Math.SQRT2)) / 2

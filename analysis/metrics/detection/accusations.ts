@@ -1,12 +1,12 @@
 /**
- * False accusations: a member was suspected or declared dead although it was up. One accusation is what one
- * accuser says about one incarnation of a member. Agents that only repeat it do not add another, but what
- * they think in the end decides how it ends.
+ * Counts false positives: a member was suspected or declared dead although it was running. One accusation is one
+ * reporter's suspicion of one incarnation of a member. Agents that only repeat it do not add another, but their final
+ * views decide its outcome.
  *
- * Old news is no false accusation: for a while after an outage, members that have not yet heard of the
- * restarted member's new incarnation rightly call the old one suspect or dead.
+ * Stale updates are not false positives. For a while after an outage, members that have not yet received the restarted
+ * member's new incarnation are right to call the old one suspect or dead.
  *
- * Changes are judged as they come and then forgotten, because a restless cluster makes millions of them.
+ * Changes are processed as a stream and not stored, because an unstable cluster produces millions of them.
  */
 import type { Accusation, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
@@ -14,17 +14,17 @@ import { IncarnationHistory } from './incarnation-history.ts'
 import { excuses, type Outage } from './outages.ts'
 import { ToldLives } from './told-lives.ts'
 
-/** All are counted, and so many are told of. */
+/** All accusations are counted, but only this many are listed. */
 const LISTED_MAX = 10_000
-/** Nobody repeats what was said of an incarnation when there have been so many newer ones. */
+/** An incarnation is forgotten once there are this many newer ones, because no agent still repeats updates about it. */
 const INCARNATIONS_MAX = 64
 
-/** Who goes down thinks nothing of anybody any more. */
+/** These outages end all of a member's views of its peers. */
 const ENDS_VIEWS: ReadonlySet<Outage['kind']> = new Set(['crash', 'leave'])
 
 type Change = ViewChange & { readonly incarnation: number }
 
-type Case = {
+type Tracked = {
   readonly member: string
   readonly incarnation: number
   readonly by: string
@@ -43,15 +43,15 @@ export class Accusations {
   readonly #fromS: number
   #suspicions = 0
   #deaths = 0
-  readonly #listed: Case[] = []
+  readonly #listed: Tracked[] = []
   /** By member, then by incarnation, then by accuser. */
-  readonly #cases = new Map<string, Map<number, Map<string, Case>>>()
+  readonly #cases = new Map<string, Map<number, Map<string, Tracked>>>()
   /** By agent, then by member. */
-  readonly #heldBy = new Map<string, Map<string, Case>>()
+  readonly #heldBy = new Map<string, Map<string, Tracked>>()
   readonly #incarnations: IncarnationHistory
   readonly #lives = new ToldLives()
 
-  /** `graceS`: how long after an outage old news may still travel: a suspicion and a few probe intervals. */
+  /** `graceS` is how long stale updates may circulate after an outage: a suspicion timeout plus a few probe intervals. */
   constructor(graceS: number, listedMax = LISTED_MAX, fromS = 0) {
     this.#fromS = fromS
     this.#graceS = graceS
@@ -60,8 +60,8 @@ export class Accusations {
   }
 
   /**
-   * More changes, in the order of their times, with all outages until then. Only accusations that begin at or
-   * after zero and before `endS` count, because that is the measured part.
+   * Processes further changes in time order, given all outages up to then. Only accusations that begin within the
+   * measurement, at or after `fromS` and before `endS`, are counted.
    */
   take(
     changes: readonly ViewChange[],
@@ -76,7 +76,7 @@ export class Accusations {
     }
   }
 
-  /** In the order of their beginnings; those that are not listed are counted all the same. */
+  /** Lists the accusations by start time. The counts also include those beyond the list's limit. */
   conclude(outages: readonly Outage[]): Pick<RunRecord, 'accusations' | 'falsePositives'> {
     return {
       accusations: this.#listed.map((entry) => concluded(entry, outages)),
@@ -105,7 +105,7 @@ export class Accusations {
     }
   }
 
-  #settle(held: Case, change: Change, outages: readonly Outage[]): void {
+  #settle(held: Tracked, change: Change, outages: readonly Outage[]): void {
     held.holders.delete(change.agent)
     held.endedAtS = Math.max(held.endedAtS, change.atS)
     if (change.status === 'alive') held.refutedAtS ??= change.atS
@@ -117,24 +117,24 @@ export class Accusations {
     if (confirms && !isExcused) this.#confirm(held, change.atS)
   }
 
-  #confirm(entry: Case, atS: number): void {
+  #confirm(entry: Tracked, atS: number): void {
     if (entry.confirmedAtS !== undefined) return
     entry.confirmedAtS = atS
     this.#deaths += 1
   }
 
   /**
-   * The accusation that this change repeats, or a new one. A dead verdict belongs to any accusation of the same
-   * incarnation.
+   * Returns the accusation that this change repeats, or opens a new one. A `dead` status joins any existing accusation of
+   * the same incarnation.
    */
-  #findOrOpen({ agent, by, member, incarnation, status, atS }: Change): Case {
+  #findOrOpen({ agent, by, member, incarnation, status, atS }: Change): Tracked {
     const accuser = by ?? agent
     const ofMember = mapIn(this.#cases, member)
     const about = mapIn(ofMember, incarnation)
     const [first] = status === 'dead' ? about.values() : []
     const known = about.get(accuser) ?? first
     if (known !== undefined) return known
-    const opened: Case = {
+    const opened: Tracked = {
       member,
       incarnation,
       by: accuser,
@@ -159,10 +159,10 @@ export class Accusations {
       const { fromS, toS } = outage
       if (fromS <= atS && atS < toS) return excuses(outage, agent)
       // There are no stale updates about a member that has just joined for the first time.
-      const isOldNews = Number.isFinite(fromS) && toS <= atS && atS < toS + this.#graceS
-      if (!isOldNews || !excuses(outage, by ?? agent)) return false
-      // Where nobody tells incarnations, nobody can say that it is new.
-      if (!this.#incarnations.isTold(member)) return true
+      const mayBeStale = Number.isFinite(fromS) && toS <= atS && atS < toS + this.#graceS
+      if (!mayBeStale || !excuses(outage, by ?? agent)) return false
+      // If the implementation reports no incarnations, a stale update cannot be ruled out.
+      if (!this.#incarnations.hasIncarnations(member)) return true
       return incarnation <= this.#incarnations.highestBefore(member, toS)
     })
   }
@@ -177,7 +177,7 @@ function mapIn<K, L, V>(maps: Map<K, Map<L, V>>, key: K): Map<L, V> {
   return map
 }
 
-function concluded(entry: Case, outages: readonly Outage[]): Accusation {
+function concluded(entry: Tracked, outages: readonly Outage[]): Accusation {
   const { member, by, startedAtS } = entry
   // The suspicion of an agent that goes down ends with it.
   const isHeld = [...entry.holders].some(

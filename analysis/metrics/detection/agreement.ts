@@ -1,4 +1,4 @@
-/** Whether crashes were noticed as soon as the protocol should notice them. */
+/** Checks whether the measured time to the first suspicion agrees with the protocol's theory. */
 
 import type { RunRecord } from '../../records/run-record.ts'
 import { estimateMeanDuration, type MeanEstimate } from '../../statistics/student-t.ts'
@@ -27,14 +27,14 @@ export type DetectionCheck = {
   readonly firstSuspect: Agreement | undefined
 }
 
-/** Undefined where nobody can be suspected, or the record does not tell how often members probe. */
+/** Returns undefined if the cluster has a single member, the probe interval is unknown, or the model does not apply. */
 export function theoryOf({
   config: { nodes },
   implementation,
 }: Pick<RunRecord, 'config' | 'implementation'>): DetectionTheory | undefined {
   const { probeIntervalS, trustClosedPort } = implementation.settings
   if (typeof probeIntervalS !== 'number' || nodes < 2) return undefined
-  // The model has every failed cycle last a whole interval.
+  // The model assumes that every failed probe lasts a whole interval, whereas a closed port ends it early.
   if (trustClosedPort === true) return undefined
   return detectionTheory({ members: nodes, probeIntervalS })
 }

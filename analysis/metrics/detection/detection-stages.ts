@@ -1,19 +1,19 @@
 /**
- * How soon a crash was suspected, declared dead, and known to all, each beside what the protocol promises: the
- * first suspicion as in `theory.ts`; then a suspicion's time, which confirmations shorten; then as many
- * rounds of gossip as news needs to reach everybody.
+ * The times to first suspicion, first detection and full detection of a crash, each with the range that the protocol
+ * predicts. The first suspicion is modelled in `theory.ts`. First detection follows after the suspicion timeout, which
+ * confirmations shorten, and full detection after the gossip rounds needed to reach every member.
  */
 import type { Detection, RunRecord } from '../../records/run-record.ts'
 import { estimateMeanDuration, type MeanEstimate } from '../../statistics/student-t.ts'
 import { theoryOf } from './agreement.ts'
 
-/** From the least to the most, in seconds; undefined where the settings that decide it are not known. */
+/** The predicted range in seconds. Undefined if the settings that determine it are unknown. */
 export type Expected = readonly [leastS: number, mostS: number] | undefined
 
 export type DetectionStage = {
-  /** Undefined where it never happened. */
+  /** Undefined if no crash reached this stage. */
   readonly measured: MeanEstimate | undefined
-  /** Crashes that did not come so far. */
+  /** The number of crashes that did not reach this stage. */
   readonly missed: number
   readonly expected: Expected
 }
@@ -53,7 +53,7 @@ function later(
   return from === undefined || by === null ? undefined : [from[0] + by.leastS, from[1] + by.mostS]
 }
 
-/** Each round, whoever knows the news tells as many others as it gossips to. */
+/** The time for an update to reach all members, if in each round every informed member informs `gossipFanout` others. */
 function spreadS({ config: { nodes }, implementation }: Crashed): number | undefined {
   const { gossipIntervalS, gossipFanout } = implementation.settings
   if (typeof gossipIntervalS !== 'number' || typeof gossipFanout !== 'number') return undefined

@@ -1,27 +1,27 @@
 /**
- * How the others learned that a member had crashed, was paused, or was cut off. Survivors are the agents that were up when the member
- * crashed; one that goes down before it has declared the member dead is no longer counted. Durations count
- * from the crash. What agents say after the member's restart is about its return, and not about the crash.
+ * Computes when peers detected that a member had crashed, was paused or was cut off. The survivors are the agents that
+ * were running at the time of the crash, except those that went down before declaring the member dead. Durations count
+ * from the crash. Changes reported after the member's restart are attributed to its return and not to the crash.
  *
- * Changes may come in several parts. Of those that no crash needs, only the newest are kept.
+ * Changes may arrive in several batches. If no open crash needs them, only each agent's newest change is kept.
  */
 import type { Detection, Interruption, MemberStatus, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { isUp, type Outage } from './outages.ts'
 
-/** What others have to find out by themselves. */
+/** The outages that are not announced, so that peers have to detect them. */
 const TO_DETECT: ReadonlySet<Outage['kind']> = new Set(['crash', 'pause', 'cut'])
 
-/** Whoever has not seen a member return after so many changes of mind is not waited for. */
+/** After this many changes about a member, its crash is concluded without waiting for all peers to see it return. */
 const CHANGES_MAX = 10_000
 
 export class Detections {
-  /** What was said of each member, in the order of time. */
+  /** The changes about each member, in time order. */
   readonly #about = new Map<string, ViewChange[]>()
   /** By the member and the moment of the crash. */
   readonly #concluded = new Map<string, Detection>()
 
-  /** More changes, in the order of their times, with all outages until then. `agents` are all of the cluster. */
+  /** Processes further changes in time order, given all outages up to then. `agents` lists the whole cluster. */
   take(
     changes: readonly ViewChange[],
     outages: readonly Outage[],
@@ -41,7 +41,7 @@ export class Detections {
     }
   }
 
-  /** One for each crash, pause and cut; `endS` is the end of what was recorded. */
+  /** Returns one entry for each crash, pause and cut. `endS` is the end of the recording. */
   conclude(
     outages: readonly Outage[],
     agents: readonly string[],
@@ -53,7 +53,7 @@ export class Detections {
       const about = this.#about.get(outage.member) ?? []
       const known = this.#concluded.get(keyOf(outage))
       const found = known ?? detectionOf(outage, outages, about, agents, endS)
-      // Where all went at once, nobody was left to notice.
+      // If all members went down at once, none was left to detect it.
       if (found.survivors === 0) continue
       if (outage.kind === 'pause' || outage.kind === 'cut') {
         interruptions.push({ kind: outage.kind, ...found })
@@ -93,27 +93,26 @@ export function detectionOf(
   )
   const learned = observers.flatMap((agent) => {
     const own = byAgent.get(agent) ?? []
-    // Whoever still held an earlier death for true has nothing to detect.
+    // An agent that still considers the member dead from an earlier failure has nothing to detect.
     if (statusAt(own, crash.fromS) === 'dead') return []
     if (hasNeverListed(agent, own, crash, outages)) return []
-    return [{ agent, own, ...verdictOf(crash, own) }]
+    return [{ agent, own, ...detectionTimesOf(crash, own) }]
   })
   const survivors = learned.filter(
     ({ agent, deadS }) =>
       deadS !== undefined || staysUp(outages, agent, crash.fromS, Math.min(crash.toS, endS)),
   )
-  const verdicts = survivors.flatMap(({ deadS }) => (deadS === undefined ? [] : [deadS]))
+  const deaths = survivors.flatMap(({ deadS }) => (deadS === undefined ? [] : [deadS]))
   const suspicions = survivors.flatMap(({ suspectS }) => (suspectS === undefined ? [] : [suspectS]))
   const restarted = Number.isFinite(crash.toS)
   return {
     member: crash.member,
     goneAtS: crash.fromS,
     firstSuspectS: least(suspicions),
-    firstDeadS: least(verdicts),
-    allDeadS:
-      verdicts.length === survivors.length && verdicts.length > 0 ? Math.max(...verdicts) : null,
+    firstDeadS: least(deaths),
+    allDeadS: deaths.length === survivors.length && deaths.length > 0 ? Math.max(...deaths) : null,
     survivors: survivors.length,
-    detectedBy: verdicts.length,
+    detectedBy: deaths.length,
     backAtS: restarted ? crash.toS : null,
     rejoinedAtS: restarted
       ? rejoinedAt(
@@ -125,7 +124,7 @@ export function detectionOf(
   }
 }
 
-/** Whether an agent that started or restarted during the run has not heard of the crashed member since. */
+/** Whether an agent that started or restarted during the run has not learned of the crashed member since. */
 function hasNeverListed(
   agent: string,
   own: readonly ViewChange[],
@@ -139,16 +138,13 @@ function hasNeverListed(
   return absence !== undefined && !own.some(({ atS }) => absence.toS <= atS && atS <= crash.toS)
 }
 
-type Verdict = {
+type DetectionTimes = {
   readonly suspectS: number | undefined
   readonly deadS: number | undefined
 }
 
-/**
- * When a survivor first suspected the member and first declared it dead; zero if it did so already at the
- * crash.
- */
-function verdictOf(crash: Outage, own: readonly ViewChange[]): Verdict {
+/** When a survivor first suspected the member and first declared it dead. A time is zero if it already did at the crash. */
+function detectionTimesOf(crash: Outage, own: readonly ViewChange[]): DetectionTimes {
   const before = statusAt(own, crash.fromS)
   const within = own.filter((change) => crash.fromS < change.atS && change.atS <= crash.toS)
   const first = (status: MemberStatus) => {
@@ -180,7 +176,7 @@ function rejoinedAt(
   return null
 }
 
-/** `own` in time order; undefined when the agent had never heard of the member. */
+/** `own` must be in time order. Returns undefined if the agent did not know the member yet. */
 function statusAt(own: readonly ViewChange[], atS: number): MemberStatus | undefined {
   return own.findLast((change) => change.atS <= atS)?.status
 }

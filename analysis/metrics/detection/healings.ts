@@ -1,10 +1,10 @@
-/** How long it took, once nothing was in the way any more, until all members saw each other alive. */
+/** The time to reconverge: from the end of a fault until all members saw each other alive. */
 import type { Fault } from '../../records/fault.ts'
 import { estimateMeanDuration, type MeanEstimate } from '../../statistics/student-t.ts'
 
 export type Healings = {
   readonly agreedAfterS: MeanEstimate | undefined
-  /** Faults after which they never did. */
+  /** The number of faults after which the cluster never reconverged. */
   readonly never: number
 }
 
@@ -12,7 +12,7 @@ export type Healings = {
 export function healingsOf(faults: readonly Fault[]): Healings | undefined {
   const over = faults.filter(({ kind, endedAtS }) => kind !== 'join' && endedAtS !== null)
   if (over.length === 0) return undefined
-  // Those that were over before the same agreement are one healing, which begins with the last of them.
+  // Faults that ended before the same convergence count as one recovery, timed from the end of the last of them.
   const healed = Map.groupBy(
     over.filter(({ agreedAtS }) => agreedAtS !== null),
     ({ agreedAtS }) => agreedAtS as number,

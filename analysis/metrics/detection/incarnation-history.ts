@@ -1,38 +1,38 @@
-/** The highest incarnation of each member that anybody had heard of at a time, as far back as old news may travel. */
+/** Tracks the highest known incarnation of each member over time, as far back as stale updates may circulate. */
 import type { ViewChange } from '../../records/view-change.ts'
 
-type Heard = { readonly atS: number; readonly incarnation: number }
+type Sighting = { readonly atS: number; readonly incarnation: number }
 
 export class IncarnationHistory {
   readonly #spanS: number
-  /** Of each member, oldest first, each higher than the one before. */
-  readonly #heard = new Map<string, Heard[]>()
+  /** For each member, its increasing incarnations, oldest first. */
+  readonly #sightings = new Map<string, Sighting[]>()
 
-  /** `spanS`: how far back it may be asked. */
+  /** `spanS` is how far back queries may reach. */
   constructor(spanS: number) {
     this.#spanS = spanS
   }
 
-  /** In the order of times. */
+  /** Changes must arrive in time order. */
   take({ member, atS, incarnation }: ViewChange): void {
     if (incarnation === null) return
-    const heard = this.#heard.get(member)
-    if (heard === undefined) {
-      this.#heard.set(member, [{ atS, incarnation }])
+    const sightings = this.#sightings.get(member)
+    if (sightings === undefined) {
+      this.#sightings.set(member, [{ atS, incarnation }])
       return
     }
-    if (incarnation <= (heard.at(-1)?.incarnation ?? -1)) return
-    heard.push({ atS, incarnation })
+    if (incarnation <= (sightings.at(-1)?.incarnation ?? -1)) return
+    sightings.push({ atS, incarnation })
     // The one that was the highest at the beginning of the span is still needed.
-    while ((heard[1]?.atS ?? Number.POSITIVE_INFINITY) <= atS - this.#spanS) heard.shift()
+    while ((sightings[1]?.atS ?? Number.POSITIVE_INFINITY) <= atS - this.#spanS) sightings.shift()
   }
 
-  isTold(member: string): boolean {
-    return this.#heard.has(member)
+  hasIncarnations(member: string): boolean {
+    return this.#sightings.has(member)
   }
 
-  /** −1 when nobody had heard of the member. */
+  /** Returns −1 if no incarnation of the member was known before that time. */
   highestBefore(member: string, atS: number): number {
-    return this.#heard.get(member)?.findLast((one) => one.atS < atS)?.incarnation ?? -1
+    return this.#sightings.get(member)?.findLast((one) => one.atS < atS)?.incarnation ?? -1
   }
 }

@@ -1,4 +1,4 @@
-/** Members that were paused or cut off and ran on, and how many of them were taken for dead. */
+/** Summarizes the pauses and network cuts that members survived, and how many led to a member being declared dead. */
 import type { Interruption, RunRecord } from '../../records/run-record.ts'
 import { estimateMeanDuration, type MeanEstimate } from '../../statistics/student-t.ts'
 import { reportedStates } from './reported-states.ts'
@@ -6,11 +6,11 @@ import { reportedStates } from './reported-states.ts'
 export type InterruptionSummary = {
   readonly kind: Interruption['kind']
   readonly members: number
-  /** One member may be away several times. */
+  /** The number of interruptions. One member may have several. */
   readonly count: number
-  /** Of those that ended, from the shortest to the longest. */
+  /** The durations of the interruptions that ended, shortest first. */
   readonly lengthsS: readonly number[]
-  /** How many were declared dead, by anybody. */
+  /** The number of interruptions in which at least one peer declared the member dead. */
   readonly dead: number
   /** False if the implementation may not report deaths at all. */
   readonly isDeadKnown: boolean
@@ -18,7 +18,7 @@ export type InterruptionSummary = {
   readonly firstDeadS: MeanEstimate | undefined
 }
 
-/** Undefined where nobody was paused or cut off. */
+/** Returns undefined if no member was paused or cut off. */
 export function interruptionsOf(record: RunRecord): InterruptionSummary | undefined {
   const { interruptions } = record
   const [first] = interruptions

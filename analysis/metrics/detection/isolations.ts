@@ -1,20 +1,20 @@
 /**
- * Who could not reach whom because packets between them were cut: neither directly nor through any one relay. As in
- * SWIM, a member is reached when a ping gets there and its ack gets back.
+ * Derives from network cuts which members could not reach each other, either directly or through any single relay. As in
+ * SWIM, a member is reachable if a ping gets there and its ack gets back.
  */
 
 import type { Fault } from '../../records/fault.ts'
 import { affectsAllPackets } from '../../records/fault-scope.ts'
 import { type Outage, outagesOf } from './outages.ts'
 
-/** Members to whom the same cuts apply. */
+/** Members to which the same cuts apply. */
 type Group = readonly string[]
 type Stretch = { readonly fromS: number; readonly toS: number; readonly cuts: readonly Fault[] }
 
 /**
- * One for each member and each stretch of time in which others could not reach it. Where the cluster falls apart, the
- * largest part that is whole counts as the cluster: its members are only `apart` from the others, who are `cut` off. Of two
- * equal parts both are.
+ * Returns one outage for each member and each period in which some peers could not reach it. In a partition, the largest
+ * connected part counts as the cluster: its members are only `apart` from the others, which are `cut` off. If two parts
+ * are equally large, both are cut off.
  */
 export function isolationsOf(faults: readonly Fault[], members: readonly string[]): Outage[] {
   const isolations: Outage[] = []
@@ -61,13 +61,13 @@ function partsOf(groups: readonly Group[], cuts: readonly Fault[]) {
     return { group, unseen, seen: Math.max(1, seen) }
   })
   return parts.map(({ group, unseen, seen }) => {
-    const isOutdone = parts.some((other) => unseen.includes(other.group) && other.seen >= seen)
-    const kind = isOutdone ? ('cut' as const) : ('apart' as const)
+    const isMinority = parts.some((other) => unseen.includes(other.group) && other.seen >= seen)
+    const kind = isMinority ? ('cut' as const) : ('apart' as const)
     return { group, kind, unseenBy: new Set(unseen.flat()) }
   })
 }
 
-/** In each of them the same cuts were in force, and no member joined. */
+/** The periods during which the same cuts were in force and no member joined. */
 function stretchesOf(cuts: readonly Fault[], joins: readonly Fault[]): Stretch[] {
   const endOf = ({ endedAtS }: Fault) => endedAtS ?? Number.POSITIVE_INFINITY
   const changes = cuts.flatMap((cut) => [cut.startedAtS, endOf(cut)])
@@ -94,13 +94,13 @@ function reaches(
   groups: readonly Group[],
   cuts: readonly Fault[],
 ): boolean {
-  const hears = ([to = '']: Group, [from = '']: Group) =>
+  const receives = ([to = '']: Group, [from = '']: Group) =>
     !cuts.some((cut) => (cut.from?.includes(from) ?? true) && (cut.to?.includes(to) ?? true))
-  const areConnected = (a: Group, b: Group) => hears(a, b) && hears(b, a)
+  const areConnected = (a: Group, b: Group) => receives(a, b) && receives(b, a)
   if (one === other && one.length === 1) return true
   if (areConnected(one, other)) return true
   return groups.some((relay) => {
-    const isSomebodyElse = relay.length > Number(relay === one) + Number(relay === other)
-    return isSomebodyElse && areConnected(one, relay) && areConnected(relay, other)
+    const hasThirdMember = relay.length > Number(relay === one) + Number(relay === other)
+    return hasThirdMember && areConnected(one, relay) && areConnected(relay, other)
   })
 }

@@ -1,6 +1,6 @@
 /**
- * How many healthy members are suspected because packets get lost, by the SWIM paper (§3.1): a probe fails when the
- * ping or its ack is lost, and one of the four messages on the way through each relay.
+ * The number of false suspicions that packet loss causes according to the SWIM paper (§3.1). A probe fails if the ping
+ * or its ack is lost, and for every relay one of the four messages of the indirect probe is lost too.
  */
 import { affectsAllPackets } from '../../records/fault-scope.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -10,11 +10,11 @@ export type LossTheory = {
   /** The share of packets that was lost. */
   readonly lost: number
   readonly expected: number
-  /** Where 95 of 100 such runs end up. */
+  /** The range that contains the count in 95 % of such runs. */
   readonly interval: readonly [number, number]
 }
 
-/** Undefined unless one share of all packets was lost all the time, and nothing else was done to anybody. */
+/** Returns undefined unless the only harmful fault was uniform packet loss that lasted until the end of the run. */
 export function lossTheory({
   faults,
   probes,
@@ -36,12 +36,12 @@ export function lossTheory({
     (loss.endedAtS ?? durationS) < durationS
   if (isPartial || typeof relayCount !== 'number' || probes.sent === null) return undefined
   const arrives = 1 - loss.amount
-  // Neither the prober nor its target can be asked.
+  // Neither the prober nor its target can act as a relay.
   const relays = Math.min(relayCount, config.nodes - 2)
   const fails = (1 - arrives ** 2) * (1 - arrives ** 4) ** relays
   const expected = probes.sent * fails
   return { lost: loss.amount, expected, interval: poissonInterval(expected) }
 }
 
-/** Packets that are late by less than a time-out are as good as others. */
+/** Faults that lose no packets. A packet that is delayed by less than the timeout counts as delivered. */
 const HARMLESS: ReadonlySet<string> = new Set(['delay', 'jitter', 'duplicates', 'reordering'])

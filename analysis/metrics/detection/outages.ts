@@ -1,6 +1,6 @@
 /**
- * The truth that agents are judged by: the periods in which a member could not answer, because the harness
- * had killed or paused it or made it leave, or because it had died by itself.
+ * The ground truth for judging agents: the periods in which a member could not answer, because the harness had killed
+ * it, paused it or made it leave, or because it had exited unexpectedly.
  */
 import type { Fault, FaultKind } from '../../records/fault.ts'
 
@@ -17,7 +17,7 @@ export type Outage = {
   readonly unseenBy?: ReadonlySet<string>
 }
 
-/** Faults that leave a member without an answer; the others only make answers rare or late. */
+/** The faults that stop a member from answering at all. The others only make answers rare or late. */
 const OUTAGES: Readonly<Partial<Record<FaultKind, OutageKind>>> = {
   crash: 'crash',
   died: 'crash',
@@ -63,7 +63,7 @@ export function isUp(outages: readonly Outage[], member: string, atS: number): b
   )
 }
 
-/** Whether nobody can expect `agent` to have an answer: the member was down, cut off, or apart from this agent. */
+/** Whether the outage kept `agent` from getting an answer: the member was down, cut off, or apart from this agent. */
 export function excuses({ kind, unseenBy }: Outage, agent: string): boolean {
   return kind !== 'apart' || unseenBy?.has(agent) === true
 }

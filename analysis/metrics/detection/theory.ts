@@ -1,13 +1,13 @@
 /**
- * How long a crash should stay unnoticed, by the protocol alone. Two models:
+ * The expected time until a crash is first suspected, from the protocol alone. There are two models:
  *
- * - the SWIM paper's: once a period, all members at the same moment each pick a target at random;
- * - ours: every member probes on a clock of its own, and goes round its m = n − 1 targets in an order that is
- *   shuffled every round. Two of its probes of the same target are then g periods apart, with
- *   P(g) = (m − |g − m|) / m² for g = 1 … 2m − 1. A crash falls somewhere into such a gap.
+ * - In the SWIM paper's, all members pick a random target at the same moment once per period.
+ * - In ours, every member probes on its own clock, and cycles through its m = n − 1 targets in an order that is
+ *   reshuffled every round. Two of its probes of the same target are then g periods apart, with
+ *   P(g) = (m − |g − m|) / m² for g = 1 … 2m − 1. A crash falls at a random point within such a gap.
  *
- * That a probe failed is known one probe interval after it began. The network is taken to deliver at once, and
- * agents to be healthy, so that none of them waits longer than usual.
+ * A probe is known to have failed one probe interval after it began. The network is assumed to deliver instantly, and
+ * agents to be healthy, so that none of them extends its timeouts.
  */
 
 /**
@@ -30,7 +30,7 @@ export type DetectionTheory = {
 }
 
 export type DetectionModel = {
-  /** Members before the crash, the crashed one among them; at least 2. */
+  /** The number of members including the one that crashes; at least 2. */
   readonly members: number
   readonly probeIntervalS: number
 }
@@ -50,9 +50,9 @@ export function detectionTheory({ members, probeIntervalS }: DetectionModel): De
 }
 
 /**
- * How likely one member has not probed the crashed one k periods after the crash, for k = 0 … 2m − 1. With
- * gaps g between its probes this is the sum of P(g > j) over j ≥ k, divided by the mean gap m; linear in
- * between.
+ * The probability that one member has not yet probed the crashed one k periods after the crash, for k = 0 … 2m − 1. For
+ * gaps g between its probes, this is the sum of P(g > j) over j ≥ k, divided by the mean gap m. It is linear between
+ * whole periods.
  */
 function recurrenceSurvival(targets: number): Float64Array {
   const longest = 2 * targets - 1
@@ -73,7 +73,7 @@ function survivalAt(survival: Float64Array, periods: number): number {
   return from + (to - from) * (periods - whole)
 }
 
-/** When the first of all members probes it, on average: ∫ P(not yet)^m dt, exact on each linear piece. */
+/** The expected time until any member probes the crashed one: ∫ P(not yet)^m dt, integrated exactly on each linear piece. */
 function expectedMinimum(survival: Float64Array, probers: number): number {
   let sum = 0
   for (let k = 0; k + 1 < survival.length; k += 1) {

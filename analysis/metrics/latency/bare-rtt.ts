@@ -1,15 +1,12 @@
 /** Detects a change of the machine's baseline RTT between the start and the end of a run. */
 import type { BareRtt, Distribution } from '../../records/run-record.ts'
 
-/**
- * If the bare round trip changed by more than this factor, the machine was not the same before and after the
- * run.
- */
+/** A change in baseline RTT by more than this factor means that the machine's state changed during the run. */
 export const BARE_RTT_MOVED_RATIO = 1.25
 
 /**
- * After ÷ before, if the bare round trip surely changed: by more than `BARE_RTT_MOVED_RATIO` in either
- * direction, and with intervals of both medians that do not overlap. Undefined if it did not.
+ * The ratio after ÷ before, if the baseline RTT clearly changed: by more than `BARE_RTT_MOVED_RATIO` in either direction,
+ * and with non-overlapping intervals for the two medians. Otherwise undefined.
  */
 export function bareRttMove({ before, after }: BareRtt): number | undefined {
   if (!before?.p50 || !after?.p50 || !areApart(before, after)) return undefined

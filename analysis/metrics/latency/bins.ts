@@ -1,9 +1,9 @@
-/** Durations counted in bins that are as wide as the durations in them are long: 0.14 % each. */
+/** A histogram of durations with logarithmic bins, each 0.14 % wide. */
 
 const BINS_PER_DOUBLING = 512
-/** Whatever is shorter counts as this long. */
+/** Shorter durations are counted as this long. */
 const SHORTEST_S = 1e-9
-/** Room on both sides, so that bins do not have to move for every new extreme. */
+/** Extra bins allocated on both sides, so that the array does not have to grow for every new extreme. */
 const SPARE_BINS = 256
 
 export class Bins {
@@ -20,7 +20,7 @@ export class Bins {
     })
   }
 
-  /** Those that are not empty, shortest first: the middle of each, and how many there are in it. */
+  /** Yields the midpoint and count of each non-empty bin, shortest first. */
   *[Symbol.iterator](): Generator<readonly [valueS: number, times: number]> {
     for (const [index, times] of this.#counts.entries()) {
       if (times > 0) yield [2 ** ((this.#first + index + 0.5) / BINS_PER_DOUBLING), times]
@@ -29,12 +29,12 @@ export class Bins {
 
   #count(bin: number, times: number): void {
     const { length } = this.#counts
-    if (length === 0 || bin < this.#first || bin >= this.#first + length) this.#reach(bin)
+    if (length === 0 || bin < this.#first || bin >= this.#first + length) this.#growTo(bin)
     const index = bin - this.#first
     this.#counts[index] = (this.#counts[index] as number) + times
   }
 
-  #reach(bin: number): void {
+  #growTo(bin: number): void {
     const { length } = this.#counts
     const first = length === 0 ? bin : Math.min(bin, this.#first)
     const last = length === 0 ? bin : Math.max(bin, this.#first + length - 1)

@@ -1,6 +1,6 @@
 /**
- * All figures of a run's probe cycles, folded as the cycles come, so that a day takes no more memory than a
- * minute. Up to `WHOLE_CYCLES_MAX` they are exact; in longer runs percentiles are within 0.07 % of a sample.
+ * Accumulates the latency metrics of a run's probe cycles as a stream, so that memory does not grow with the run's length.
+ * They are exact up to `WHOLE_CYCLES_MAX` cycles. In longer runs, percentiles are within 0.07 % of a real sample.
  */
 import { cycleAt, type ProbeCycle, type ProbeTable } from '../../records/probe-table.ts'
 import type { Distribution, Segments, SlowCycle } from '../../records/run-record.ts'
@@ -9,17 +9,17 @@ import { SEGMENT_NAMES } from './segments.ts'
 import { SlowestCycles } from './slowest-cycles.ts'
 import { summarizeSamples } from './summarize-latency.ts'
 
-/** As many cycles are kept one by one. */
+/** Up to this many cycles, every sample is stored individually. */
 export const WHOLE_CYCLES_MAX = 2 ** 18
 /** Maximum number of agents with individual statistics. Others count only towards cluster totals. */
 export const AGENTS_MAX = 1000
 
 type AgentSamples = {
-  /** ack − sent of the cycles that were answered directly. */
+  /** The time from ping to ack, for cycles that were answered directly. */
   readonly rtt: Samples
-  /** The same of those that were answered through a relay. */
+  /** The time from ping to ack, for cycles that were answered through a relay. */
   readonly relayed: Samples
-  /** sent − intended of every cycle: how late the prober was itself. */
+  /** The time from the intended to the actual send of every cycle, which is the prober's own delay. */
   readonly lag: Samples
   /** In the order of `SEGMENT_NAMES`. */
   readonly segments: readonly Samples[]

@@ -10,7 +10,7 @@ export type LogBin = {
   readonly count: number
 }
 
-/** Bin width by Freedman & Diaconis (1981) on the logarithms. `samples` are positive, and there are some. */
+/** Chooses the bin width by Freedman & Diaconis (1981) on the logarithms. `samples` must be positive and non-empty. */
 export function logBins(samples: Ranked): LogBin[] {
   const low = Math.log10(samples.quantile(0))
   const high = Math.log10(samples.quantile(1))

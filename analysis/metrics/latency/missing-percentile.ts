@@ -1,18 +1,18 @@
-/** Says of a percentile that has too few samples how many it needs, and how long a run would have them. */
+/** For a percentile with too few samples, computes how many it needs and how long a run would take to collect them. */
 
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { samplesNeeded } from './quantile-interval.ts'
 import { PERCENTILES, type PercentileName } from './summarize-latency.ts'
 
-/** So much longer than it should take, so that a few time-outs do not matter. */
+/** The suggested run is this much longer than necessary, so that a few timeouts do not matter. */
 const MARGIN = 1.1
 /** Round values to suggest. Below 10 ms, a small machine starts to skip probes. */
 const PROBE_INTERVALS_MS = [1000, 500, 250, 200, 100, 50, 40, 25, 20, 10]
 
 /**
- * `needs 368 samples: --duration 1m42s`, which leaves room for other columns beside it. Without a duration where
- * nothing tells how fast samples come.
+ * Returns text such as `needs 368 samples: --duration 1m42s`, which is short enough for a table cell. The duration is
+ * omitted if the sampling rate is unknown.
  */
 export function missingPercentile(
   percentile: PercentileName,
@@ -46,12 +46,12 @@ export function probeIntervalFor(
   return PROBE_INTERVALS_MS.find((ms) => ms <= (probeIntervalS * 1000 * count) / needed)
 }
 
-/** How long a run has to be for so many samples. */
+/** The run duration in seconds that yields this many samples. */
 export function secondsFor(samples: number, samplesPerSecond: number): number {
   return Math.ceil((samples / samplesPerSecond) * MARGIN)
 }
 
-/** The same as `--duration` takes it: `1m42s`. */
+/** Like `secondsFor`, formatted for `--duration`: `1m42s`. */
 export function durationFor(samples: number, samplesPerSecond: number): string {
   const seconds = secondsFor(samples, samplesPerSecond)
   const whole = seconds < 3600 ? seconds : Math.ceil(seconds / 60) * 60

@@ -26,7 +26,7 @@ export type Message = Transfer & {
 /** Bounds the work per message in a flood. */
 const CANDIDATES_MAX = 8
 const WINDOWS_NS = Array.from({ length: 11 }, (_, power) => 500_000 * 2 ** power)
-/** A window in which more messages than this share would find a partner by chance tells nothing. */
+/** A window is useless if more than this share of messages would find a partner in it by chance. */
 const CHANCE_SHARE_MAX = 0.25
 /** Sends that are closer together come from one timer tick. */
 const BURST_GAP_NS = 1e6
@@ -57,7 +57,7 @@ export class Traffic {
     return this.#links.get(from)?.get(to) ?? []
   }
 
-  /** What the recipient sent back within this time of the message's arrival. */
+  /** The messages that the recipient sent back within this time of the message's arrival. */
   responses({ from, to, arrivesNs }: Message, withinNs: number): Message[] {
     if (arrivesNs === null) return []
     return sentBetween(this.link(to, from), arrivesNs, arrivesNs + withinNs, CANDIDATES_MAX)
@@ -135,8 +135,8 @@ export function pairMessages(traffic: Traffic, { windowNs, typicalNs }: ReplyWin
       const delayNs = reply.sentNs - ((rival ?? request).arrivesNs ?? 0)
       const surprise = Math.abs(Math.log((delayNs + RESOLUTION_NS) / (typicalNs + RESOLUTION_NS)))
       // A message that may itself be a reply is the last choice for a request: think of SYN, SYN-ACK, ACK.
-      const doubt = reactions.has(request) ? 2 - Math.log(1.01 - request.replyScore) : 0
-      const cost = surprise / 2 + order / 4 + doubt + (rival ? firstCost : 0)
+      const replyPenalty = reactions.has(request) ? 2 - Math.log(1.01 - request.replyScore) : 0
+      const cost = surprise / 2 + order / 4 + replyPenalty + (rival ? firstCost : 0)
       return { request, reply, fit: Math.log(request.requestScore * reply.replyScore) - cost }
     }),
   )

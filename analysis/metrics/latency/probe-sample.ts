@@ -1,7 +1,7 @@
 /**
- * A probe table that never has more rows than it may, however long a run is. When it is full, the
- * slowest cycles stay as they are, because they are what people look for; of the others, several with the same
- * outcome that came one after the other become one row, which is any one of them.
+ * A probe table with a bounded number of rows, however long the run is. When it is full, the slowest cycles are kept
+ * unchanged, because they are the most interesting. Consecutive other cycles with the same outcome are merged into one
+ * weighted row, which is chosen among them at random.
  */
 import {
   cycleAt,
@@ -13,7 +13,7 @@ import { ProbeTableBuilder } from '../../records/probe-table-builder.ts'
 import { seededRandom } from '../../statistics/seeded-random.ts'
 import { WHOLE_CYCLES_MAX } from './cycle-figures.ts'
 
-/** So much of the room is for the slowest; after thinning, as much again is for the others, and the rest is free. */
+/** The share of rows kept for the slowest cycles. After thinning, the other cycles take as many, and the rest is free. */
 const SLOWEST_SHARE = 0.25
 
 export class ProbeSample {
@@ -38,7 +38,7 @@ export class ProbeSample {
   }
 }
 
-/** With at most `each` of the slowest rows, and about as many others. */
+/** Thins the table to at most `each` of the slowest rows, and about as many others. */
 export function thinned(table: ProbeTable, each: number, random: () => number): ProbeTableBuilder {
   const isSlow = slowestOf(table, each)
   let others = 0
@@ -69,7 +69,7 @@ export function thinned(table: ProbeTable, each: number, random: () => number): 
   return rows
 }
 
-/** Tells the rows that took longest, at most `most` of them; a time-out takes for ever. */
+/** Returns a predicate for the slowest rows, of which there are at most `most`. A timeout counts as infinitely slow. */
 function slowestOf({ answerS, length }: ProbeTable, most: number): (row: number) => boolean {
   // NaN comes last.
   const limitS = answerS.toSorted()[length - most - 1] ?? 0

@@ -1,10 +1,10 @@
 /**
- * How sure a percentile is, whatever the distribution: the number of samples at or below the true quantile is
- * binomial, so the ranks of samples alone give an interval. That holds for independent samples. Those of one
- * run resemble their neighbours, so the true interval is at least as wide.
+ * Distribution-free confidence intervals for percentiles. The number of samples at or below the true quantile is binomial,
+ * so the ranks of the samples alone give an interval. This assumes independent samples. Successive samples of a run are
+ * correlated, so the true interval is at least as wide.
  */
 
-/** Left out on either side of a two-sided 95 % interval. */
+/** The probability in each tail of a two-sided 95 % interval. */
 const TAIL = 0.025
 
 /** Weights below this share of the largest one cannot change a sum in double precision. */
@@ -34,7 +34,7 @@ export function quantileInterval(n: number, q: number): RankInterval | undefined
     sum += weights.at(upper)
     if (sum > allowed) break
   }
-  // Below the first weight that counts the probability is zero, so rank 1 is always good enough there.
+  // The probability below the first non-negligible weight is zero, so clamping to rank 1 keeps the coverage.
   return { lower: Math.max(1, lower), upper: Math.min(n, upper + 1) }
 }
 

@@ -1,4 +1,4 @@
-/** Samples in the order of their length, to be asked for by rank, whether each was kept or they were counted in bins. */
+/** Sorted samples that can be looked up by rank, whether they were stored individually or counted in bins. */
 import { firstWhere } from '../../statistics/first-where.ts'
 import { Bins } from './bins.ts'
 import type { Samples } from './samples.ts'
@@ -7,7 +7,7 @@ export class Ranked {
   readonly count: number
   /** Ascending. */
   readonly #valuesS: Float64Array
-  /** How many samples there are up to each value; undefined where every value is one sample. */
+  /** The cumulative sample count at each value. Undefined if every value is a single sample. */
   readonly #upTo: Float64Array | undefined
 
   constructor(valuesS: Float64Array, upTo?: Float64Array) {
@@ -26,14 +26,14 @@ export class Ranked {
 
   /**
    * The smallest sample that has at least the share `q` of all at or below it: nearest rank; Hyndman & Fan
-   * 1996, definition 1; HdrHistogram does the same. There has to be a sample.
+   * 1996, definition 1; HdrHistogram does the same. There must be at least one sample.
    */
   quantile(q: number): number {
-    // Subtracting a little keeps 0.07 · 100, which is 7.000000000000001 here, at rank 7.
+    // The epsilon absorbs rounding errors: 0.07 · 100 evaluates to 7.000000000000001, but its rank must be 7.
     return this.at(Math.min(this.count, Math.max(1, Math.ceil(q * this.count - 1e-9))))
   }
 
-  /** Every value with how many samples it stands for, shortest first. */
+  /** Yields each value with its number of samples, shortest first. */
   *[Symbol.iterator](): Generator<readonly [valueS: number, times: number]> {
     let before = 0
     for (const [index, valueS] of this.#valuesS.entries()) {
@@ -44,7 +44,7 @@ export class Ranked {
   }
 }
 
-/** All of them together. */
+/** Pools several sets of samples and ranks them. */
 export function rank(all: readonly Samples[]): Ranked {
   const kept = all.flatMap((samples) => samples.kept ?? [])
   return kept.length === all.length ? new Ranked(joined(kept).sort()) : rankBins(all)
@@ -70,7 +70,7 @@ function rankBins(all: readonly Samples[]): Ranked {
     count += times
     return count
   })
-  // The ends are known exactly, also where both are in one bin.
+  // The minimum and maximum are known exactly, even if both fall into one bin.
   const minS = Math.min(...all.map((samples) => samples.minS))
   const maxS = Math.max(...all.map((samples) => samples.maxS))
   if (bins.length === 1 && count > 1) {

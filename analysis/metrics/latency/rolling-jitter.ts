@@ -10,8 +10,8 @@ export type JitterPoint = {
 }
 
 /**
- * The window is `stepsPerWindow` of the `steps` equal steps that the range is cut into. Windows with
- * fewer than `countMin` samples say nothing and are left out.
+ * The range is divided into `steps` equal steps, and a window covers `stepsPerWindow` of them. Windows with fewer than
+ * `countMin` samples are unreliable and omitted.
  */
 export function rollingJitter(
   table: ProbeTable,

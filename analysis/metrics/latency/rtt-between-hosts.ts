@@ -1,10 +1,10 @@
-/** Round trips by the hosts that they were between. */
+/** RTT distributions for each pair of hosts. */
 import { cycleAt, type ProbeTable, rttOf } from '../../records/probe-table.ts'
 import type { Distribution } from '../../records/run-record.ts'
 import { Samples } from './samples.ts'
 import { summarizeSamples } from './summarize-latency.ts'
 
-/** By who asked, and then by who answered. */
+/** Keyed by the prober's host, and then by the target's host. */
 export function rttBetweenHosts(
   table: ProbeTable,
   hostOf: (member: string) => string,

@@ -24,7 +24,7 @@ export function histogramOf(sequences: readonly Float64Array[]): Histogram {
 
 export type MergedHistograms = {
   readonly histogram: Histogram
-  /** Which of the encodings could not be read, by their place, and why. */
+  /** The index of each encoding that could not be decoded, with the reason. */
   readonly problems: readonly { readonly index: number; readonly reason: string }[]
 }
 
@@ -47,7 +47,7 @@ export function encodeHistogram(histogram: Histogram): string {
   return encodeIntoCompressedBase64(histogram)
 }
 
-/** Counts of 64 bits, so that no run is too long for it. */
+/** Uses 64-bit counts, so that no run is long enough to overflow them. */
 function emptyHistogram(): Histogram {
   return build({ bitBucketSize: 64, autoResize: true, numberOfSignificantValueDigits: 3 })
 }

@@ -1,11 +1,10 @@
 /**
- * The samples of one latency, taken one by one as they come. Each of them is kept until `coarsen` says that
- * there will be too many. From then on they are counted in bins, and memory no longer grows with them; what is
- * added up stays exact.
+ * Collects the samples of one latency as a stream. Every sample is stored until `coarsen` is called. From then on samples
+ * are counted in bins, so that memory stops growing. The count, extremes, mean and sums stay exact.
  */
 import { Bins } from './bins.ts'
 
-const ROOM_AT_FIRST = 8
+const INITIAL_CAPACITY = 8
 
 export class Samples {
   count = 0
@@ -18,7 +17,7 @@ export class Samples {
   stepsS = 0
   steps = 0
   #lastS = Number.NaN
-  #kept = new Float64Array(ROOM_AT_FIRST)
+  #kept = new Float64Array(INITIAL_CAPACITY)
   #bins: Bins | undefined
 
   /** Adds a sample with weight `times`. */
@@ -39,7 +38,7 @@ export class Samples {
     if (sampleS > this.maxS) this.maxS = sampleS
   }
 
-  /** From now on samples are counted and no longer kept. */
+  /** Switches from storing samples to counting them in bins. */
   coarsen(): void {
     if (this.#bins !== undefined) return
     this.#bins = this.inBins()

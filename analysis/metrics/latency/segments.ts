@@ -1,6 +1,6 @@
 /**
- * Where the time of a round trip goes. Prober and peer tell seven moments of a probe cycle on one clock;
- * between them lie six segments, which sum to the RTT to the nanosecond.
+ * Splits a round trip into segments. The prober and its peer report seven timestamps of a probe cycle on a shared clock.
+ * The six segments between them sum to the RTT to the nanosecond.
  */
 import type { Segments } from '../../records/run-record.ts'
 
@@ -26,7 +26,7 @@ export const SEGMENT_LABELS: Readonly<Record<SegmentName, string>> = {
   handling: 'prober handling',
 }
 
-/** In whose thread each passes. */
+/** The member whose thread spends each segment. */
 export const SEGMENT_SIDES: Readonly<Record<SegmentName, 'prober' | 'peer'>> = {
   send: 'prober',
   peerWakeUp: 'peer',
@@ -36,7 +36,7 @@ export const SEGMENT_SIDES: Readonly<Record<SegmentName, 'prober' | 'peer'>> = {
   handling: 'prober',
 }
 
-/** Of one ping and its ack, in the order in which they happened. */
+/** The timestamps of one ping and its ack, in chronological order. */
 export type RoundTrip = {
   readonly sentNs: number
   readonly peerKernelNs: number
@@ -48,8 +48,8 @@ export type RoundTrip = {
 }
 
 /**
- * The kernel stamps datagrams with the wall clock. Converted to the monotonic clock, a stamp may be wrong by
- * so much. One that is further off belongs to another datagram, or the wall clock was set.
+ * The kernel timestamps datagrams with the wall clock, and converting to the monotonic clock can be off by this much. A
+ * larger error means that the timestamp belongs to another datagram, or that the wall clock was adjusted.
  */
 export const KERNEL_STAMP_ERROR_NS_MAX = 5000
 
@@ -72,16 +72,13 @@ export function splitRoundTrip(trip: RoundTrip): number[] | undefined {
   ]
 }
 
-/** Moves a kernel's stamp between the two moments that it must lie between; undefined if it is too far off. */
+/** Clamps a kernel timestamp to the range in which it must lie. Returns undefined if it is too far outside. */
 function between(fromNs: number, stampNs: number, toNs: number): number | undefined {
   const movedNs = Math.min(Math.max(stampNs, fromNs), toNs)
   return Math.abs(movedNs - stampNs) <= KERNEL_STAMP_ERROR_NS_MAX ? movedNs : undefined
 }
 
-/**
- * The sum of the segments' medians: about a typical round trip, and not exactly the median RTT. Null where
- * one is missing.
- */
+/** The sum of the segments' medians, which is close to the median RTT but not equal to it. Null if a median is missing. */
 export function sumOfMedians({ parts }: Segments): number | null {
   let sum = 0
   for (const name of SEGMENT_NAMES) {

@@ -1,4 +1,4 @@
-/** Sums up the samples of a latency as a `Distribution`. A percentile with too few samples for an interval is null. */
+/** Summarizes latency samples as a `Distribution`. A percentile with too few samples for an interval is null. */
 import type { Distribution } from '../../records/run-record.ts'
 import { quantileInterval, samplesNeeded } from './quantile-interval.ts'
 import { type Ranked, rank } from './ranked.ts'
@@ -41,7 +41,7 @@ export function summarizeSamples(all: readonly Samples[]): Distribution {
     mean: count === 0 ? null : Math.min(maxS, Math.max(minS, meanS)),
     ...byPercentile((q) => (count < samplesNeeded(q) ? null : ranked.quantile(q))),
     max: maxS ?? null,
-    // With n − 1; a single sample says nothing about spread.
+    // The sample standard deviation (n − 1), which needs at least two samples.
     jitter: count < 2 ? null : Math.sqrt(squares / (count - 1)),
     meanSuccessiveDifference: steps === 0 ? null : sum(({ stepsS }) => stepsS) / steps,
     intervals: byPercentile((q) => intervalOf(ranked, q)),

@@ -1,7 +1,7 @@
 /**
- * RTTs over time for charts: equal buckets of time, each with its median, 99th percentile and
- * maximum, and the single samples beyond the percentile. Nothing is averaged away: every sample is
- * inside its bucket's figures or listed, and what is cut from the list is counted.
+ * RTTs over time for charts: equal time buckets, each with its median, 99th percentile and maximum, plus the individual
+ * slowest samples. No sample is lost. Each is either summarized in its bucket or listed, and points omitted from a list
+ * are counted.
  */
 import {
   cyclesWith,
@@ -22,7 +22,7 @@ export type RttBucket = {
   readonly fromS: number
   readonly toS: number
   readonly count: number
-  /** Cycles that were answered through a relay, and have no part in the figures below. */
+  /** Cycles that were answered through a relay. They are excluded from the RTT values below. */
   readonly relayed: number
   readonly timedOut: number
   readonly p50S: number
@@ -68,11 +68,11 @@ export function rttBuckets(table: ProbeTable, range: TimeRange, bucketCount: num
 export type Points = {
   /** Rows of the table. */
   readonly rows: readonly number[]
-  /** How many more there were. */
+  /** The number of further points that were omitted. */
   readonly left: number
 }
 
-/** The rows with the highest RTTs, at most `cap`; all of them when they are that few. */
+/** The rows with the highest RTTs, at most `cap` of them. */
 export function highestRtts(table: ProbeTable, cap: number): Points {
   const values = table.answerS.filter((_, row) => !Number.isNaN(rttOf(table, row))).sort()
   const from = values.length <= cap ? Number.NEGATIVE_INFINITY : values[values.length - cap]
@@ -83,7 +83,7 @@ export function highestRtts(table: ProbeTable, cap: number): Points {
   return { rows, left: cyclesWith(table, 'acked') - rows.length }
 }
 
-/** Every round trip. */
+/** All RTT samples of the table. */
 export function rttsOf(table: ProbeTable): Samples {
   const samples = new Samples()
   for (let row = 0; row < table.length; row += 1) {
@@ -93,7 +93,7 @@ export function rttsOf(table: ProbeTable): Samples {
   return samples
 }
 
-/** Cycles that ended like that, thinned evenly to `cap`. */
+/** The cycles with this outcome, thinned evenly to at most `cap`. */
 export function someWith(table: ProbeTable, outcome: ProbeOutcome, cap: number): Points {
   const all = rowsWith(table, outcome)
   const shown = Math.min(cap, all.length)
@@ -104,7 +104,7 @@ export function someWith(table: ProbeTable, outcome: ProbeOutcome, cap: number):
   return { rows, left: cyclesWith(table, outcome) - shown }
 }
 
-/** The measured part: up to `durationS`, or as far as the rows reach. */
+/** The time range of the measurement, from 0 to `durationS`, extended to include any rows outside it. */
 export function rangeOf(table: ProbeTable, durationS: number): TimeRange {
   let fromS = 0
   let toS = durationS

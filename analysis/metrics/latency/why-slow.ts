@@ -1,12 +1,11 @@
 /**
- * Why a slow probe cycle was slow: by how much each part of it exceeds that part's median over the run.
- * Medians of parts do not add up to the median RTT, so the excess is the cycle's RTT less the sum of those
- * medians.
+ * Explains a slow probe cycle by how much each segment exceeds that segment's median over the run. The segments' medians
+ * do not add up to the median RTT, so the total excess is defined as the cycle's RTT minus the sum of those medians.
  */
 import type { Blame, Distribution, Segments } from '../../records/run-record.ts'
 import { SEGMENT_NAMES, type SegmentName } from './segments.ts'
 
-/** Who is to blame for which segments. */
+/** The segments attributed to the prober, the peer and the network. */
 export const BLAME_GROUPS = {
   oursS: ['wakeUp', 'handling'],
   peerS: ['peerWakeUp', 'peerHandling'],
@@ -15,12 +14,12 @@ export const BLAME_GROUPS = {
 
 export type BlameGroup = keyof typeof BLAME_GROUPS
 
-/** What the run measured. */
+/** The run's distributions, with which a slow cycle is compared. */
 export type Usual = { readonly segments: Segments | null; readonly lag: Distribution }
 
 /**
- * By how much a cycle that was sent `lagS` late was slower than usual, and where. `durationsS` are those of its
- * segments; null where it could not be split.
+ * How much slower than usual a cycle was, in total and per segment. `lagS` is how late it was sent, and `durationsS` holds
+ * its segments. Returns null if the cycle could not be split or a median is missing.
  */
 export function blameOf(
   lagS: number,

@@ -1,4 +1,4 @@
-/** What the steps of a bisection lead to: a commit, several that may be it, or nothing. */
+/** Derives the outcome of a bisection from its steps: one culprit, a range of suspects, or no result. */
 import type { Bisection, BisectionCommit, BisectionStep } from '../../records/bisection.ts'
 import { type Position, type Standing, standing } from './search.ts'
 
@@ -37,7 +37,7 @@ function namesOf(suspects: readonly BisectionCommit[]): Pick<Conclusion, 'outcom
   return isOne ? { outcome: 'found', culprit: first } : { outcome: 'range', culprit: null }
 }
 
-/** The chances of error of all verdicts added up: the chance that any of them is wrong is never larger. */
+/** One minus the summed error probabilities of all verdicts. That sum bounds the probability that any of them is wrong. */
 function confidenceOf(steps: readonly BisectionStep[]): number {
   const errors = steps.map(({ confidence }) => (confidence === null ? 0 : 1 - confidence))
   return Math.max(0, 1 - errors.reduce((sum, error) => sum + error, 0))

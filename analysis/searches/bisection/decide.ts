@@ -1,10 +1,10 @@
 /**
- * Whether a commit behaves like GOOD or like BAD. It was measured against GOOD in blocks; each difference is
- * the logarithm of commit ÷ GOOD in one block.
+ * Decides whether a commit behaves like GOOD or like BAD. The commit is measured against GOOD in blocks, and each
+ * difference is the logarithm of commit ÷ GOOD in one block.
  *
- * A clear commit should not cost as many blocks as a doubtful one, so there are several looks: a few blocks
- * first, more if they decide nothing. Looking often finds more by chance, so every look and every commit gets
- * only its share of the allowed chance of error (Bonferroni). Intervals are Student's.
+ * A clear case should need fewer blocks than a close one, so the test has several looks: a few blocks first, and more if
+ * those are inconclusive. Repeated testing raises the chance of a false result, so every look at every commit gets only a
+ * share of the allowed error rate (Bonferroni). Intervals use Student's t.
  */
 import { mean, sampleStandardDeviation } from 'simple-statistics'
 import { studentTQuantile, studentTWithin } from '../../statistics/student-t.ts'
@@ -89,9 +89,9 @@ export function decideCommit(
 
 type SpreadOfBlocks = {
   readonly estimate: number
-  /** The true value lies beyond each of its ends with the chance that the look allows. */
+  /** Each end is a one-sided bound at the look's significance level. */
   readonly interval: readonly [number, number]
-  /** How likely an estimate is that far off to one side, or farther, at any look. */
+  /** The one-sided probability of an estimate being off by at least `distance`, corrected for all looks. */
   readonly errorOf: (distance: number) => number
 }
 

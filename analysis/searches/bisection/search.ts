@@ -1,7 +1,7 @@
 /**
- * Which commit is measured next. Position 0 is GOOD and the last one is BAD; the search is for the two
- * neighbours between which good turns to bad. Commits that cannot be built or decided are skipped, so that in
- * the end several may be the one.
+ * Chooses the next commit of a bisection. Position 0 is GOOD and the last position is BAD. The search looks for the two
+ * neighbours between which good turns to bad. Commits that cannot be built or decided are skipped, so the result may be a
+ * range of several suspects.
  */
 
 export type Position = 'good' | 'bad' | 'unknown'
@@ -16,12 +16,12 @@ export type Standing = {
   readonly stepsLeft: number
 }
 
-/** `last` is BAD's position; `known` says what was found between the ends. */
+/** `last` is the position of BAD. `known` holds the results for the commits in between. */
 export function standing(last: number, known: ReadonlyMap<number, Position>): Standing {
   const decided = (wanted: Position) =>
     [...known].filter(([, position]) => position === wanted).map(([index]) => index)
   const bad = Math.min(last, ...decided('bad'))
-  // A good commit after a bad one belongs to a later change: the first is looked for.
+  // A good commit after a bad one comes from a later change. The search is for the first change, so it is ignored.
   const good = Math.max(0, ...decided('good').filter((index) => index < bad))
   const open: number[] = []
   for (let index = good + 1; index < bad; index++) if (!known.has(index)) open.push(index)

@@ -10,8 +10,8 @@ import { samplePerfStat } from '../../support/sample-perf-stat.ts'
 
 const { perfStat } = samplePerfStat()
 
-describe('the figures of perf stat', () => {
-  test('are totals, and what they make a second and a probe cycle', () => {
+describe('the metrics from perf stat', () => {
+  test('are totals, rates per second and rates per probe cycle', () => {
     assert.deepEqual(
       perfRows(perfStat).map((row) => Object.values(row).slice(0, 4)),
       [
@@ -29,7 +29,7 @@ describe('the figures of perf stat', () => {
     assert.deepEqual(notes, ['', '', '', 'counted 62.5 % of the time, scaled up', ''])
   })
 
-  test('have no column for cycles that nobody knows, or that there were none of', () => {
+  test('have no value per cycle if the cycle count is unknown or zero', () => {
     for (const cycles of [null, 0]) {
       assert.ok(perfRows({ ...perfStat, cycles }).every(({ perCycle }) => perCycle === ''))
     }
@@ -41,7 +41,7 @@ describe('the figures of perf stat', () => {
     assert.deepEqual(missingText(perfStat), ['not supported by this machine: cache misses'])
   })
 
-  test('set counters against each other, where both were counted', () => {
+  test('include ratios of counters that both have values', () => {
     assert.deepEqual(perfRatios(perfStat), [
       { label: 'instructions per CPU cycle', value: '0.750' },
       { label: 'clock', value: '0.800 GHz' },
@@ -49,7 +49,7 @@ describe('the figures of perf stat', () => {
     assert.deepEqual(perfRatios({ ...perfStat, counters: [] }), [])
   })
 
-  test('are there of events with any name', () => {
+  test('cover events with any name', () => {
     const [counter] = perfStat.counters
     assert.ok(counter)
     const [row] = perfRows({ ...perfStat, counters: [{ ...counter, event: '__proto__' }] })

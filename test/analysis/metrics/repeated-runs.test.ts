@@ -5,7 +5,7 @@ import { runsFigures } from '../../../analysis/metrics/repeated-runs.ts'
 import { faultOf } from '../../support/fault-of.ts'
 import { samplePoint } from '../../support/sample-survey.ts'
 
-describe('several runs of the same', () => {
+describe('repeated runs', () => {
   test('count as one value each', () => {
     const { records } = samplePoint({ side: 'a', knownAfterS: [4, 5, 6] })
     const { lastVerdict } = runsFigures(records)
@@ -19,14 +19,14 @@ describe('several runs of the same', () => {
     assert.equal(runsFigures(records).falseDeaths?.mean, 3000)
   })
 
-  test('without a mistake say how many there are at most', () => {
+  test('without a false positive give an upper bound on the rate', () => {
     const { falseDeaths } = runsFigures(samplePoint({ side: 'a', knownAfterS: [4, 4] }).records)
     assert.equal(falseDeaths?.isUnseen, true)
     assert.equal(falseDeaths?.interval?.[0], 0)
     assert.ok((falseDeaths?.interval?.[1] ?? 0) > 1000)
   })
 
-  test('have no figure that nobody tells', () => {
+  test('omit a metric that no run reports', () => {
     const { records } = samplePoint({ side: 'a', knownAfterS: [null] })
     const untold = records.map((record) => {
       return { ...record, messages: null, falsePositives: { suspicions: null, deaths: null } }
@@ -39,7 +39,7 @@ describe('several runs of the same', () => {
   })
 })
 
-test('members that were starved when they were declared dead are not healthy', () => {
+test('slow receivers that are declared dead do not count as healthy members', () => {
   const [record] = samplePoint({ side: 'a', knownAfterS: [4], wrong: 3 }).records
   assert.ok(record !== undefined)
   assert.equal(healthyDeaths(record), 3)

@@ -43,7 +43,7 @@ describe('a threshold', () => {
       assert.equal(threshold(text).limit, limit, text)
   })
 
-  test('of every metric can be written', () => {
+  test('can be written for every metric', () => {
     const units = { seconds: '1s', bytes: '1B', share: '1%', count: '1', number: '1' }
     for (const { id, unit } of METRICS) {
       const limit = unit === 'per-second' ? '1/s' : units[unit]
@@ -51,14 +51,14 @@ describe('a threshold', () => {
     }
   })
 
-  test('may call its metric what it was called before', () => {
+  test('accepts the former name of a metric', () => {
     assert.deepEqual(threshold('floor.p50<1ms'), {
       ...threshold('bareRtt.p50<1ms'),
       text: 'floor.p50<1ms',
     })
   })
 
-  test('on what the implementation does not tell is missed, and says so', () => {
+  test('on a metric that the implementation does not report is missed, with that reason', () => {
     const texts = ['rtt.p99<1ms', 'probes.lost<1%', 'lag.p50<1ms', 'messages.perAgent<20']
     const results = checkThresholds(untold(shownRun()), texts.map(threshold))
     for (const { text, isMet, value, reason } of results) {
@@ -72,21 +72,21 @@ describe('a threshold', () => {
     assert.deepEqual([few?.isMet, few?.reason], [false, 'not measured, or too few samples'])
   })
 
-  test('without a unit is refused where it could mean anything', () => {
+  test('without a unit is refused if the number is ambiguous', () => {
     assert.match(problemOf('rtt.p99<1'), /1 has no unit for rtt\.p99; write 500µs, 1ms or 2s/)
     assert.match(problemOf('memory.perAgent<80'), /write 80MiB/)
     assert.match(problemOf('rtt.p99<1MiB'), /1MiB is not a valid limit for rtt\.p99/)
     assert.match(problemOf('falsePositives.deaths==0ms'), /0ms is not a valid limit/)
   })
 
-  test('on a metric that nobody knows names those that there are', () => {
+  test('on an unknown metric is refused with the valid names', () => {
     const parsed = parseThreshold('rtt.p9<1ms')
     assert.ok(!parsed.ok)
     assert.equal(parsed.meant, 'rtt.p9')
     assert.ok(parsed.known.includes('rtt.p99'))
   })
 
-  test('that is none is a problem, whatever it is', () => {
+  test('with invalid text is reported as a problem', () => {
     for (const text of ['', 'rtt.p99', '<1ms', 'rtt.p99<', 'rtt.p99 1ms', 'rtt.p99=1ms', 'a<b<c']) {
       assert.ok(problemOf(text).length > 0)
     }
@@ -98,7 +98,7 @@ describe('a threshold', () => {
   })
 })
 
-describe('whether a run reached it', () => {
+describe('the result of a threshold', () => {
   test('is decided by the operator, at the limit too', () => {
     const at = shownRun({ falsePositives: { suspicions: 2, deaths: 0 } })
     const expected = {
@@ -114,7 +114,7 @@ describe('whether a run reached it', () => {
     }
   })
 
-  test('is no when there is no such number, whatever the operator', () => {
+  test('is a miss without a value, whatever the operator', () => {
     const [result] = checkThresholds(shownRun(), [threshold('rtt.p99<10s')])
     assert.equal(result?.value, null)
     assert.equal(result?.isMet, false)
@@ -122,7 +122,7 @@ describe('whether a run reached it', () => {
     assert.equal(isMet('rtt.p99!=1s'), false)
   })
 
-  test('stands beside the value it was decided by', () => {
+  test('includes the measured value', () => {
     const results = checkThresholds(shownRun(), [
       threshold('rtt.p50<1ms'),
       threshold('rtt.p50<1µs'),

@@ -24,7 +24,7 @@ function found(texts: readonly string[], plan: Partial<RunPlan> = {}) {
 }
 
 describe('a threshold that a run can only miss', () => {
-  test('is told with the duration that would decide it', () => {
+  test('is reported with the duration that would decide it', () => {
     assert.deepEqual(found(['rtt.p99<1ms']), {
       problem:
         'rtt.p99<1ms cannot be evaluated: it needs 368 samples, and this run will have at most 124',
@@ -34,11 +34,11 @@ describe('a threshold that a run can only miss', () => {
     assert.equal(found(['rtt.p99<1ms'], { probeIntervalS: 0.1 }), undefined)
   })
 
-  test('is the one that needs the longest run, so that nobody is refused twice', () => {
+  test('is the one that needs the longest run, so that a command is not refused twice', () => {
     assert.match(found(['lag.p99<1s', 'rtt.p99.9<1s', 'rtt.p50<1s'])?.problem ?? '', /^rtt\.p99\.9/)
   })
 
-  test('is told with the number of crashes where these end the run', () => {
+  test('is reported with the number of crashes if crashes end the run', () => {
     const plan = { members: 5, answeredMin: 3, crashS: 6, crashes: 3, durationS: 18 }
     assert.equal(
       found(['rtt.p99<1ms'], plan)?.advice,
@@ -57,7 +57,7 @@ describe('a threshold that a run can only miss', () => {
     assert.match(found(['bareRtt.p50<1ms'], { bareRtt: false })?.advice ?? '', /--no-bare-rtt/)
   })
 
-  test('is none of those without percentiles, however short the run', () => {
+  test('is not one without a percentile, however short the run', () => {
     const others = METRICS.filter(({ id }) => !/^(?:rtt|lag|detection|probes)\./.test(id))
     for (const { id, unit } of others) {
       const limit = unit === 'bytes' ? '1B' : unit === 'seconds' ? '1s' : '1'

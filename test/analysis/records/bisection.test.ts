@@ -9,14 +9,14 @@ describe('a bisection on disk', () => {
     assert.deepEqual(parsed, { ok: true, bisection: sampleBisection() })
   })
 
-  test('from when the bare round trip was the floor has its name of now', () => {
+  test('with the former metric name floor.p50 is read under the current name', () => {
     const old = { ...sampleBisection(), metric: 'floor.p50' }
     const parsed = parseBisection(JSON.stringify(old))
     assert.ok(parsed.ok)
     assert.equal(parsed.bisection.metric, 'bareRtt.p50')
   })
 
-  test('that is no JSON, or has a field that makes no sense, is a problem that says where', () => {
+  test('with invalid JSON or an invalid field is reported with the location', () => {
     const problemOf = (text: string) => {
       const parsed = parseBisection(text)
       assert.ok(!parsed.ok)

@@ -15,14 +15,14 @@ describe('a capture record', () => {
     assert.deepEqual(parseCaptureRecord(JSON.stringify(record)), { ok: true, record })
   })
 
-  test('of another version, or none, is a problem that says so', () => {
+  test('with another version, or none, is reported as such', () => {
     assert.match(problem({ ...samplePerfStat(), schemaVersion: 2 }), /schemaVersion 2; .*version 1/)
     assert.match(problem({}), /no schemaVersion/)
     assert.match(problem(null), /no schemaVersion/)
     assert.match(problem('{'), /^not JSON: /)
   })
 
-  test('that lacks what its kind has is a problem that names it', () => {
+  test('without the payload of its kind is reported with the missing field', () => {
     const { perfStat, ...rest } = samplePerfStat()
     assert.match(problem(rest), /^perfStat: /)
     assert.match(problem({ ...rest, kind: 'clinic' }), /^clinic: /)

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { parseComparison } from '../../../analysis/records/comparison.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 
-test('a comparison from when the bare round trip was the floor is read with its values', () => {
+test('a comparison that calls the baseline RTT the floor is read with its values', () => {
   const { comparison } = sampleView({ change: 0.1 })
   const [metric] = comparison.metrics
   const old = {

@@ -5,7 +5,7 @@ import { csvField, splitCsvLine, TableReader } from '../../../analysis/records/c
 
 const HEADER = 'a,b'
 
-/** Rows of two fields, and what was wrong with the others. */
+/** Returns the valid two-field rows, and the problems with the others. */
 function read(text: string | readonly string[]) {
   const rows: string[][] = []
   const reader = new TableReader([HEADER], (fields) => {
@@ -26,7 +26,7 @@ describe('a line of CSV', () => {
     )
   })
 
-  test('with quotes that do not match is none', () => {
+  test('with mismatched quotes is rejected', () => {
     for (const line of ['"a', 'a"b,c', '"a"b,c', '"a""', 'x,"']) {
       assert.equal(splitCsvLine(line), undefined, line)
     }
@@ -39,7 +39,7 @@ describe('a table', () => {
     maxLength: 2,
   })
 
-  test('has the same rows however its text is cut', () => {
+  test('has the same rows for any chunk size', () => {
     fc.assert(
       fc.property(fc.array(row), fc.integer({ min: 1, max: 5 }), (rows, size) => {
         const lines = [HEADER, ...rows.map((fields) => fields.map(csvField).join(','))]
@@ -58,7 +58,7 @@ describe('a table', () => {
     assert.deepEqual(problems, [{ line: 5, reason: '1 fields instead of 2' }])
   })
 
-  test('loses a single row to a quote that is astray, wherever that stands', () => {
+  test('loses only one row to a stray quote in any position', () => {
     const good = Array.from({ length: 9000 }, (_, index) => [`${index}`, index % 7 ? 'x' : 'y "z"'])
     const lines = good.map((fields) => fields.map(csvField).join(','))
     for (const stray of ['"1,2', '1,"2', '1,2"', '1",2', '1,"']) {

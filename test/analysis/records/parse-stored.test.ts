@@ -5,7 +5,7 @@ import { parseStored } from '../../../analysis/records/parse-stored.ts'
 
 const schema = z.object({ schemaVersion: z.number(), name: z.string() })
 
-test('what fits the schema comes back as it was', () => {
+test('a valid document is returned unchanged', () => {
   const value = { schemaVersion: 3, name: 'a' }
   assert.deepEqual(parseStored(JSON.stringify(value), schema, 3), { ok: true, value })
 })
@@ -19,14 +19,14 @@ test('another version is named before anything else that may be wrong', () => {
   assert.equal(problem('null'), 'no schemaVersion; this swimbench reads version 3')
 })
 
-test('what is broken is a problem that says where', () => {
+test('an invalid document is reported with the location of the error', () => {
   const broken = parseStored('{"schemaVersion":3,"name":7}', schema)
   assert.match(broken.ok ? '' : broken.problem, /^name: /)
   const cut = parseStored('{"schema', schema)
   assert.match(cut.ok ? '' : cut.problem, /^not JSON: /)
 })
 
-test('what is nested too deeply to be written again is a problem', () => {
+test('a document nested too deeply to serialize is rejected', () => {
   const nested = `{"a":${'['.repeat(50_000)}${']'.repeat(50_000)}}`
   const parsed = parseStored(nested, z.object({ a: z.unknown() }))
   assert.match(parsed.ok ? '' : parsed.problem, /^nested more than/)

@@ -36,7 +36,7 @@ describe('probes as CSV', () => {
     )
   })
 
-  test('are read the same in pieces', () => {
+  test('are read the same in chunks', () => {
     const builder = new ProbeTableBuilder()
     for (let cycle = 0; cycle < 50; cycle += 1) {
       const times = { intendedAtS: cycle, sentAtS: cycle + 1e-6, answerS: 1e-4 }
@@ -76,7 +76,7 @@ describe('probes as CSV', () => {
     ])
   })
 
-  test('that are no probes are problems and never an exception', () => {
+  test('report arbitrary input as problems and never throw', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         assert.ok(parseProbeTable(text).problemCount > 0)

@@ -19,7 +19,7 @@ function read(changes: object = {}): RunRecord {
 describe('a record of format 1', () => {
   const record = read()
 
-  test('is read as one of format 2, with every figure it has', () => {
+  test('is read as format 2 with all its values', () => {
     assert.equal(record.schemaVersion, 2)
     assert.deepEqual(record.rtt, old.rtt)
     assert.deepEqual(record.lag, old.lag)
@@ -42,7 +42,7 @@ describe('a record of format 1', () => {
     }
   })
 
-  test('has its warnings, except that percentiles had too few samples: reports say so by themselves', () => {
+  test('keeps its warnings, except those about too few samples, which reports now derive', () => {
     const codes = (warnings: RunRecord['warnings']) => warnings.map(({ code }) => code)
     assert.deepEqual(codes(old.warnings), ['few-samples', 'spans-lost'])
     assert.deepEqual(record.warnings, old.warnings.slice(1))
@@ -54,7 +54,7 @@ describe('a record of format 1', () => {
     assert.equal(record.slowest.length, 2)
   })
 
-  test('has its settings with the implementation, and what the scenario was asked for', () => {
+  test('has its settings under implementation, and keeps its scenario options', () => {
     const { name, version, transport, settings } = record.implementation
     assert.deepEqual({ name, version, transport }, old.implementation)
     assert.deepEqual(settings, old.config.protocol)
@@ -82,13 +82,13 @@ describe('a record of format 1', () => {
     assert.deepEqual(alone.faults[0]?.endedAtS, null)
   })
 
-  test('says when answers of relays are among its round trips', () => {
+  test('warns if its RTTs include indirect acks', () => {
     assert.equal(record.relayed, null)
     const mixed = read({ probes: { ...old.probes, ackedIndirect: 7 } })
     assert.match(mixed.warnings.at(-1)?.message ?? '', /^7 of .* indirect acks/)
   })
 
-  test('keeps its thresholds, under the metrics’ names of today', () => {
+  test('keeps its thresholds, under the current metric names', () => {
     const rest = { unit: 'seconds', operator: '<', limit: 0.001 }
     const thresholds = [
       { ...rest, text: 'floor.p50<1ms', metric: 'floor.p50', value: 0.0001, isMet: true },
@@ -108,7 +108,7 @@ describe('a record of format 1', () => {
     assert.deepEqual(recordWarnings(record), [])
   })
 
-  test('from before segments, bare round trip, runtime and thresholds were there is read without them', () => {
+  test('is read without segments, baseline RTT, runtime and thresholds if it predates them', () => {
     const { floor: _floor, runtime: _runtime, thresholds: _thresholds, ...rest } = old
     const { segments: _segments, ...rtt } = old.rtt
     const slowest = old.slowest.map(({ blame: _blame, ...cycle }: { blame: unknown }) => cycle)
@@ -122,7 +122,7 @@ describe('a record of format 1', () => {
     assert.deepEqual(parsed.record.thresholds, [])
   })
 
-  test('that is broken is refused with the place that is', () => {
+  test('that is invalid is refused with the location of the error', () => {
     const parsed = parseRunRecord(JSON.stringify({ ...old, faults: [{ kind: 'crash' }] }))
     assert.ok(!parsed.ok && parsed.problem.startsWith('faults.0.member: '))
   })

@@ -19,19 +19,19 @@ describe('a run record', () => {
     })
   })
 
-  test('that is broken is refused with the place that is', () => {
+  test('that is invalid is refused with the location of the error', () => {
     const broken = { ...record, rtt: { ...record.rtt, count: -1 } }
     const parsed = parseRunRecord(JSON.stringify(broken))
     assert.ok(!parsed.ok && parsed.problem.startsWith('rtt.count: '))
   })
 
-  test('of more members than there can be is refused, and not worked out', () => {
+  test('with an impossible number of members is refused before anything is computed', () => {
     const vast = { ...record, config: { ...record.config, nodes: 2 ** 31 } }
     const parsed = parseRunRecord(JSON.stringify(vast))
     assert.ok(!parsed.ok && parsed.problem.startsWith('config.nodes: '))
   })
 
-  test('that is something else is a problem and never an exception', () => {
+  test('reports arbitrary input as a problem and never throws', () => {
     const text = fc.oneof(fc.string({ unit: 'binary' }), fc.json())
     fc.assert(fc.property(text, (each) => assert.equal(parseRunRecord(each).ok, false)))
   })

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { linesOf, TextLines } from '../../../analysis/records/text-lines.ts'
 
-test('lines are what stands between line breaks, however the text comes', () => {
+test('text is split at line breaks for any chunk size', () => {
   const piece = fc.string({ unit: fc.constantFrom('a', 'b', '\n'), maxLength: 40 })
   fc.assert(
     fc.property(fc.array(piece), (pieces) => {
@@ -15,7 +15,7 @@ test('lines are what stands between line breaks, however the text comes', () => 
   )
 })
 
-test('of a line that is too long only the beginning is kept, in whatever pieces it comes', () => {
+test('an overlong line is truncated for any chunk size', () => {
   for (const pieces of [40, 1]) {
     const lines = new TextLines()
     const piece = 'x'.repeat(4_000_000 / pieces)
@@ -26,6 +26,6 @@ test('of a line that is too long only the beginning is kept, in whatever pieces 
   }
 })
 
-test('lines of a whole text have no end of any system', () => {
+test('the lines of a whole text have no LF or CRLF endings', () => {
   assert.deepEqual(linesOf('a\r\n\r\nb\nc'), ['a', '', 'b', 'c'])
 })

@@ -51,7 +51,7 @@ describe('views as CSV', () => {
     ])
   })
 
-  test('that are something else are problems and never an exception', () => {
+  test('report arbitrary input as problems and never throw', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         assert.ok(parseViewChanges(text).problemCount > 0)

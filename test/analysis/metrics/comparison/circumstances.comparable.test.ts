@@ -13,7 +13,7 @@ const ids = (groups: readonly (readonly { readonly id: string }[])[]) =>
   groups.map((group) => group.map(({ id }) => id))
 
 describe('comparable runs', () => {
-  test('are alike in everything that is said of them', () => {
+  test('agree in all recorded conditions', () => {
     const groups = groupComparable([
       run('a', { scenario: 'steady', nodes: 4 }),
       run('b', { scenario: 'crash', nodes: 4 }),
@@ -22,7 +22,7 @@ describe('comparable runs', () => {
     assert.deepEqual(ids(groups), [['a', 'c'], ['b']])
   })
 
-  test('include an older one that knows nothing of a newer setting', () => {
+  test('include an older run that lacks a newer setting', () => {
     const groups = groupComparable([
       run('old', { scenario: 'steady' }),
       run('new', { scenario: 'steady', 'settings.buddy': true }),
@@ -30,7 +30,7 @@ describe('comparable runs', () => {
     assert.deepEqual(ids(groups), [['old', 'new']])
   })
 
-  test('do not, where that one could be of either kind', () => {
+  test('exclude that older run if it fits several groups', () => {
     const groups = groupComparable([
       run('old', { scenario: 'steady' }),
       run('with', { scenario: 'steady', 'settings.buddy': true }),
@@ -64,7 +64,7 @@ describe('comparable runs', () => {
   })
 })
 
-test('differences name what either side says', () => {
+test('differences include conditions that only one side records', () => {
   const here = { nodes: 4, tool: 'none' }
   assert.deepEqual(differences(here, { nodes: 6, tool: 'none', 'settings.buddy': false }), [
     { key: 'nodes', here: 4, there: 6 },

@@ -38,7 +38,7 @@ test('scenario, settings, machine, transport, tool and spans are circumstances',
   )
 })
 
-test('one machine and several are different circumstances, and so are more of them', () => {
+test('the number of hosts is a circumstance', () => {
   const { environment } = record
   const host = { name: 'a', address: '10.0.0.1', members: [], clockBoundS: 0, lostAtS: null }
   const hosts = Array.from({ length: 3 }, () => ({ ...host, environment }))
@@ -51,7 +51,7 @@ test('a machine that keeps a little more memory for itself after a reboot is the
   assert.deepEqual(changed({ environment: { ...record.environment, memoryBytes } }), [])
 })
 
-test('defaults that another commit may have changed are none', () => {
+test('default settings, which a commit may change, are not circumstances', () => {
   const { implementation } = record
   const differing = {
     ...implementation,

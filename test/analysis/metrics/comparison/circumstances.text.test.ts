@@ -5,7 +5,7 @@ import {
   circumstanceText,
 } from '../../../../analysis/metrics/comparison/circumstances.ts'
 
-test('circumstances are told in the words of reports', () => {
+test('circumstances have display names and formatted values', () => {
   const told = [
     ['nodes', 1200],
     ['requestedDurationS', 90],

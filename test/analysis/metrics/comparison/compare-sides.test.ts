@@ -12,7 +12,7 @@ const OPTIONS: CompareOptions = {
   design: 'interleaved',
   seed: 1,
 }
-/** A little noise, the same for whoever asks. */
+/** A little deterministic noise. */
 const NOISE = [0.01, -0.02, 0.005, 0.015, -0.01, 0, 0.02, -0.005, 0.008, -0.012]
 
 type Given = Readonly<Record<string, readonly (number | null)[]>>
@@ -49,7 +49,7 @@ const onlyMetric = (result: ReturnType<typeof compareSides>) => {
 }
 
 describe('a comparison', () => {
-  test('names what got slower a regression, with its change and interval', () => {
+  test('reports a slowdown as a regression, with its change and interval', () => {
     const result = compare({ 'rtt.p50': noisy(1e-4, 10) }, { 'rtt.p50': noisy(1.2e-4, 10, 3) })
     const metric = onlyMetric(result)
     assert.equal(result.verdict, 'regression')
@@ -61,18 +61,18 @@ describe('a comparison', () => {
     assert.deepEqual([metric.reason, metric.blocksToDecide], [null, null])
   })
 
-  test('names what got faster an improvement, and the same both ways', () => {
+  test('reports a speed-up as an improvement, symmetrically', () => {
     const result = compare({ 'rtt.p50': noisy(1.2e-4, 8, 3) }, { 'rtt.p50': noisy(1e-4, 8) })
     assert.equal(result.verdict, 'improvement')
     assert.ok(Math.abs((onlyMetric(result).change ?? 0) - (1 / 1.2 - 1)) < 0.02)
   })
 
-  test('names what stays within the margin equivalent, however surely it moved', () => {
+  test('reports a change within the margin as equivalent, however significant it is', () => {
     const result = compare({ 'rtt.p50': noisy(1e-4, 10) }, { 'rtt.p50': noisy(1.02e-4, 10) })
     assert.equal(result.verdict, 'equivalent')
   })
 
-  test('is inconclusive where noise is too much, and says how many blocks would decide', () => {
+  test('is inconclusive with too much noise, and estimates the blocks needed', () => {
     const wild = [1, 1.3, 0.8, 1.1, 0.9, 1.25, 1, 0.85]
     const result = compare({ 'rtt.p50': noisy(1, 8) }, { 'rtt.p50': wild })
     const metric = onlyMetric(result)
@@ -103,7 +103,7 @@ describe('a comparison', () => {
     )
   })
 
-  test('is as bad as its worst primary metric, and no exploratory one has a say', () => {
+  test('takes the verdict of its worst primary metric, and ignores exploratory ones', () => {
     const base = { 'rtt.p50': noisy(1, 8), 'rtt.p99': noisy(1, 8, 1), 'lag.p50': noisy(1, 8, 2) }
     const candidate = {
       'rtt.p50': noisy(0.8, 8, 3),
@@ -150,19 +150,19 @@ describe('a comparison', () => {
     assert.equal(result.verdict, 'improvement')
   })
 
-  test('takes metrics that nobody described as numbers of which less is better', () => {
+  test('treats undefined metrics as plain numbers for which lower is better', () => {
     const result = compare({ x: noisy(1, 8) }, { x: noisy(2, 8, 1) }, { primary: ['x'] })
     assert.deepEqual([result.verdict, onlyMetric(result).unit], ['regression', 'number'])
   })
 
-  test('has levels that lie apart by exactly the change, whatever the medians of each side say', () => {
-    // The machine had two speeds, and which side met which is chance: the medians are 40 % apart.
+  test('has levels that differ by exactly the change, regardless of the medians', () => {
+    // The machine had two speeds, and chance decided which side got which, so the medians are 40 % apart.
     const base = [100, 101, 209, 210, 211, 100]
     const candidate = [100.5, 101.5, 210, 211, 120, 176]
     const metric = onlyMetric(compare({ 'rtt.p50': base }, { 'rtt.p50': candidate }))
     const { baseLevel, candidateLevel, change } = metric
     assert.ok(Math.abs((candidateLevel ?? 0) / (baseLevel ?? 1) - 1 - (change ?? 9)) < 1e-12)
-    // Whole nanoseconds: ratios of the smallest doubles have no place in a double.
+    // Values are whole nanoseconds, because ratios of the smallest doubles would overflow.
     const seconds = fc.integer({ min: 0, max: 1e10 }).map((ns) => ns / 1e9)
     const sides = fc.array(seconds, { minLength: 1, maxLength: 9 })
     const designs = fc.constantFrom('interleaved' as const, 'recorded' as const)
@@ -184,7 +184,7 @@ describe('a comparison', () => {
     assert.deepEqual([baseLevel, candidateLevel, change], [2, null, null])
   })
 
-  test('survives the disk', () => {
+  test('is unchanged by being stored and read back', () => {
     const result = compare({ 'rtt.p50': noisy(1, 8) }, { 'rtt.p50': noisy(1.1, 8, 1) })
     assert.deepEqual(parseComparison(JSON.stringify(result)), { ok: true, comparison: result })
     assert.equal(parseComparison('{').ok, false)
@@ -192,7 +192,7 @@ describe('a comparison', () => {
   })
 })
 
-describe('counts of what must not happen', () => {
+describe('counts of rare events', () => {
   const ids = { primary: ['falsePositives.deaths'] }
   const deaths = (...values: number[]) => ({ 'falsePositives.deaths': values })
 
@@ -203,19 +203,19 @@ describe('counts of what must not happen', () => {
     assert.deepEqual([metric.scale, metric.change, metric.margin], ['difference', 1.25, 0.5])
   })
 
-  test('that are all zero are equivalent from the run on at which the rule of three allows it', () => {
+  test('that are all zero are equivalent once there are enough runs for the rule of three', () => {
     const zeros = (count: number) => deaths(...new Array<number>(count).fill(0))
     assert.equal(compare(zeros(8), zeros(8), ids).verdict, 'equivalent')
     const few = onlyMetric(compare(zeros(6), zeros(6), ids))
     assert.deepEqual([few.verdict, few.blocksToDecide], ['inconclusive', 8])
   })
 
-  test('of which one is not zero do not prove anything', () => {
+  test('are inconclusive if a single one is not zero', () => {
     const result = compare(deaths(0, 0, 0, 0, 0, 0, 0, 0), deaths(0, 0, 0, 3, 0, 0, 0, 0), ids)
     assert.equal(result.verdict, 'inconclusive')
   })
 
-  test('as shares need to know of how many', () => {
+  test('need the number of probes if they are shares', () => {
     const lost = { 'probes.lost': new Array<number>(8).fill(0) }
     const primary = { ...OPTIONS, primary: ['probes.lost'] }
     const verdict = (extra: Partial<RunValues>) =>
@@ -226,7 +226,7 @@ describe('counts of what must not happen', () => {
   })
 })
 
-describe('a metric of times of which some are zero', () => {
+describe('a time metric with some zero values', () => {
   test('is compared by difference, with the margin as a share of the median of the base', () => {
     const base = { 'lag.p50': [0, ...noisy(1e-4, 7)] }
     const result = compare(base, { 'lag.p50': noisy(5e-4, 8, 2) }, { primary: ['lag.p50'] })
@@ -237,8 +237,8 @@ describe('a metric of times of which some are zero', () => {
   })
 })
 
-describe('runs that were not measured in turn', () => {
-  test('are compared by Welch, with the warning that time is not excluded', () => {
+describe('runs that were not interleaved', () => {
+  test('are compared with the Welch test, with a warning that drift is not excluded', () => {
     const result = compare(
       { 'rtt.p50': noisy(1, 10) },
       { 'rtt.p50': noisy(1.2, 7, 3) },
@@ -250,7 +250,7 @@ describe('runs that were not measured in turn', () => {
   })
 })
 
-describe('normalized by the bare round trip', () => {
+describe('with normalization by the baseline RTT', () => {
   const withBareRtts = (label: string, factor: number) => {
     const bareRtts = [1, 1.4, 0.8, 1.2, 1, 0.7, 1.1, 0.9].map((each) => each * 1e-5)
     const { runs } = sideOf(label, {
@@ -263,7 +263,7 @@ describe('normalized by the bare round trip', () => {
     }
   }
 
-  test('what is made of round trips is told in bare round trips, and nothing else', () => {
+  test('only RTT metrics are expressed in multiples of it', () => {
     const options = { ...OPTIONS, normalizeBy: 'bare-rtt' } as const
     const result = compareSides(withBareRtts('a', 10), withBareRtts('b', 12), options)
     const [rtt, lag] = result.metrics
@@ -273,7 +273,7 @@ describe('normalized by the bare round trip', () => {
     assert.ok(result.warnings.some(({ code }) => code === 'normalized'))
   })
 
-  test('runs without a bare round trip have no part in it', () => {
+  test('runs without a baseline RTT are excluded', () => {
     const options = { ...OPTIONS, normalizeBy: 'bare-rtt' } as const
     const values = { 'rtt.p50': noisy(1, 8) }
     const result = compareSides(sideOf('a', values), sideOf('b', values), options)
@@ -294,7 +294,7 @@ describe('for any numbers', () => {
     inconclusive: 'inconclusive',
   } as const
 
-  test('exchanging the sides turns the verdict round', () => {
+  test('swapping the sides reverses the verdict', () => {
     fc.assert(
       fc.property(values, values, fc.constantFrom('interleaved', 'recorded'), (a, b, design) => {
         const [base, candidate] = [{ 'rtt.p50': a }, { 'rtt.p50': b }]

@@ -12,7 +12,7 @@ const OPTIONS: CompareOptions = {
 }
 const NOISE = [0.01, -0.02, 0.005, 0.015, -0.01, 0, 0.02, -0.005, 0.008, -0.012]
 
-/** Ten blocks of a quiet machine, each run as `of` would have it. */
+/** Ten blocks from a quiet machine. `of` customizes each run. */
 function side(label: string, of: (block: number) => Partial<RunValues> = () => ({})): Side {
   const runs = NOISE.map((_, block): RunValues => {
     const noise = NOISE[(block + label.length) % NOISE.length] ?? 0
@@ -39,8 +39,8 @@ function warningsOf(
   return new Map(warnings.map(({ code, message }) => [code, message]))
 }
 
-describe('a comparison is doubted', () => {
-  test('for nothing when there is nothing to doubt', () => {
+describe('a comparison warns', () => {
+  test('about nothing if it is clean', () => {
     assert.deepEqual([...warningsOf(side('base'), side('candidate'))], [])
   })
 
@@ -68,7 +68,7 @@ describe('a comparison is doubted', () => {
     assert.match(message ?? '', /^3 runs of 20 had no RTT p50/)
   })
 
-  test('when a run lies far from its like; it is named and kept', () => {
+  test('about an outlier, which is named and kept', () => {
     const candidate = side('candidate', (block) =>
       block === 4 ? { values: { 'rtt.p50': 3e-4 } } : {},
     )
@@ -122,13 +122,13 @@ describe('a comparison is doubted', () => {
     assert.match(message, /RTT p50 grew/)
   })
 
-  test('when the bare round trip of the machine moved', () => {
+  test('when the baseline RTT varied between runs', () => {
     const moved = side('candidate', (block) => ({ bareRttP50S: block === 9 ? 1.4e-5 : 1e-5 }))
     const message = warningsOf(side('base'), moved).get('bare-rtt-moved') ?? ''
     assert.match(message, /between 10\.0 µs and 14\.0 µs/)
   })
 
-  test('when the bare round trip of the machine differs between the sides', () => {
+  test('when the baseline RTT differs between the sides', () => {
     const withBareRtt = (label: string, level: number) =>
       side(label, (block) => ({
         values: { 'rtt.p50': 1e-4, 'bareRtt.p50': level * (1 + (NOISE[block] ?? 0)) },
@@ -143,7 +143,7 @@ describe('a comparison is doubted', () => {
     )
   })
 
-  test('when runs have no bare round trip by which they should have been divided', () => {
+  test('when runs lack the baseline RTT needed for normalization', () => {
     const withoutBareRtt = side('candidate', (block) => ({
       bareRttP50S: block === 1 ? null : 1e-5,
     }))

@@ -19,7 +19,7 @@ function compareAA(spread: number, blocks: number, margin = OPTIONS.margin) {
 }
 
 describe('the noise floor', () => {
-  test('is the margin from which on the identical builds are found equivalent', () => {
+  test('is the smallest margin at which identical builds are equivalent', () => {
     for (const spread of [0.01, 0.05]) {
       const floor = noiseFloors(compareAA(spread, 10)).get('rtt.p50') ?? 0
       assert.ok(floor > 0)
@@ -37,16 +37,16 @@ describe('the noise floor', () => {
 describe('options', () => {
   const problem = (options: Partial<CompareOptions>) => optionsProblem({ ...OPTIONS, ...options })
 
-  test('are fine as they stand', () => {
+  test('are accepted if they are valid', () => {
     assert.equal(problem({}), undefined)
     assert.equal(problem({ noiseFloor: 0.03 }), undefined)
   })
 
-  test('with a margin below what the machine can tell are refused', () => {
+  test('with a margin below the noise floor are refused', () => {
     assert.match(problem({ noiseFloor: 0.08 }) ?? '', /5\.00 % is below .* 8\.00 %/)
   })
 
-  test('without a margin, or with primary metrics that cannot be, are refused', () => {
+  test('without a margin, or with invalid primary metrics, are refused', () => {
     assert.match(problem({ margin: 0 }) ?? '', /more than 0 %/)
     assert.match(problem({ margin: Number.NaN }) ?? '', /more than 0 %/)
     assert.match(problem({ primary: [] }) ?? '', /1 to 3/)

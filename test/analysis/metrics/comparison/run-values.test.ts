@@ -20,7 +20,7 @@ describe('the values of a run', () => {
     assert.equal(run.values['detection.first'], firsts.reduce((a, b) => a + b) / 2)
   })
 
-  test('know their block, their bare round trip, and under what they were measured', () => {
+  test('include its block, baseline RTT and conditions', () => {
     assert.deepEqual([run.block, run.order, run.probes], [3, 'second', record.probes.sent])
     const [before = 0, after = 0] = [record.bareRtt?.before?.p50, record.bareRtt?.after?.p50]
     assert.equal(run.bareRttP50S, ((before ?? 0) + (after ?? 0)) / 2)

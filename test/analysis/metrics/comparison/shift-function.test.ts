@@ -9,7 +9,7 @@ import { normalFrom } from '../../../support/simulated-runs.ts'
 
 type Runs = { readonly runs: number; readonly samples: number; readonly factor: number }
 
-/** Each run at a level of its own, and its samples around it. */
+/** Each run has its own level, with samples spread around it. */
 function samplesOf({ runs, samples, factor }: Runs, normal: () => number): Float64Array[] {
   return Array.from({ length: runs }, () => {
     const level = 120e-6 * factor * Math.exp(0.05 * normal())
@@ -51,7 +51,7 @@ describe('the shift function', () => {
     assert.equal(points[0]?.quantile, 0.05)
   })
 
-  test('has bands of nothing where the sides are the same runs, and none of fewer than six', () => {
+  test('has bands of zero width for identical runs, and no bands for fewer than six', () => {
     const same = encoded(samplesOf({ runs: 8, samples: 500, factor: 1 }, normalFrom(2)), true)
     const { points, paired } = shiftFunction(same, same, { seed: 1 })
     assert.equal(paired, true)
@@ -60,7 +60,7 @@ describe('the shift function', () => {
     assert.ok(few.points.length > 0 && few.points.every(({ band }) => band === null))
   })
 
-  test('is the same again from the same seed', () => {
+  test('is reproducible from its seed', () => {
     const normal = normalFrom(3)
     const base = encoded(samplesOf({ runs: 6, samples: 200, factor: 1 }, normal))
     const candidate = encoded(samplesOf({ runs: 6, samples: 200, factor: 1 }, normal))
@@ -69,7 +69,7 @@ describe('the shift function', () => {
     assert.equal(once.paired, false)
   })
 
-  test('of identical builds mostly has the zero in the band of the median, of different ones not', () => {
+  test('usually has zero in the band of the median for identical builds, but not for different ones', () => {
     const normal = normalFrom(4)
     const medianOf = (factor: number) => {
       const base = samplesOf({ runs: 10, samples: 200, factor: 1 }, normal)
@@ -84,7 +84,7 @@ describe('the shift function', () => {
     assert.ok(low > 0)
   })
 
-  test('names histograms that cannot be read and does without them', () => {
+  test('reports and skips unreadable histograms', () => {
     const good = encoded(samplesOf({ runs: 6, samples: 200, factor: 1 }, normalFrom(5)))
     const { problems, runs, points } = shiftFunction(
       [...good, { encoded: 'junk' }],
@@ -97,7 +97,7 @@ describe('the shift function', () => {
     assert.ok(points.length > 0)
   })
 
-  test('of nothing is nothing', () => {
+  test('is empty for empty input', () => {
     assert.deepEqual(shiftFunction([], [], { seed: 1 }).points, [])
     const empty = [{ encoded: encodeHistogram(histogramOf([])) }]
     assert.deepEqual(shiftFunction(empty, empty, { seed: 1 }).points, [])

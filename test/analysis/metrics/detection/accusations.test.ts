@@ -20,7 +20,7 @@ const judge = (changes: readonly ViewChange[], faults?: Faults) =>
   conclude(changes, faults).accusations
 
 describe('an accusation of a healthy member', () => {
-  test('is one, however many repeat it, and ends when the last of them lets go', () => {
+  test('counts once however many agents repeat it, and ends when the last of them drops it', () => {
     const by = { by: 'b' }
     const { accusations, falsePositives } = conclude([
       says('b', 'a', 'suspect', 10, by),
@@ -34,7 +34,7 @@ describe('an accusation of a healthy member', () => {
     assert.deepEqual(falsePositives, { suspicions: 1, deaths: 0 })
   })
 
-  test('ends confirmed when somebody declares the member dead, and spreading that adds none', () => {
+  test('is confirmed when any agent declares the member dead, and spreading the death adds nothing', () => {
     const by = { by: 'b' }
     const { accusations, falsePositives } = conclude([
       says('b', 'a', 'suspect', 10, by),
@@ -66,7 +66,7 @@ describe('an accusation of a healthy member', () => {
     )
   })
 
-  test('that the member’s own crash overtakes is superseded, and no false death', () => {
+  test('is superseded by a real crash of the member, and is not a false death', () => {
     const accusations = judge(
       [says('b', 'a', 'suspect', 10), says('b', 'a', 'dead', 12)],
       [faultOf('crash', 'a', 11)],
@@ -76,37 +76,37 @@ describe('an accusation of a healthy member', () => {
     ])
   })
 
-  test('is not open any more when whoever held it has crashed', () => {
+  test('is no longer open once the agent that held it has crashed', () => {
     const accusations = judge([says('b', 'a', 'suspect', 10)], [faultOf('crash', 'b', 11)])
     assert.equal(accusations[0]?.outcome, 'superseded')
   })
 
-  test('that the member’s goodbye overtakes is superseded', () => {
+  test('is superseded by a graceful leave of the member', () => {
     const accusations = judge([says('b', 'a', 'suspect', 10), says('b', 'a', 'left', 12)])
     assert.equal(accusations[0]?.outcome, 'superseded')
     assert.equal(accusations[0]?.endedAtS, 12)
   })
 })
 
-describe('it is no false accusation', () => {
+describe('it is not a false positive', () => {
   const faults = [faultOf('crash', 'a', 10, 20)]
 
   test('to suspect a member that is down', () => {
     assert.deepEqual(judge([says('b', 'a', 'suspect', 11), says('b', 'a', 'dead', 13)], faults), [])
   })
 
-  test('to repeat news of its old incarnation soon after it came back', () => {
+  test('to repeat a stale update about its old incarnation soon after its return', () => {
     const known = says('b', 'a', 'alive', -1)
     assert.deepEqual(judge([known, says('c', 'a', 'dead', 21)], faults), [])
     assert.equal(judge([known, says('c', 'a', 'dead', 26)], faults).length, 1)
   })
 
-  test('unless the news is about its new incarnation', () => {
+  test('unless the update is about its new incarnation', () => {
     const changes = [says('b', 'a', 'alive', -1), says('b', 'a', 'suspect', 21, { incarnation: 1 })]
     assert.equal(judge(changes, faults).length, 1)
   })
 
-  test('when it fell outside of the measured part', () => {
+  test('if it began outside the measurement', () => {
     assert.deepEqual(judge([says('b', 'a', 'suspect', -0.5), says('b', 'c', 'suspect', 61)]), [])
   })
 })

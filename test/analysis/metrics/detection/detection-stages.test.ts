@@ -12,14 +12,14 @@ const stagesWith = (settings: Record<string, number>, suspicion = { leastS: 4, m
   })
 }
 
-test('a verdict is expected one suspicion after the first suspicion, however long that may last', () => {
+test('first detection is expected one suspicion timeout after the first suspicion', () => {
   const { firstSuspectS, firstDeadS } = stagesWith({ probeIntervalS: 1 })
   const [from = 0, to = 0] = firstSuspectS.expected ?? []
   assert.ok(from > 1 && from === to)
   assert.deepEqual(firstDeadS.expected, [from + 4, from + 24])
 })
 
-test('all know of it some rounds of gossip later', () => {
+test('full detection is expected a few gossip rounds later', () => {
   const { firstDeadS, allDeadS } = stagesWith({ gossipIntervalS: 0.2, gossipFanout: 3 })
   const [least = 0, most = 0] = firstDeadS.expected ?? []
   // Of 8 members, 4 know after one round and all after two.

@@ -27,7 +27,7 @@ function detectionsOf(
 }
 
 describe('the detection of a crash', () => {
-  test('goes from the first suspicion over the first verdict to the last survivor’s', () => {
+  test('has the times of first suspicion, first detection and full detection', () => {
     const changes = [
       ...KNOWN,
       says('b', 'a', 'suspect', 11),
@@ -55,7 +55,7 @@ describe('the detection of a crash', () => {
     ])
   })
 
-  test('is not complete while a survivor has not given its verdict', () => {
+  test('is incomplete while a survivor has not declared the member dead', () => {
     const changes = [...KNOWN, says('b', 'a', 'suspect', 11), says('b', 'a', 'dead', 13)]
     const [detection] = detectionsOf(outagesOf([faultOf('crash', 'a', 10)]), changes, AGENTS, 30)
     assert.equal(detection?.firstDeadS, 3)
@@ -66,7 +66,7 @@ describe('the detection of a crash', () => {
     assert.equal(detection?.rejoinedAtS, null)
   })
 
-  test('owes nothing to agents that were down, or went down before their verdict', () => {
+  test('ignores agents that were down, or went down before declaring the member dead', () => {
     const changes = [...KNOWN, says('b', 'a', 'dead', 13)]
     const outages = outagesOf([
       faultOf('crash', 'c', 5),
@@ -80,13 +80,13 @@ describe('the detection of a crash', () => {
     assert.equal(detection?.allDeadS, 3)
   })
 
-  test('counts a verdict given before the survivor went down itself', () => {
+  test('counts a survivor that declared the member dead before going down itself', () => {
     const changes = [...KNOWN, ...['b', 'c', 'd'].map((agent) => says(agent, 'a', 'dead', 13))]
     const outages = outagesOf([faultOf('crash', 'a', 10), faultOf('crash', 'd', 14)])
     assert.equal(detectionsOf(outages, changes, AGENTS, 30)[0]?.survivors, 3)
   })
 
-  test('is not detected by whoever still holds an earlier death for true', () => {
+  test('excludes agents that still consider the member dead from an earlier failure', () => {
     const changes = [
       ...KNOWN,
       says('b', 'a', 'dead', 3),
@@ -103,7 +103,7 @@ describe('the detection of a crash', () => {
     assert.equal(found?.survivors, 1)
   })
 
-  test('holds verdicts from before the crash as known at once', () => {
+  test('counts a status from before the crash as immediate', () => {
     const changes = [...KNOWN, says('b', 'a', 'suspect', 9.5), says('b', 'a', 'dead', 11)]
     const [detection] = detectionsOf(
       outagesOf([faultOf('crash', 'a', 10)]),
@@ -115,7 +115,7 @@ describe('the detection of a crash', () => {
     assert.equal(detection?.allDeadS, 1)
   })
 
-  test('does not take old news after the restart for a verdict', () => {
+  test('ignores stale updates after the restart', () => {
     const changes = [...KNOWN, says('b', 'a', 'dead', 12)]
     const outages = outagesOf([faultOf('crash', 'a', 10, 11)])
     const [detection] = detectionsOf(outages, changes, ['a', 'b'], 30)
@@ -123,7 +123,7 @@ describe('the detection of a crash', () => {
     assert.equal(detection?.allDeadS, null)
   })
 
-  test('has the member back when all see it alive at the same time', () => {
+  test('counts the member as rejoined when all see it alive at the same time', () => {
     const changes = [
       ...KNOWN,
       ...['b', 'c', 'd'].map((agent) => says(agent, 'a', 'dead', 13)),
@@ -137,7 +137,7 @@ describe('the detection of a crash', () => {
     assert.equal(detectionsOf(outages, changes, AGENTS, 30)[0]?.rejoinedAtS, 20.5)
   })
 
-  test('that nobody noticed leaves the member back as soon as it was', () => {
+  test('counts the member as rejoined at its restart if no agent noticed the crash', () => {
     const outages = outagesOf([faultOf('crash', 'a', 10, 10.5)])
     assert.equal(detectionsOf(outages, KNOWN, AGENTS, 30)[0]?.rejoinedAtS, 10.5)
   })

@@ -8,12 +8,12 @@ const over = (endedAtS: number, agreedAtS: number | null) => ({
   agreedAtS,
 })
 
-test('faults that one agreement ends are one healing, from the end of the last of them', () => {
+test('faults before the same convergence are one recovery, timed from the end of the last', () => {
   const { agreedAfterS, never } = healingsOf([over(5, 8), over(6, 8), over(20, 24)]) ?? {}
   assert.deepEqual([agreedAfterS?.count, agreedAfterS?.mean, never], [2, 3, 0])
 })
 
-test('what nobody got over is counted, and what lasted to the end is no question', () => {
+test('faults without reconvergence are counted, and faults that never ended are ignored', () => {
   assert.equal(healingsOf([over(5, null), faultOf('crash', 'a', 9)])?.never, 1)
   assert.equal(healingsOf([faultOf('crash', 'a', 9)]), undefined)
 })

@@ -28,15 +28,15 @@ function said(...interruptions: Interruption[]): string {
   return summary === undefined ? '' : interruptionSentences(summary).join('; ')
 }
 
-describe('members that were away and came back', () => {
-  test('are told: for how long they were, and what was thought of them', () => {
+describe('members that were interrupted and returned', () => {
+  test('are summarized with their durations and whether they were declared dead', () => {
     assert.equal(
       said(away('a'), away('b', { rejoinedAtS: 27 })),
       '2 members were cut off for 20.0 s; all declared dead, after 3.00 s on average',
     )
   })
 
-  test('may not have been missed', () => {
+  test('may go undetected', () => {
     const unnoticed = { firstSuspectS: null, firstDeadS: null, allDeadS: null }
     assert.equal(
       said(away('a', { kind: 'pause', backAtS: 5.1, rejoinedAtS: 5.1, ...unnoticed })),

@@ -21,8 +21,8 @@ function found(faults: readonly Fault[], members = MEMBERS) {
   ])
 }
 
-describe('who could not reach whom', () => {
-  test('a member that hears nothing is cut off, and the others are only apart from it', () => {
+describe('isolations', () => {
+  test('a member that receives nothing is cut off, and the others are only apart from it', () => {
     assert.deepEqual(found([cut(null, ['a'], 1, 2)]), [
       ['cut a 1–2', 'bcde'],
       ['apart b 1–2', 'a'],
@@ -42,12 +42,12 @@ describe('who could not reach whom', () => {
     assert.deepEqual(first, ['cut a 1–2', 'cde'])
   })
 
-  test('a link that is cut separates nobody while others can pass messages on', () => {
+  test('a cut link isolates no member while a relay can bridge it', () => {
     assert.deepEqual(found([cut(['a'], ['b'], 1, 2)]), [])
     assert.equal(found([cut(['a'], ['b'], 1, 2)], ['a', 'b']).length, 2)
   })
 
-  test('cuts that follow each other and mean the same are one', () => {
+  test('consecutive cuts with the same effect are one isolation', () => {
     assert.deepEqual(
       found([cut(null, ['a'], 1, 2), cut(['a'], null, 2, 3)]).map(([text]) => text)[0],
       'cut a 1–3',

@@ -29,7 +29,7 @@ function theoryOf(...faults: Fault[]) {
 }
 
 describe('the false suspicions that the SWIM paper expects', () => {
-  test('are those of a ping or ack that is lost, and of every way through a relay', () => {
+  test('need the direct probe and every indirect probe to fail', () => {
     const { expected = 0, interval } = theoryOf(lossOf()) ?? {}
     assert.ok(Math.abs(expected - 1200 * 0.0975 * (1 - 0.95 ** 4) ** 3) < 1e-9)
     assert.deepEqual(interval, [0, 3])
@@ -41,7 +41,7 @@ describe('the false suspicions that the SWIM paper expects', () => {
     assert.equal(lossTheory({ ...withTcp, faults: [lossOf()] }), undefined)
   })
 
-  test('are not known where something else was done, or not to everybody all the time', () => {
+  test('are not known with other faults, or if the loss was partial or temporary', () => {
     assert.equal(theoryOf(), undefined)
     assert.equal(theoryOf(lossOf({ to: ['a'] })), undefined)
     assert.equal(theoryOf(lossOf({ endedAtS: 10 })), undefined)

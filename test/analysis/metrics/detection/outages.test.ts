@@ -4,7 +4,7 @@ import { isUp, outagesOf } from '../../../../analysis/metrics/detection/outages.
 import { faultOf } from '../../../support/fault-of.ts'
 
 describe('outages', () => {
-  test('are the faults that leave a member without an answer, from when to when', () => {
+  test('are the periods of the faults that stop a member from answering', () => {
     const outages = outagesOf([
       faultOf('leave', 'c', 7),
       faultOf('crash', 'a', 1, 5),
@@ -20,7 +20,7 @@ describe('outages', () => {
     ])
   })
 
-  test('befall every member of a fault', () => {
+  test('apply to every member of a fault', () => {
     const outages = outagesOf([{ ...faultOf('pause', 'a', 1, 2), to: ['a', 'b'] }])
     assert.deepEqual(
       outages.map(({ member }) => member),

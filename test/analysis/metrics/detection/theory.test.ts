@@ -21,7 +21,7 @@ describe('the paper’s expectation', () => {
   }
 })
 
-/** Time from a crash to the first probe, acted out: every prober shuffles its list round after round. */
+/** Simulates the time from a crash to the first probe. Every prober reshuffles its targets each round. */
 function actOut(members: number, random: () => number): number {
   const targets = members - 1
   const crashAt = 3 * targets + random() * targets
@@ -80,7 +80,7 @@ describe('the expectation of our protocol', () => {
     assert.ok(Math.abs(firstSuspectS - 0.2 * model(8).firstSuspectS) < 1e-12)
   })
 
-  test('has a distribution that rises from nothing within the first interval to certainty', () => {
+  test('has a distribution that is zero during the first interval and rises to one', () => {
     const { firstSuspectWithin } = model(8)
     assert.equal(firstSuspectWithin(0), 0)
     assert.equal(firstSuspectWithin(1), 0)

@@ -13,11 +13,11 @@ function deaths(...changes: ViewChange[]): number | null {
   return accusations.conclude([]).falsePositives.deaths
 }
 
-describe('where nobody tells incarnations', () => {
+describe('without reported incarnations', () => {
   const first = [change(1, 'a', 'dead'), change(1.1, 'b', 'dead')]
   const back = [change(2, 'a', 'alive'), change(2.1, 'b', 'alive')]
 
-  test('a false death that everybody repeats is one', () => {
+  test('a false death that all agents repeat counts once', () => {
     assert.equal(deaths(...first), 1)
   })
 
@@ -25,7 +25,7 @@ describe('where nobody tells incarnations', () => {
     assert.equal(deaths(...first, ...back, change(3, 'b', 'dead'), change(3.1, 'a', 'dead')), 2)
   })
 
-  test('what is said soon after a member returned may be old, and is nobody’s fault', () => {
+  test('an update soon after a member returned may be stale, and is not a false positive', () => {
     const accusations = new Accusations(1)
     const outage = { member: 'd', kind: 'crash', fromS: 0, toS: 5 } as const
     accusations.take([change(5.5, 'a', 'dead')], [outage])

@@ -14,7 +14,7 @@ function around(medianS: number, spread = 0.01, count = 31) {
 const before = around(0.00008)
 const bareRtt = { gapS: 0.05, before, after: around(0.00009) }
 
-describe('a bare round trip moved', () => {
+describe('the baseline RTT moved', () => {
   test('when its median did by more than a quarter, up or down', () => {
     const up = bareRttMove({ gapS: 1, before, after: around(0.00011) })
     assert.ok(Math.abs((up ?? 0) - 1.375) < 1e-9)
@@ -27,7 +27,7 @@ describe('a bare round trip moved', () => {
     assert.equal(bareRttMove({ gapS: 1, before: null, after: before }), undefined)
   })
 
-  test('not when the intervals of the medians meet: then nobody knows', () => {
+  test('not when the intervals of the medians overlap', () => {
     const vague = around(0.00011, 2)
     assert.equal(bareRttMove({ gapS: 1, before: around(0.00008, 2), after: vague }), undefined)
   })

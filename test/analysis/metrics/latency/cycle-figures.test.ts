@@ -17,8 +17,8 @@ const cycle = (agent: string, answerS: number, outcome: ProbeOutcome = 'acked') 
   return { agent, target: 'c', intendedAtS: 1, sentAtS: 1.25, answerS, outcome }
 }
 
-describe('figures of probe cycles', () => {
-  test('have answers of relays apart from round trips, and the lag of every cycle', () => {
+describe('the metrics of probe cycles', () => {
+  test('separate indirect acks from RTTs, and include the lag of every cycle', () => {
     const figures = new CycleFigures()
     figures.take(cycle('a', 0.5))
     figures.take(cycle('b', 0.75, 'acked-indirect'))
@@ -31,7 +31,7 @@ describe('figures of probe cycles', () => {
     assert.equal(figures.ofAgent('nobody').lag.count, 0)
   })
 
-  test('follow each agent by itself from cycle to cycle', () => {
+  test('take successive differences per agent', () => {
     const figures = new CycleFigures()
     for (const [agent, answerS] of [
       ['a', 1],
@@ -60,7 +60,7 @@ describe('the segments of round trips', () => {
     return figures.segments
   }
 
-  test('are distributions, one a segment, beside the number of cycles that could not be split', () => {
+  test('have one distribution per segment, and count the cycles that could not be split', () => {
     const segments = split(8)
     assert.deepEqual([segments?.cycles, segments?.unsplit], [8, 4])
     assert.deepEqual(Object.keys(segments?.parts ?? {}), SEGMENT_NAMES)
@@ -75,7 +75,7 @@ describe('the segments of round trips', () => {
   })
 })
 
-describe('of more cycles than are kept one by one', () => {
+describe('with too many cycles to store individually', () => {
   const random = seededRandom(3)
   const count = 3 * WHOLE_CYCLES_MAX
   const figures = new CycleFigures()
@@ -105,11 +105,11 @@ describe('of more cycles than are kept one by one', () => {
     assert.equal(found.count, exact.count)
   }
 
-  test('all figures are within a thousandth of what they are of all samples', () => {
+  test('all metrics are within 0.1 % of their exact values', () => {
     assertNear(figures.rtt, all)
   })
 
-  test('those of each agent too', () => {
+  test('the metrics of each agent are within 0.1 % too', () => {
     assertNear(figures.ofAgent('b').rtt, summarizeLatency([sequences[1] as Float64Array]))
   })
 

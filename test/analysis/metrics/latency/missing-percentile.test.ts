@@ -6,19 +6,19 @@ import {
 } from '../../../../analysis/metrics/latency/missing-percentile.ts'
 
 describe('a percentile that has too few samples', () => {
-  test('says how many it needs and how long a run would have them', () => {
+  test('states the samples and the run duration that it needs', () => {
     assert.equal(missingPercentile('p99', 120, 30), 'needs 368 samples: --duration 1m42s')
     assert.equal(missingPercentile('p999', 120, 30), 'needs 3,688 samples: --duration 16m55s')
   })
 
-  test('names no duration when nothing was sampled, or nobody knows for how long', () => {
+  test('states no duration without samples or a known run length', () => {
     assert.equal(missingPercentile('p50', 0, 30), 'needs 6 samples')
     assert.equal(missingPercentile('p99', 120, undefined), 'needs 368 samples')
     assert.equal(missingPercentile('p99', 120, 0), 'needs 368 samples')
   })
 })
 
-test('a duration for so many samples is written as flags take it, and never too short', () => {
+test('the suggested duration has the syntax of flags, and is never too short', () => {
   assert.equal(durationFor(100, 10), '11s')
   assert.equal(durationFor(1199, 11), '2m')
   assert.equal(durationFor(3300, 1), '1h01m')

@@ -35,7 +35,7 @@ const table = fc.array(row, { minLength: 1, maxLength: 300 }).map((rows) => {
 const rowsOf = (of: ProbeTable) => Array.from({ length: of.length }, (_, at) => cycleAt(of, at))
 
 describe('a table that is thinned', () => {
-  test('still stands for every cycle, by how it ended', () => {
+  test('keeps the number of cycles with each outcome', () => {
     fc.assert(
       fc.property(table, fc.integer({ min: 1, max: 100 }), fc.nat(), (before, each, seed) => {
         const after = thinned(before, each, seededRandom(seed)).build()
@@ -46,7 +46,7 @@ describe('a table that is thinned', () => {
     )
   })
 
-  test('has the slowest as they were, and invents none', () => {
+  test('keeps the slowest cycles unchanged, and invents none', () => {
     fc.assert(
       fc.property(table, fc.integer({ min: 1, max: 100 }), fc.nat(), (before, each, seed) => {
         const after = rowsOf(thinned(before, each, seededRandom(seed)).build())
@@ -65,7 +65,7 @@ describe('a table that is thinned', () => {
     )
   })
 
-  test('has room again, however long the run goes on', () => {
+  test('stays within its row limit, however long the run is', () => {
     const random = seededRandom(1)
     const [room, each] = [1000, 250]
     let rows = new ProbeTableBuilder()
@@ -77,7 +77,7 @@ describe('a table that is thinned', () => {
     }
     const { cycles, sentAtS, length } = rows.build()
     assert.ok(length > each)
-    // No part of the run is told less of than another: what the rows stand for lies about its middle.
+    // All parts of the run are represented equally, so the weighted mean time is near its middle.
     const middle = sentAtS.reduce((sum, at, row) => sum + at * (cycles[row] ?? 0), 0) / 100_000
     assert.ok(Math.abs(middle - 50_000) < 3000, String(middle))
   })

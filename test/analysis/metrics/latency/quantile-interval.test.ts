@@ -6,7 +6,7 @@ import {
   samplesNeeded,
 } from '../../../../analysis/metrics/latency/quantile-interval.ts'
 
-/** P(B ≤ k) for B ~ binomial(n, q), by logarithms of factorials: another way than the code's. */
+/** P(B ≤ k) for B ~ binomial(n, q), from log factorials, which is independent of the method under test. */
 function atMost(k: number, n: number, q: number): number {
   let logFactorials = 0
   let sum = 0

@@ -37,7 +37,7 @@ describe('rolling jitter', () => {
     assert.ok(Math.abs((points[1]?.jitterS ?? 0) - Math.sqrt(19)) < 1e-12)
   })
 
-  test('keeps its digits far from zero', () => {
+  test('keeps its precision for large values', () => {
     const rtts = Array.from({ length: 100 }, (_, index) => 1000 + (index % 2) * 1e-6)
     const [point] = rollingJitter(
       tableOf(rtts),

@@ -7,8 +7,8 @@ import { Samples, samplesOf } from '../../../../analysis/metrics/latency/samples
 const duration = fc.double({ min: 1e-8, max: 1e4, noNaN: true })
 const some = fc.array(duration, { minLength: 1, maxLength: 200 })
 
-describe('samples that are counted and no longer kept', () => {
-  test('have every rank within a thousandth of what it was, and both ends exactly', () => {
+describe('samples that are counted in bins', () => {
+  test('have every rank within 0.1 %, and an exact minimum and maximum', () => {
     fc.assert(
       fc.property(some, some, fc.nat(300), (first, second, coarseAfter) => {
         const samples = new Samples()
@@ -29,7 +29,7 @@ describe('samples that are counted and no longer kept', () => {
     )
   })
 
-  test('may stand for several', () => {
+  test('may have a weight', () => {
     const samples = new Samples()
     samples.take(1, 99)
     samples.take(2)
@@ -51,7 +51,7 @@ describe('samples that are counted and no longer kept', () => {
   })
 })
 
-test('samples that are kept are given back by rank', () => {
+test('stored samples can be looked up by rank', () => {
   fc.assert(
     fc.property(some, (all) => {
       const sorted = all.toSorted((a, b) => a - b)

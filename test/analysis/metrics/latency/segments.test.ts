@@ -19,18 +19,18 @@ const trip: RoundTrip = {
 }
 
 describe('a round trip', () => {
-  test('is split at the moments that both ends tell', () => {
+  test('is split at the timestamps that both members report', () => {
     assert.deepEqual(splitRoundTrip(trip), [10_000, 30_000, 5000, 12_000, 40_000, 7000])
   })
 
-  test('has stamps of the kernel moved into order when they are a little beside the truth', () => {
+  test('has slightly inaccurate kernel timestamps clamped into order', () => {
     const early = splitRoundTrip({ ...trip, peerKernelNs: 0, kernelNs: 42_000 })
     assert.deepEqual(early, [0, 40_000, 5000, 0, 52_000, 7000])
     const late = splitRoundTrip({ ...trip, peerKernelNs: 42_000, kernelNs: 99_000 })
     assert.deepEqual(late, [40_000, 0, 5000, 52_000, 0, 7000])
   })
 
-  test('is not split when a stamp of the kernel is too far beside it', () => {
+  test('is not split if a kernel timestamp is too far off', () => {
     const off = KERNEL_STAMP_ERROR_NS_MAX + 1
     assert.equal(splitRoundTrip({ ...trip, peerKernelNs: trip.sentNs - off }), undefined)
     assert.equal(splitRoundTrip({ ...trip, peerKernelNs: trip.peerAwakeNs + off }), undefined)
@@ -38,7 +38,7 @@ describe('a round trip', () => {
     assert.equal(splitRoundTrip({ ...trip, kernelNs: trip.awakeNs + off }), undefined)
   })
 
-  test('is not split by an answer that was given before or after it', () => {
+  test('is not split if the reply was sent outside its time span', () => {
     for (const byNs of [-1e6, 1e6]) {
       const { peerKernelNs, peerAwakeNs, peerSentNs } = trip
       const other = {

@@ -6,7 +6,7 @@ import { PROBE_OUTCOMES } from '../../../../analysis/records/probe-table.ts'
 
 const USUAL = { segments: null, lag: summarizeLatency([]) }
 
-/** One cycle a second, with these answers in milliseconds; none where it timed out, negative through a relay. */
+/** One cycle per second, with these answer times in milliseconds. A missing value is a timeout, and a negative one is relayed. */
 function slowestOf(answersMs: readonly (number | undefined)[]) {
   const slowest = new SlowestCycles()
   answersMs.forEach((ms, sentAtS) => {

@@ -28,7 +28,7 @@ describe('a summary of latencies', () => {
     assert.equal(summarizeLatency([Float64Array.of(3)]).jitter, null)
   })
 
-  test('leaves percentiles out that too few samples stand behind', () => {
+  test('withholds percentiles that have too few samples', () => {
     const summary = summarizeLatency([numbers(71)])
     assert.equal(summary.p90, 64)
     assert.equal(summary.p95, null)
@@ -37,7 +37,7 @@ describe('a summary of latencies', () => {
     assert.equal(summarizeLatency([numbers(72)]).p95, 69)
   })
 
-  test('of nothing has no numbers at all', () => {
+  test('has no values without samples', () => {
     const { count, intervals, ...rest } = summarizeLatency([])
     assert.equal(count, 0)
     assert.deepEqual(new Set(Object.values(rest)), new Set([null]))

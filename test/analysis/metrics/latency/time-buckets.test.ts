@@ -46,7 +46,7 @@ describe('buckets of time', () => {
     )
   })
 
-  test('count answers through relays apart, and have them in no figure', () => {
+  test('count indirect acks separately, and exclude them from the RTTs', () => {
     const builder = new ProbeTableBuilder()
     const cycle = { agent: 'a', target: 'b', intendedAtS: 0, sentAtS: 0 }
     builder.append({ ...cycle, answerS: 1, outcome: 'acked' })

@@ -32,7 +32,7 @@ const inUs = (durationS: number | undefined) => Math.round((durationS ?? Number.
 describe('a slow cycle', () => {
   const slow = blameOf(SLOW_LAG_S, SLOW, usual)
 
-  test('blames each segment for what it took beyond its median', () => {
+  test('has the excess of each segment over its median', () => {
     const { segments } = slow ?? {}
     assert.deepEqual(
       SEGMENT_NAMES.map((name) => inUs(segments?.[name])),
@@ -40,29 +40,29 @@ describe('a slow cycle', () => {
     )
   })
 
-  test('blames us, the peer and the wire, and together they are the excess', () => {
+  test('divides its excess among the prober, the peer and the network', () => {
     const { oursS = 0, peerS = 0, wireS = 0, excessS } = slow ?? {}
     assert.deepEqual([oursS, peerS, wireS].map(inUs), [22, 1500, -2])
     assert.equal(excessS, oursS + peerS + wireS)
     assert.equal(inUs(excessS), 1520)
   })
 
-  test('says by how much later than usual it left', () => {
+  test('reports how much later than usual it was sent', () => {
     assert.equal(inUs(slow?.lagS), 1950)
   })
 
-  test('comes first among the slowest, with whom it blames', () => {
+  test('comes first among the slowest, with its breakdown', () => {
     const [first] = figures.slowest
     assert.deepEqual([first?.atS, inUs(first?.blame?.excessS)], [19, 1520])
   })
 
-  test('blames nobody when it could not be split, or nothing is known of the others', () => {
+  test('has no breakdown if it could not be split or the medians are unknown', () => {
     assert.equal(blameOf(SLOW_LAG_S, undefined, usual), null)
     assert.equal(blameOf(SLOW_LAG_S, SLOW, { ...usual, segments: null }), null)
     assert.equal(blameOf(SLOW_LAG_S, SLOW, { ...usual, lag: summarizeLatency([]) }), null)
   })
 
-  test('that was as fast as the others exceeds them by nothing', () => {
+  test('has no excess if it was as fast as the others', () => {
     assert.equal(inUs(blameOf(0, USUAL, usual)?.excessS), 0)
   })
 })

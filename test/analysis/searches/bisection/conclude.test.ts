@@ -28,7 +28,7 @@ function step(sha: string, verdict: BisectionStep['verdict'], confidence = 0.99)
   }
 }
 
-describe('steps amount to', () => {
+describe('the steps of a bisection give', () => {
   const outcomeOf = (...steps: BisectionStep[]) => conclude({ commits: commitsNamed(4), steps })
 
   test('an interruption while there is something to measure', () => {
@@ -37,12 +37,12 @@ describe('steps amount to', () => {
     assert.equal(outcomeOf(step('c4', 'bad'), step('c2', 'good')).outcome, 'interrupted')
   })
 
-  test('no difference, or none that could be told, between the ends', () => {
+  test('no difference, or an undecided result, for GOOD and BAD', () => {
     assert.equal(outcomeOf(step('c4', 'good')).outcome, 'no-difference')
     assert.equal(outcomeOf(step('c4', 'undecided')).outcome, 'undecided')
   })
 
-  test('a culprit, whose confidence is what all verdicts leave', () => {
+  test('a culprit, whose confidence accounts for the errors of all verdicts', () => {
     const found = outcomeOf(step('c4', 'bad'), step('c2', 'good', 0.98), step('c3', 'bad', 0.97))
     assert.equal(found.outcome, 'found')
     assert.deepEqual(found.culprit, { sha: 'c3', subject: '' })
@@ -67,7 +67,7 @@ describe('steps amount to', () => {
   })
 })
 
-/** A bisection whose blocks are drawn: pairs of runs with 5 % spread each. */
+/** Simulates a bisection whose blocks are pairs of runs with 5 % spread each. */
 function simulate(
   commits: number,
   culprit: number,
@@ -126,7 +126,7 @@ describe('a bisection of 8 commits under 5 % spread between runs, simulated 400 
     assert.ok(wrong <= 400 * BISECTION_ALPHA, `${wrong} of 400`)
   })
 
-  test('names nobody when nothing changed', () => {
+  test('names no commit if nothing changed', () => {
     const { right, wrong } = found(0)
     assert.ok(right + wrong <= 400 * BISECTION_ALPHA, `${right + wrong} of 400`)
   })

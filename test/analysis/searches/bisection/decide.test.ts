@@ -49,12 +49,12 @@ describe('GOOD and BAD', () => {
     assert.equal(decideEnds(around(0.001, 0.01), MARGIN, LOOKS).verdict, 'not-moved')
   })
 
-  test('are undecided when they differ by about the margin, or by more perhaps', () => {
+  test('are undecided if the difference is near the margin or may exceed it', () => {
     assert.equal(decideEnds(around(0.048, 0.001), MARGIN, LOOKS).verdict, 'undecided')
     assert.equal(decideEnds(around(0.2, 0.3), MARGIN, LOOKS).verdict, 'undecided')
   })
 
-  test('are undecided while BAD may lie before the middle of its own way', () => {
+  test('are undecided while BAD is not significantly beyond the midpoint', () => {
     assert.equal(decideEnds(around(1, 0.35), MARGIN, LOOKS).verdict, 'undecided')
     assert.equal(decideEnds(around(1, 0.2), MARGIN, LOOKS).verdict, 'moved')
   })
@@ -66,7 +66,7 @@ describe('GOOD and BAD', () => {
 })
 
 describe('a commit', () => {
-  test('has moved when it surely lies beyond the middle, and has not when it surely lies before', () => {
+  test('has moved if it is significantly beyond the midpoint, and not if it is significantly before it', () => {
     for (const sign of [1, -1]) {
       const at = (share: number) =>
         decideCommit(around(sign * share, 0.02), sign * 0.4, LOOKS).verdict
@@ -86,7 +86,7 @@ describe('a commit', () => {
     assert.deepEqual([verdict, confidence], ['moved', 1])
   })
 
-  test('is decided by factors: exchanging commit and GOOD exchanges the signs and nothing else', () => {
+  test('is decided by ratios, so swapping it with GOOD only flips the signs', () => {
     const differences = fc.array(fc.double({ min: -1, max: 1, noNaN: true }), { minLength: 2 })
     const distance = fc.double({ min: 0.05, max: 2, noNaN: true })
     fc.assert(
@@ -103,7 +103,7 @@ describe('a commit', () => {
     )
   })
 
-  test('has the confidence of its interval at least: a verdict never comes with less than its level', () => {
+  test('never gets a verdict with less confidence than the level of its look', () => {
     const differences = fc.array(fc.double({ min: -1, max: 1, noNaN: true }), { minLength: 2 })
     fc.assert(
       fc.property(differences, (blocks) => {

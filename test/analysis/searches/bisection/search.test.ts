@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import { type Position, standing } from '../../../../analysis/searches/bisection/search.ts'
 
-/** Walks as a bisection does, over positions whose truth is known. */
+/** Runs a bisection over positions with known results. */
 function walk(last: number, truth: (index: number) => Position) {
   const known = new Map<number, Position>()
   for (;;) {
@@ -15,7 +15,7 @@ function walk(last: number, truth: (index: number) => Position) {
 }
 
 describe('the search', () => {
-  test('has nothing to measure when one commit is all there is', () => {
+  test('has nothing to measure if there is only one commit', () => {
     assert.deepEqual(standing(1, new Map()), { good: 0, bad: 1, next: undefined, stepsLeft: 0 })
   })
 
@@ -25,11 +25,11 @@ describe('the search', () => {
     assert.equal(standing(8, new Map([[4, 'good']])).next, 6)
   })
 
-  test('walks around what cannot be decided, to its neighbour', () => {
+  test('tries a neighbour of a commit that cannot be decided', () => {
     assert.equal(standing(8, new Map([[4, 'unknown']])).next, 3)
   })
 
-  test('finds the step wherever it is, measuring no more than the logarithm', () => {
+  test('finds the step in any position within a logarithmic number of measurements', () => {
     const line = fc.integer({ min: 1, max: 300 })
     fc.assert(
       fc.property(line, fc.nat(), (last, anywhere) => {
@@ -55,7 +55,7 @@ describe('the search', () => {
     )
   })
 
-  test('ends at a step from good to bad on any line, also one that goes up and down', () => {
+  test('ends at a step from good to bad in any history, even one that alternates', () => {
     const line = fc.array(fc.constantFrom<Position>('good', 'bad'), { maxLength: 60 })
     fc.assert(
       fc.property(line, (between) => {
