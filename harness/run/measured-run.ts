@@ -1,16 +1,17 @@
-/**
- * The part of a run that needs agents: they are started, come to agree, warm up, are measured while
- * the scenario has its way with them, and end. What they say ends up in a `Measurement`.
- */
+/** Warms a started cluster up, measures it during the scenario, and stops it. Its events go into a `Measurement`. */
 
 import { join } from 'node:path'
+import type { MemberLine } from '../../agent/contract.ts'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import { type Attached, attachInstrument } from '../cluster/attach-instrument.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
-import type { PacketStatistics } from '../cluster/packets/packet-statistics.ts'
+import type { HeardEvent } from '../cluster/members/member-rows.ts'
+import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
+import type { ClusterObserver, StartedCluster } from '../cluster/start-cluster.ts'
 import { collectGarbage } from '../machine/collect-garbage.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
@@ -18,14 +19,10 @@ import type { CostSampler } from '../machine/process-sampler.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { NETWORK_CALLS } from '../machine/tools/call-filter.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
-import type { Attachment } from '../machine/tools/tool.ts'
 import type { NetworkUsage } from '../network/messages.ts'
-import type { VirtualNetwork } from '../network/virtual-network.ts'
-import { Formation } from './formation.ts'
 import { LiveView } from './live/live-view.ts'
 import { visit } from './live/visit.ts'
-import type { ClusterObserver, OpenCluster } from './open-cluster.ts'
-import { awaitOpenCycles, awaitSamples, REPORT_MS } from './open-cycles.ts'
+import { awaitOpenCycles, awaitSamples } from './open-cycles.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import type { MeasuredProcess } from './recording/agent-life.ts'
 import { FaultLog } from './recording/fault-log.ts'
@@ -41,7 +38,6 @@ import type { RunPhases, RunState } from './run-phases.ts'
 import { perform } from './scenarios/perform.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'
 import { stageOn } from './scenarios/stage.ts'
-import { unreachedMembers } from './unreached-members.ts'
 
 export type MeasuredRunParts = {
   readonly id: string
@@ -50,42 +46,56 @@ export type MeasuredRunParts = {
   readonly captures: Pick<RunCaptures, 'event' | 'failed'>
   readonly sampler: CostSampler
   readonly phases: Pick<RunPhases, 'enter'>
-  /** Starts the cluster, whatever it is made of. */
-  readonly open: OpenCluster
-  /** Undefined where members are not in a virtual one. */
-  readonly network: VirtualNetwork | undefined
-  /** Undefined where members run on this machine alone. */
+  /** Undefined if the members run on this machine. */
   readonly hosts?: Hosts | undefined
-  /** What their packets tell; undefined where nobody sees them. */
-  readonly packetStatistics: PacketStatistics | undefined
-  readonly note: (text: string) => void
-  readonly spectator?: RunObserver['spectator']
+  readonly observer: RunObserver | undefined
 }
+
+/** A simulated cluster has neither a virtual network nor a packet observer. */
+type Parts = MeasuredRunParts & Partial<Pick<StartedCluster, 'network' | 'packetObserver'>>
+
+type Tracer = Attached<readonly string[]>
+
+type EventListener = (process: MeasuredProcess, event: HeardEvent) => void
+
+/** The listeners for events also accept simulated processes. */
+type MembersObserver = Omit<ClusterObserver, 'event' | 'report'> & {
+  readonly event: EventListener
+  report(process: MeasuredProcess, line: MemberLine): void
+}
+
+/** Counters are read even after an interruption, so that the measurements so far can be kept. */
+const NEVER = new AbortController().signal
 
 export class MeasuredRun {
   readonly measurement: Measurement
   /** Undefined for a run outside a pool. */
   readonly monitor: RunMonitor | undefined
   readonly warnings: Warning[] = []
-  /** What the network between the members carried in the measured part, and what that cost. */
-  #networkUsage: NetworkUsage | undefined
-  #witnessed: Witnessed | undefined
-  /** Cycles that were sent and of which nobody told the end. */
+  /** Aborted when the run is interrupted or cannot go on. */
+  readonly stop: AbortSignal
+  /** The number of probe cycles with no reported outcome. */
   unaccounted = 0
   convergenceS: number | null = null
-  /** Hears each event before the measurement does. */
-  listener: ClusterObserver['event'] | undefined
+  /** Gets each event before the measurement does. */
+  listener: EventListener | undefined
+  /** The traffic of the virtual network during the measurement, and the cost of carrying it. */
+  #networkUsage: NetworkUsage | undefined
+  #witnessed: Witnessed | undefined
   #cluster: Cluster | undefined
-  #faults = new FaultLog()
-  /** How processes have ended by themselves, in words. */
+  #isFormed = false
+  #isSampling = false
+  readonly #faults = new FaultLog()
+  /** The descriptions of the unexpected exits so far. */
   readonly #ends = new Set<string>()
   readonly #live: LiveView
   readonly #cpuWaits = new CpuWaits(() => this.pids)
-  /** The run cannot go on: nobody is left, or what is measured cannot be written. */
-  #broken = new AbortController()
+  /** Aborted when no member is left, the network has failed, or raw data cannot be written. */
+  readonly #broken = new AbortController()
 
   constructor(options: RunOptions, monitor?: RunMonitor) {
     this.monitor = monitor
+    this.stop = AbortSignal.any([options.signal, this.#broken.signal])
     const truth = {
       outages: () => {
         const faults = this.faults()
@@ -117,88 +127,100 @@ export class MeasuredRun {
     return (this.#cluster?.nowNs() ?? 0) / 1e6
   }
 
-  /** Of the processes to sample. */
+  /** The processes to sample. */
   get pids(): readonly number[] {
     return this.#cluster?.pids ?? []
   }
 
-  /** What was done to members, in seconds of the measured part. */
+  /** The faults so far, with times in seconds since the measurement began. */
   faults(): RunRecord['faults'] {
     return this.#faults.placed((atNs) => this.measurement.secondsAt(atNs))
   }
 
-  /** When it returns, all agents are gone and what they said has been read. */
-  async perform(parts: MeasuredRunParts) {
-    const { options, captures, phases } = parts
-    const stop = AbortSignal.any([options.signal, this.#broken.signal])
-    captures.failed.catch(() => this.#broken.abort())
-    parts.network?.failed.catch((error) => this.#lose(error))
-    const formation = new Formation(options)
+  /** Returns the observer that a new cluster needs, so that its output and events are recorded from the start. */
+  observe({ scenario, captures, phases, hosts, observer }: MeasuredRunParts): MembersObserver {
     const { timeline } = this.measurement
-    timeline.isDetailed = parts.scenario.scenario.needs?.includes('timeline') === true
-    const observer: ClusterObserver = {
+    const note = (text: string) => observer?.note(text)
+    timeline.isDetailed = scenario.scenario.needs?.includes('timeline') === true
+    captures.failed.catch(() => this.#broken.abort())
+    return {
+      note,
       report: (_process, line) => timeline.take(line),
       line: (process, text, isEvent) => captures.event(process, text, isEvent),
       event: (process, event) => {
-        formation.take(process, event)
         this.listener?.(process, event)
         this.measurement.take(process, event)
-        if (parts.spectator && event.event === 'member') this.#live.hear(event)
+        if (observer?.spectator && event.event === 'member') this.#live.hear(event)
       },
-      note: parts.note,
-      ended: (process) => this.#ended(process, parts.note),
+      started: (cluster, deadlineMs, network) => {
+        this.#follow(cluster)
+        this.monitor?.watch(() => (hosts === undefined ? this.pids : []), network?.pids)
+        phases.enter('converging', deadlineMs)
+      },
+      ended: (process) => this.#ended(process, note),
     }
-    const open = async () => {
-      this.#cluster = await parts.open(observer, stop)
-      this.#cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
-      this.monitor?.watch(() => (parts.hosts === undefined ? this.pids : []), parts.network?.pids)
-      return this.#cluster
+  }
+
+  /** From now on, progress and recovery times come from this cluster. */
+  #follow(cluster: Cluster): void {
+    this.#cluster = cluster
+    cluster.views.whenAgreed = (atNs) => this.#faults.agreed(atNs)
+  }
+
+  /** Measures a cluster of processes, unless it broke while forming. */
+  async perform(started: StartedCluster, parts: MeasuredRunParts) {
+    const { cluster, formation, network, packetObserver } = started
+    this.warnings.push(...started.warnings)
+    if (formation.kind === 'broken') return this.#result('failed', cluster)
+    if (formation.kind === 'converged') {
+      this.convergenceS = (formation.atNs - cluster.startedAtNs) / 1e9
     }
-    await using cluster = await formation.form(open, phases, stop)
-    this.warnings.push(...formation.warnings)
-    if (cluster === undefined) return this.#result('failed', [...formation.started], null)
-    // Simulated members know each other from the start.
-    const convergenceS =
-      formation.convergedAtNs === undefined || parts.scenario.world === 'simulated'
-        ? null
-        : (formation.convergedAtNs - cluster.startedAtNs) / 1e9
-    this.convergenceS = convergenceS
-    if (options.program?.isOurs === false && parts.hosts === undefined) {
-      // Socket tables are expensive to read, and all members are started in the same way.
-      const pids = this.monitor?.isParallel ? cluster.pids.slice(0, 1) : cluster.pids
-      this.warnings.push(...(await unreachedMembers({ pids, addresses: cluster.addresses })))
-    }
-    await this.#setWeather(cluster, options)
+    network?.failed.catch((error) => {
+      this.warnings.push({ code: 'network-lost', message: messageOf(error), advice: null })
+      this.#broken.abort()
+    })
+    return await this.measure(cluster, { ...parts, network, packetObserver })
+  }
+
+  /** When this returns, all members are gone and their output has been read. */
+  async measure(cluster: Cluster, parts: Parts) {
+    const { options, phases } = parts
+    this.#follow(cluster)
+    this.#isFormed = true
+    await this.#applyConditions(cluster, options)
     await options.partner?.meet('formed')
     phases.enter('warming-up', options.warmupMs)
     if (!this.monitor?.isParallel) collectGarbage()
-    await cluster.wait(options.warmupMs, stop)
-    await using watching = await this.#watch(cluster, parts, stop)
-    if (convergenceS !== null) this.monitor?.reset()
-    const isWhole = await this.#runScenario(cluster, parts, stop, watching)
+    await cluster.wait(options.warmupMs, this.stop)
+    await using tracer = await this.#attachTracer(cluster, parts)
+    if (this.convergenceS !== null) this.monitor?.reset()
+
+    await this.#begin(cluster, parts)
+    // Once an interactive run is measuring, Ctrl-C is a normal way to end it, like the Finish button.
+    const isInteractive = parts.observer?.spectator?.finished !== undefined && !this.stop.aborted
+    const failure = isInteractive ? this.#broken.signal : this.stop
+    const isComplete = await this.#runScenario(cluster, parts, failure)
+    await this.#end(cluster, parts, tracer)
+    if (isComplete) {
+      const waiting = { ...options, signal: failure }
+      this.unaccounted = await awaitOpenCycles(cluster, this.measurement, waiting)
+    }
+
     phases.enter('stopping')
-    // The last members to stop would agree among themselves, which is no recovery.
+    // The last members to stop would agree among themselves, which is not a recovery.
     cluster.views.whenAgreed = () => {}
     await cluster.stop()
-    const outcome: RunRecord['outcome'] = isWhole
-      ? 'complete'
-      : options.signal.aborted
-        ? 'interrupted'
-        : 'failed'
-    return this.#result(outcome, cluster.addresses, convergenceS)
+    const incomplete = options.signal.aborted ? 'interrupted' : 'failed'
+    return this.#result(isComplete ? 'complete' : incomplete, cluster)
   }
 
-  #result(
-    outcome: RunRecord['outcome'],
-    addresses: readonly string[],
-    convergenceS: number | null,
-  ) {
+  #result(outcome: RunRecord['outcome'], { addresses }: Cluster) {
     const [networkUsage, witnessed] = [this.#networkUsage, this.#witnessed]
-    return { outcome, convergenceS, addresses, networkUsage, witnessed }
+    return { outcome, convergenceS: this.convergenceS, addresses, networkUsage, witnessed }
   }
 
-  /** What the network is to do to everybody's packets, from now to the end. */
-  async #setWeather(cluster: Cluster, { weather }: RunOptions): Promise<void> {
+  /** Applies the network conditions that hold for all packets until the end of the run. */
+  async #applyConditions(cluster: Cluster, { weather }: RunOptions): Promise<void> {
     if (weather === undefined) return
     const disturbance = await cluster.disturb?.(weather)
     const startedAtNs = disturbance?.atNs ?? cluster.nowNs()
@@ -206,133 +228,117 @@ export class MeasuredRun {
       this.#faults.add({ ...fault, startedAtNs }, disturbance)
   }
 
-  /** Has the tool that was asked for watch the agents from now on. */
-  async #watch(
-    cluster: Cluster,
-    { options, id }: MeasuredRunParts,
-    signal: AbortSignal,
-  ): Promise<Attachment | undefined> {
+  /** Attaches the system call tracer of `options.tool`, if there is one. */
+  async #attachTracer(cluster: Cluster, { options, id }: Parts): Promise<Tracer | undefined> {
     if (options.tool === undefined) return undefined
     const tool = TOOLS[options.tool]
     const capturePath = join(options.tracesDir, id, tool.captureName)
+    const signal = this.stop
+    const members = {
+      pids: () => cluster.pids.flatMap(pidsOfTree),
+      isAlive: () => cluster.running.length > 0,
+    }
     try {
-      const pids = cluster.pids.flatMap(pidsOfTree)
-      return await tool.attach({ pids, calls: NETWORK_CALLS, capturePath, signal })
+      return await attachInstrument(members, (pids) =>
+        tool.attach({ pids, calls: NETWORK_CALLS, capturePath, signal }),
+      )
     } catch (error) {
-      // What an interruption cuts short is for the measured part to tell.
+      // An interruption is reported as the outcome of the run.
       if (signal.aborted) return undefined
       throw error
     }
   }
 
-  /** The measured part, between two reports of everybody. Returns whether it came to its end. */
-  async #runScenario(
-    cluster: Cluster,
-    {
-      options,
-      phases,
-      sampler,
-      scenario,
-      network,
-      hosts,
-      packetStatistics,
-      note,
-      spectator,
-    }: MeasuredRunParts,
-    stop: AbortSignal,
-    watching: Attachment | undefined,
-  ): Promise<boolean> {
-    const { measurement } = this
-    // Also after an interruption: counts begin here, and what was measured is kept.
-    const patient = new AbortController().signal
-    await this.#ask(cluster, patient, 'began')
-    const beganAtNs = cluster.nowNs()
-    measurement.begin(beganAtNs)
-    // What it carried until now does not count.
+  /** Reads the members' counters and starts everything that measures. */
+  async #begin(cluster: Cluster, parts: Parts): Promise<void> {
+    const { network, packetObserver, hosts, sampler } = parts
+    await this.#readCounters(cluster, 'began')
+    this.measurement.begin(cluster.nowNs())
+    // Reading the usage resets it.
     await network?.usage()
-    await measurement.timeline.begin(cluster)
-    packetStatistics?.clear()
+    await this.measurement.timeline.begin(cluster)
+    packetObserver?.statistics?.clear()
     hosts?.begin()
-    // What this machine does meanwhile is nothing to members that are no processes.
-    const hasProcesses = cluster.pids.length > 0
-    if (hasProcesses) await sampler.start()
-    // Processes of other hosts have no number here.
-    if (hasProcesses && hosts === undefined && !this.monitor?.isParallel) this.#cpuWaits.start()
+    // Host load does not affect simulated members.
+    this.#isSampling = cluster.pids.length > 0
+    if (!this.#isSampling) return
+    await sampler.start()
+    // The pids of members on other hosts mean nothing here.
+    if (hosts === undefined && !this.monitor?.isParallel) this.#cpuWaits.start()
+  }
+
+  /** Runs the scenario for the planned duration. Returns whether it reached its end before `failure`. */
+  async #runScenario(cluster: Cluster, parts: Parts, failure: AbortSignal): Promise<boolean> {
+    const { options, phases, sampler, scenario, packetObserver, observer } = parts
+    const { measurement, stop } = this
     const durationMs = scenario.endsRun ? undefined : options.durationMs
     phases.enter('measuring', durationMs)
-    const parts = {
+    const stage = {
       cluster,
       faults: this.#faults,
       timeline: measurement.timeline,
       protocol: options.protocol,
       program: options.program,
       random: seededRandom(options.seed, 0),
-      endsAtNs: beganAtNs + (durationMs ?? Number.POSITIVE_INFINITY) * 1e6,
+      endsAtNs: (measurement.beganAtNs ?? 0) + (durationMs ?? Number.POSITIVE_INFINITY) * 1e6,
       warn: (warning: Warning) => this.warnings.push(warning),
-      note,
+      note: (text: string) => observer?.note(text),
     }
     const over = new AbortController()
-    const visited = visit({ ...parts, signal: AbortSignal.any([stop, over.signal]) })
+    const visited = visit({ ...stage, signal: AbortSignal.any([stop, over.signal]) })
+    const packetStatistics = packetObserver?.statistics
     const seen = { cluster, measurement, sampler, packetStatistics, faults: () => this.faults() }
-    spectator?.enter(this.#live.source(seen, durationMs), over.signal, visited.stage)
-    const end = AbortSignal.any([stop, spectator?.finished ?? stop])
-    // Once an interactive run is measuring, Ctrl-C is a normal way to end it, like the Finish button.
-    const failure = spectator?.finished === undefined || stop.aborted ? stop : this.#broken.signal
-    let isWhole = false
+    observer?.spectator?.enter(this.#live.source(seen, durationMs), over.signal, visited.stage)
+    const end = AbortSignal.any([stop, observer?.spectator?.finished ?? stop])
     try {
       await perform(
         scenario.scenario,
         scenario.options,
-        (act, signal) => stageOn({ ...parts, signal }, act),
+        (act, signal) => stageOn({ ...stage, signal }, act),
         end,
       )
-      if (!scenario.endsRun) await cluster.wait((parts.endsAtNs - cluster.nowNs()) / 1e6, end)
+      if (!scenario.endsRun) await cluster.wait((stage.endsAtNs - cluster.nowNs()) / 1e6, end)
       await awaitSamples(cluster, measurement, options, end)
-      isWhole = !failure.aborted
+      return !failure.aborted
     } catch (error) {
       const advice =
         error instanceof UserError ? error.suggestion : 'Check the code of the scenario.'
       const message = `the scenario failed: ${messageOf(error)}`
       this.warnings.push({ code: 'scenario-failed', message, advice: advice ?? null })
+      return false
+    } finally {
+      over.abort()
+      await visited.left()
     }
-    over.abort()
-    await visited.left()
+  }
+
+  /** Stops everything that measures, and reads the members' counters again. */
+  async #end(cluster: Cluster, parts: Parts, tracer: Tracer | undefined): Promise<void> {
+    const { options, network, packetObserver, hosts, sampler } = parts
+    const { measurement } = this
     measurement.end(cluster.nowNs())
     await measurement.timeline.end()
     this.#networkUsage = await network?.usage().catch(() => undefined)
     this.monitor?.finish(this.#networkUsage, measurement.beganAtNs)
     this.#cpuWaits.stop()
-    if (hasProcesses) await sampler.stop()
+    if (this.#isSampling) await sampler.stop()
     await options.partner?.meet('measured')
     if (hosts !== undefined) {
       this.warnings.push(...recordHostGaps(hosts, cluster.addresses, this.#faults))
     }
-    for (const message of (await watching?.stop()) ?? []) {
+    for (const message of (await tracer?.detach())?.seen ?? []) {
       this.warnings.push({ code: 'capture-incomplete', message, advice: null })
     }
     await this.#faults.countPackets()
-    await this.#ask(cluster, patient, 'ended')
-    this.#witnessed = packetStatistics && witnessedBy(packetStatistics, cluster.addresses)
+    await this.#readCounters(cluster, 'ended')
+    const statistics = packetObserver?.statistics
+    this.#witnessed = statistics && witnessedBy(statistics, cluster.addresses)
     measurement.freeze()
-    if (isWhole) {
-      this.unaccounted = await awaitOpenCycles(cluster, measurement, {
-        ...options,
-        signal: failure,
-      })
-    }
-    return isWhole
   }
 
-  /** Has everybody report, and says who did not. */
-  async #ask(cluster: Cluster, signal: AbortSignal, when: 'began' | 'ended'): Promise<void> {
-    const silent = await cluster.report(REPORT_MS, signal)
-    this.warnings.push(...silentAgents(silent, when))
-  }
-
-  /** Without its network the cluster can only fall apart. */
-  #lose(error: unknown): void {
-    this.warnings.push({ code: 'network-lost', message: messageOf(error), advice: null })
-    this.#broken.abort()
+  /** Asks all members for their counters, and warns of those that do not answer. */
+  async #readCounters(cluster: Cluster, when: 'began' | 'ended'): Promise<void> {
+    this.warnings.push(...silentAgents(await cluster.report(REPORT_MS_MAX, NEVER), when))
   }
 
   #ended(process: MeasuredProcess, note: (text: string) => void): void {
@@ -344,13 +350,13 @@ export class MeasuredRun {
       this.#faults.add({ kind: 'died', from: null, to: [member], amount: null, startedAtNs })
     }
     const words = process.describeEnd()
-    // With a host, all of its members end for the same reason.
+    // If a host is lost, all of its members end for the same reason.
     const isNew = !this.#ends.has(words)
     // Before the measurement, the error or the record's warnings give the reason.
     if (isNew && this.measurement.beganAtNs !== undefined) {
       note(`${process.name} exited unexpectedly: ${words}`)
     }
     this.#ends.add(words)
-    if (this.#cluster?.running.length === 0) this.#broken.abort()
+    if (this.#isFormed && this.#cluster?.running.length === 0) this.#broken.abort()
   }
 }

@@ -1,10 +1,9 @@
 /** Waits for probe cycles: those that a threshold still needs, and those that were open when the measurement ended. */
 import type { Cluster } from '../cluster/members/cluster.ts'
+import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
 import type { Measurement } from './recording/measurement.ts'
 import type { RunOptions } from './run-options.ts'
 
-/** How long members may take to answer a request for their counters. */
-export const REPORT_MS = 2000
 const OPEN_CYCLES_MS_MAX = 10_000
 const ASK_AGAIN_MS_MIN = 500
 
@@ -18,10 +17,10 @@ export async function awaitSamples(
   if (untilSamples === undefined) return
   while (!signal.aborted && cluster.nowNs() - beganAtNs < untilSamples.maxMs * 1e6) {
     // Cycles come in batches, seconds after they ended.
-    if (cycles.rtts.totalCount < untilSamples.samples) await cluster.report(REPORT_MS, signal)
+    if (cycles.rtts.totalCount < untilSamples.samples) await cluster.report(REPORT_MS_MAX, signal)
     const count = cycles.rtts.totalCount
     if (count === 0 || count >= untilSamples.samples) return
-    await cluster.wait(REPORT_MS, signal)
+    await cluster.wait(REPORT_MS_MAX, signal)
   }
 }
 
@@ -33,7 +32,7 @@ export async function awaitOpenCycles(
 ): Promise<number> {
   const nowMs = () => cluster.nowNs() / 1e6
   const healthMax = Math.max(...measurement.lives.map((life) => life.localHealthMax))
-  const longestMs = protocol.probeIntervalMs * (healthMax + 1) + REPORT_MS
+  const longestMs = protocol.probeIntervalMs * (healthMax + 1) + REPORT_MS_MAX
   // Agents report rarely by themselves, and most cycles are over after one interval.
   const askEveryMs = Math.max(protocol.probeIntervalMs, ASK_AGAIN_MS_MIN)
   const endMs = nowMs() + Math.min(longestMs, OPEN_CYCLES_MS_MAX)
@@ -41,7 +40,7 @@ export async function awaitOpenCycles(
     const waitMs = Math.min(askEveryMs, endMs - nowMs())
     await cluster.until(() => measurement.isSettled, waitMs, signal)
     if (measurement.isSettled) return 0
-    await cluster.report(REPORT_MS, signal)
+    await cluster.report(REPORT_MS_MAX, signal)
   }
   return measurement.unaccounted
 }

@@ -1,32 +1,30 @@
-/** One run from start to record: everything is checked and opened, measured, and written down. */
+/** One run from start to record: checks the options, starts the cluster, measures it and stores the result. */
 
 import { join } from 'node:path'
 import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { formationError } from '../cluster/formation.ts'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
-import { loopback, virtualHosts } from '../cluster/members/place.ts'
-import { LiveObserver } from '../cluster/packets/live-observer.ts'
-import { makeKeyFile } from '../cluster/processes/key-file.ts'
+import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
+import { startSimulation } from '../cluster/simulation/start-simulation.ts'
+import { type ClusterSpec, startCluster } from '../cluster/start-cluster.ts'
+import type { Receiver } from '../cluster/telemetry/receiver.ts'
 import { usesReceiver } from '../cluster/telemetry/routing.ts'
 import { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
 import { bystandersStandBack } from '../machine/bystanders.ts'
 import { staySmall } from '../machine/collect-garbage.ts'
 import { readCommit } from '../machine/commit.ts'
 import { readEnvironment } from '../machine/environment.ts'
-import { interrupted, UserError } from '../machine/errors.ts'
-import { reserveDefaultPorts } from '../machine/ports.ts'
+import { interrupted } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
-import type { SeenPacket } from '../network/packet-reader.ts'
-import { VirtualNetwork } from '../network/virtual-network.ts'
 import { newRunId } from '../records/store/run-id.ts'
 import { abandonRun, createRun, type RunFolders } from '../records/store/store.ts'
 import { ownAgent } from '../subjects/own-agent.ts'
 import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { Journal } from './journal/journal.ts'
 import { MeasuredRun } from './measured-run.ts'
-import { ofProcesses, simulated } from './open-cluster.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { CaptureRoom, roomNote } from './recording/capture-room.ts'
 import { concludeSource } from './recording/cycle-source.ts'
@@ -41,6 +39,8 @@ import { type PlannedScenario, plannedScenario } from './scenarios/planned-scena
 const LONG_MS = 10 * 60_000
 /** Parallel runs sample only for memory, which changes slowly. */
 const PARALLEL_SAMPLE_MS = 5000
+/** Enough reports to follow a run's progress. A report of many cycles would be a burst of work. */
+const REPORTS = { perRun: 20, intervalMsMin: 5000, intervalMsMax: 15_000, cyclesMax: 15 }
 
 /** Runs `options.scenario` and leaves the record and its report on disk, even if it throws because no cluster formed. */
 export async function recordRun(
@@ -66,8 +66,8 @@ export async function recordRun(
   }
   const failure = recorded.warnings.find(({ code }) => code === NOT_FORMED)
   if (failure === undefined) return recorded
-  const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, 'events.jsonl')}`
-  throw new UserError(failure.message, { suggestion: `${failure.advice ?? ''} ${files}`.trim() })
+  const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`
+  throw formationError(failure, files)
 }
 
 type RunPlan = {
@@ -163,106 +163,91 @@ async function undisturbed<T>(isParallel: boolean, measure: () => Promise<T>): P
   return await measure()
 }
 
-type Instruments = {
+type Surroundings = {
   readonly phases: RunPhases
   readonly sampler: CostSampler
-  /** Where members run, if not on this machine. */
+  /** Undefined if the members run on this machine. */
   readonly hosts: Hosts | undefined
   readonly commit: RunRecord['commit']
 }
 
-/** Measures with everything open that measuring needs. When it returns, all captures are on disk. */
-async function measure(run: MeasuredRun, plan: RunPlan, instruments: Instruments) {
+/** Starts the cluster and measures it. When this returns, the members are gone and all raw data is on disk. */
+async function measure(run: MeasuredRun, plan: RunPlan, surroundings: Surroundings) {
   const { options, folders, scenario, observer } = plan
-  const { phases, sampler, commit, hosts } = instruments
   const hasSpans = options.spans || options.spansOfPackets === true
-  const receives = hasSpans && usesReceiver(process.env)
   const room = CaptureRoom.of(options, !scenario.endsRun)
-  await using captures = await RunCaptures.open(folders, receives, room)
+  await using captures = await RunCaptures.open(
+    folders,
+    hasSpans && usesReceiver(process.env),
+    room,
+  )
   const { receiver, spansPath } = captures
-  const program = options.program ?? ownAgent()
-  const { decoder, isOurs, name: service } = program
-  const isVirtual = scenario.world === 'virtual-network'
-  const exporter = options.spansOfPackets
-    ? new SpanExporter(service, { ...process.env, ...receiver?.environment() })
-    : undefined
-  const packetObserver = isVirtual
-    ? new LiveObserver({
-        isOurs,
-        exporter,
-        decoder: decoder?.(),
-        isFar: hosts !== undefined,
-        // A parallel run has no RTT to infer or to align.
-        ...(run.monitor?.isParallel ? { infers: false } : { bestSource: program.rttSource }),
-      })
-    : undefined
-  const networkOptions = {
-    seed: options.seed,
-    onPacket: packetObserver?.readsPackets
-      ? (packet: SeenPacket) => packetObserver.see(packet)
-      : undefined,
-    packetsPath: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
-  }
-  await using network = isVirtual
-    ? await (hosts?.openNetwork(networkOptions) ?? VirtualNetwork.open(networkOptions))
-    : undefined
-  const memberPort = options.basePort || undefined
-  using ports = await reserveDefaultPorts(scenario.world === 'local' ? options.basePort : 0)
-  const place =
-    hosts?.place(memberPort) ??
-    (network === undefined ? loopback(ports.basePort) : virtualHosts(network, memberPort))
-  const environment = {
-    ...(hosts && settingsOfTelemetry(process.env)),
-    ...(receiver && options.spans && receiver.environment(await place.reach(receiver.port))),
-    ...(commit && { SWIMBENCH_COMMIT: commit.sha }),
-    ...((options.warmupMs === 0 || options.isCold) && { SWIMBENCH_COLD: '1' }),
-  }
-  const { id } = folders
-  const note = (text: string) => observer.note(text)
-  await using key = await makeKeyFile()
-  // Older builds of our agent, and other programs, know no key. Where others could reach them, a build has to.
-  const knowsKey = options.program === undefined || (hosts !== undefined && isOurs)
-  const keyFile = knowsKey ? key.path : undefined
-  if (program.build !== undefined) await hosts?.bringBuild(program.build)
-  await hosts?.bringFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
-  const open =
-    scenario.world === 'simulated'
-      ? simulated(options)
-      : ofProcesses(options, { name: id, place, environment, keyFile, packetObserver })
-  const parts = {
-    id,
-    options,
-    scenario,
-    captures,
-    sampler,
-    phases,
-    open,
-    note,
-    network,
-    hosts,
-    packetStatistics: packetObserver?.statistics,
-    spectator: observer.spectator,
-  }
-  const told = await performOver(captures, run, async () => {
-    const performed = await run.perform(parts)
-    const source = concludeSource(run, packetObserver, program)
-    const problem = await exporter?.end()
+  const spec = clusterSpec(run, plan, surroundings, receiver)
+  const parts = { ...surroundings, id: folders.id, options, scenario, captures, observer }
+  const measured = await withCaptures(captures, run, async () => {
+    if (scenario.world === 'simulated') {
+      await using cluster = await startSimulation(options, run.observe(parts))
+      return await run.measure(cluster, parts)
+    }
+    await using started = await startCluster(spec, run.observe(parts))
+    const performed = await run.perform(started, parts)
+    const source = concludeSource(run, started.packetObserver, spec.program)
+    const problem = await spec.packets?.exporter?.end()
     if (problem !== undefined) {
-      run.warnings.push({
-        code: 'spans-lost',
-        message: `spans were lost: ${problem}`,
-        advice: null,
-      })
+      const message = `spans were lost: ${problem}`
+      run.warnings.push({ code: 'spans-lost', message, advice: null })
     }
     return { ...performed, ...source }
   })
   const { spansReceived = 0, strangersRefused = 0 } = receiver ?? {}
   const capturesLeftOut = room.leftOutShare
-  return { ...told, spansPath, spansReceived, strangersRefused, capturesLeftOut }
+  return { ...measured, spansPath, spansReceived, strangersRefused, capturesLeftOut }
 }
 
-/** What was measured is kept although a capture could not be written: that ended it early, and its record says so. */
-async function performOver<T>(
+function clusterSpec(
+  run: MeasuredRun,
+  { options, folders, scenario }: RunPlan,
+  { hosts, commit }: Surroundings,
+  receiver: Receiver | undefined,
+): ClusterSpec {
+  // A program that was given may be compared with older builds of our agent, which have no key and no report interval.
+  const subject = options.program
+    ? { program: options.program, key: false as const }
+    : { program: ownAgent(), reportMs: reportIntervalMs(options), startsWithSeed: true }
+  const { name, rttSource } = subject.program
+  return {
+    ...options,
+    ...subject,
+    name: folders.id,
+    signal: run.stop,
+    hosts,
+    isVirtual: scenario.world === 'virtual-network',
+    packets: {
+      path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
+      exporter: options.spansOfPackets
+        ? new SpanExporter(name, { ...process.env, ...receiver?.environment() })
+        : undefined,
+      // A parallel run has no RTT to infer or to align.
+      ...(run.monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
+    },
+    environment: async (reach) => ({
+      ...(hosts && telemetrySettings(process.env)),
+      ...(receiver && options.spans && receiver.environment(await reach(receiver.port))),
+      ...(commit && { SWIMBENCH_COMMIT: commit.sha }),
+      ...((options.warmupMs === 0 || options.isCold) && { SWIMBENCH_COLD: '1' }),
+    }),
+  }
+}
+
+/** Each report wakes an idle agent's telemetry thread, so reports are rare unless the run is short. */
+function reportIntervalMs({ warmupMs, durationMs, protocol }: RunOptions): number {
+  const rarestMs = Math.min(REPORTS.intervalMsMax, REPORTS.cyclesMax * protocol.probeIntervalMs)
+  const wantedMs = (warmupMs + durationMs) / REPORTS.perRun
+  return Math.max(REPORTS.intervalMsMin, Math.min(rarestMs, wantedMs))
+}
+
+/** A file of raw data that cannot be written ends the run early. The measurements so far are kept, with a warning. */
+async function withCaptures<T>(
   captures: RunCaptures,
   run: MeasuredRun,
   perform: () => Promise<T>,
@@ -279,8 +264,8 @@ async function performOver<T>(
   return outcome.value
 }
 
-/** Which members on this machine have by themselves, and others have not. */
-function settingsOfTelemetry(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
+/** Local members inherit these variables, but members on other hosts do not. */
+function telemetrySettings(environment: NodeJS.ProcessEnv): Readonly<Record<string, string>> {
   const set = Object.entries(environment).filter(([name]) => name.startsWith('OTEL_'))
   return Object.fromEntries(set) as Readonly<Record<string, string>>
 }

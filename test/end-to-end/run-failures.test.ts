@@ -134,6 +134,10 @@ describe('a run that cannot be', () => {
       assert.match(error.message, /during startup \(exit code \d+: .*[Pp]robe.?[Tt]imeout/s)
       return true
     })
-    assert.deepEqual(await readdir(join(base.path, 'results')), [])
+    const [id = '', ...others] = await readdir(join(base.path, 'results'))
+    const record = JSON.parse(await readFile(join(base.path, 'results', id, 'record.json'), 'utf8'))
+    assert.deepEqual([record.outcome, record.exits.length > 0, others], ['failed', true, []])
+    const output = await readFile(join(base.path, 'traces', id, 'events.jsonl'), 'utf8')
+    assert.match(output, /[Pp]robe.?[Tt]imeout/)
   })
 })

@@ -14,6 +14,7 @@ import { NETWORK_CALLS } from '../../harness/machine/tools/call-filter.ts'
 import { TOOLS } from '../../harness/machine/tools/registry.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
 import { analyzeFiles } from '../../harness/records/syscalls/analyze-files.ts'
+import { ownAgent } from '../../harness/subjects/own-agent.ts'
 import { startChatting } from '../support/chatting-process.ts'
 import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -54,6 +55,7 @@ async function startCluster(): Promise<{
   const dead: string[] = []
   const cluster = await ProcessCluster.start(
     {
+      program: ownAgent(),
       name: 'swimbench',
       nodes: 3,
       agentsPerProcess: 1,

@@ -38,12 +38,14 @@ export default class ClusterCommand extends BaseCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(ClusterCommand)
     const values = valuesOf(options, flags)
-    const { run } = await openMeasured(args.implementation, values, (text) => this.log(text))
+    const { program, protocol } = await openMeasured(args.implementation, values, (text) =>
+      this.log(text),
+    )
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption
     const { runClusterPrompt } = await import('../interactive/cluster-prompt.ts')
     try {
-      const failures = await runClusterPrompt({ ...values, ...run, signal })
+      const failures = await runClusterPrompt({ ...values, program, protocol, signal })
       if (failures > 0 && process.stdin.isTTY !== true) process.exitCode = 1
     } catch (error) {
       if (!signal.aborted) throw error

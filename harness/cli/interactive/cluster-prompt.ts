@@ -6,17 +6,15 @@
 import { createInterface, type Interface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AgentEvent } from '../../../agent/contract.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
-import { virtualHosts } from '../../cluster/members/place.ts'
+import { formationError } from '../../cluster/formation.ts'
 import { statusOf } from '../../cluster/processes/agent-status.ts'
-import type { ClusterOptions } from '../../cluster/processes/cluster-options.ts'
-import { makeKeyFile } from '../../cluster/processes/key-file.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
-import { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { type ClusterSpec, startCluster } from '../../cluster/start-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { reserveDefaultPorts } from '../../machine/ports.ts'
-import { VirtualNetwork } from '../../network/virtual-network.ts'
 import { clusterStatus } from '../terminal/cluster-status.ts'
 import { clockTime, memberChange } from '../terminal/member-change.ts'
 import { columnsOf, type Paint, paintFor } from '../terminal/paint.ts'
@@ -130,7 +128,7 @@ class ClusterPrompt {
     const cluster = this.#cluster
     switch (command.kind) {
       case 'status':
-        return this.#say(clusterStatus(statusOf(cluster), this.#layout))
+        return this.#say(clusterStatus(await statusOf(cluster), this.#layout))
       case 'help':
         return this.#say(promptHelp())
       case 'kill':
@@ -166,9 +164,8 @@ class ClusterPrompt {
     refuse(`there is no agent ${index}`, `Agents are numbered 0 to ${addresses.length - 1}.`)
   }
 
-  #observer(): ProcessObserver {
+  #observer(): Partial<ProcessObserver> {
     return {
-      line() {},
       event: (_process: LaunchedProcess, event: AgentEvent) => {
         if (event.event === 'member') {
           const line = this.#numbered(event)
@@ -213,47 +210,22 @@ class ClusterPrompt {
   }
 }
 
-/** After this the prompt comes anyhow: a cluster that does not meet is worth looking at. */
-const MEETING_MS_MAX = 15_000
-
 /** Returns how many commands could not be carried out. */
-export async function runClusterPrompt(
-  options: Pick<
-    ClusterOptions,
-    'nodes' | 'basePort' | 'seed' | 'protocol' | 'transport' | 'signal' | 'program'
-  >,
-): Promise<number> {
+export async function runClusterPrompt(options: ClusterSpec): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${options.nodes} agents.\n`)
-  await using key = await makeKeyFile()
-  const agents = { agentsPerProcess: 1, spans: false, environment: {} }
-  // Members of other implementations need a host each.
-  await using network = options.program && (await VirtualNetwork.open({ seed: options.seed }))
-  const place = network && { place: virtualHosts(network, options.basePort || undefined) }
-  using ports = await reserveDefaultPorts(network ? 0 : options.basePort)
-  const everything = {
-    ...options,
-    ...agents,
-    ...place,
-    basePort: ports.basePort,
-    keyFile: key.path,
-  }
-  await using cluster = await ProcessCluster.start(everything, {
-    line() {},
-    event() {},
-    ended() {},
-  })
-  const haveMet = () => cluster.convergedAtNs !== undefined
-  if (!(await cluster.until(haveMet, MEETING_MS_MAX, options.signal))) {
-    output.write('The cluster has not converged yet.\n')
-  }
+  await using started = await startCluster({ ...options, startsWithSeed: options.program.isOurs })
+  const { cluster, formation, warnings, keyFile } = started
+  if (formation.kind === 'broken') throw formationError(formation.problem, '')
+  // A cluster that has not converged is still worth looking at.
+  for (const { message } of warnings) output.write(`Warning: ${printable(message)}.\n`)
   const first = cluster.addresses[0]
   output.write(
     `Agents 0 to ${options.nodes - 1} are running, the first on ${first}.\nType help for a list of commands.\n`,
   )
-  if (network === undefined) {
+  if (keyFile !== undefined) {
     output.write(
-      `To join from another terminal:\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${key.path}\n`,
+      `To join from another terminal:\n  swimbench agent --bind 127.0.0.1:0 --join ${first} --key-file ${keyFile}\n`,
     )
   }
   const prompt = new ClusterPrompt(cluster, { input, output }, options.signal)

@@ -4,10 +4,12 @@ import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { isTelemetryWanted } from '../../../agent/telemetry/environment.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
-import { LaunchedProcess, type ProcessObserver } from '../../cluster/processes/launched-process.ts'
+import type { ProcessObserver } from '../../cluster/processes/launched-process.ts'
+import { startAgent } from '../../cluster/start-agent.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { takePorts } from '../../machine/ports.ts'
+import { ownAgent } from '../../subjects/own-agent.ts'
 import { AgentView } from '../terminal/agent-view.ts'
 import { clockTime } from '../terminal/member-change.ts'
 import { columnsOf, paintFor } from '../terminal/paint.ts'
@@ -30,7 +32,6 @@ export type ShownAgent = {
   readonly signal: AbortSignal
 }
 
-const READY_DEADLINE_MS = 30_000
 const TICK_MS = 1000
 /** As wide as the time of day before each line. */
 const MARGIN = ' '.repeat('00:00:00  '.length)
@@ -44,54 +45,42 @@ export async function showAgent(options: ShownAgent): Promise<void> {
     const lines = wrap(text, columnsOf(stream), `${paint('dim', clockTime())}  `, MARGIN)
     stream.write(`${lines.join('\n')}\n`)
   }
-  const observer: ProcessObserver = {
+  const observer: Partial<ProcessObserver> = {
     line(_agent, text) {
-      // What it spells out stays the same to whoever reads JSON.
+      // Escaping control characters does not change the value of a JSON line.
       if (options.json) stream.write(`${printable(text)}\n`)
     },
     event(_agent, event) {
       if (!options.json) for (const text of view.take(event)) say(paintText(text, paint))
     },
-    ended() {},
   }
-  const agent = await LaunchedProcess.start(
-    {
-      number: 0,
-      addresses: [await freeAddress(options.bind)],
-      join: options.join,
-      clusterName: options.cluster,
-      keyFile: options.keyFile,
-      isWithoutKey: options.isWithoutKey,
-      seed: options.seed,
-      protocol: options.protocol,
-      spans: isTelemetryWanted(process.env),
-      transport: options.transport,
-      reportMs: TICK_MS,
-      environment: {},
-    },
-    observer,
-  )
+  const { signal, metadata } = options
+  const spec = {
+    ...options,
+    program: ownAgent(),
+    address: await freeAddress(options.bind),
+    clusterName: options.cluster,
+    spans: isTelemetryWanted(process.env),
+    reportMs: TICK_MS,
+  }
+  const agent = await startAgent(spec, observer).catch((error: unknown) => {
+    // Being stopped during start-up is not a failure.
+    if (!signal.aborted) throw error
+  })
+  if (agent === undefined) return
   const stop = () => void agent.stop()
-  options.signal.addEventListener('abort', stop)
-  if (options.signal.aborted) stop()
-  let ticking: NodeJS.Timeout | undefined
+  signal.addEventListener('abort', stop)
+  if (metadata !== undefined) agent.send({ command: 'set-metadata', metadata })
+  const tick = () => {
+    const text = view.tick(columnsOf(stream) - MARGIN.length)
+    if (text !== undefined) say(text)
+  }
+  const ticking = options.json ? undefined : setInterval(tick, TICK_MS)
   try {
-    await agent.ready(READY_DEADLINE_MS)
-    if (options.metadata !== undefined) {
-      agent.send({ command: 'set-metadata', metadata: options.metadata })
-    }
-    const tick = () => {
-      const text = view.tick(columnsOf(stream) - MARGIN.length)
-      if (text !== undefined) say(text)
-    }
-    if (!options.json) ticking = setInterval(tick, TICK_MS)
     await agent.finished
-  } catch (error) {
-    // Told to end while it was still starting: that is no failure.
-    if (!options.signal.aborted) throw error
   } finally {
     clearInterval(ticking)
-    options.signal.removeEventListener('abort', stop)
+    signal.removeEventListener('abort', stop)
     if (agent.isRunning) await agent.stop()
   }
   if (agent.condition === 'died') {

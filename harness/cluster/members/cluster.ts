@@ -3,10 +3,11 @@
  * whoever acts on it waits through it, and never by the machine's time.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
+import type { Exit } from '../../machine/command.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
 import type { MemberOverrides, Overridable } from '../../subjects/implementation.ts'
-import type { LaunchedProcess } from '../processes/launched-process.ts'
+import type { ProcessCondition } from './member-process.ts'
 import type { PeerView } from './reported-views.ts'
 import type { MemberViews } from './views.ts'
 
@@ -15,7 +16,7 @@ export type MemberLife = {
   readonly member: string
   readonly name: string
   readonly startedAtNs: number
-  readonly process: Pick<LaunchedProcess, 'condition' | 'exit'>
+  readonly process: { readonly condition: ProcessCondition; readonly exit: Exit | undefined }
 }
 
 export type JoinOptions = {
@@ -38,11 +39,6 @@ export interface Cluster extends AsyncDisposable {
   readonly views: MemberViews
   /** Since when all running members see each other alive; undefined while they do not. */
   readonly convergedAtNs: number | undefined
-
-  /** When the first member was started; time to convergence counts from here. */
-  readonly startedAtNs: number
-  /** Why the cluster cannot form any more, in words. */
-  readonly brokenBy: string | undefined
   /** Of the processes that run and are ready, where members are some. */
   readonly pids: readonly number[]
 

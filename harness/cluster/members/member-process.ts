@@ -8,6 +8,9 @@ export type Program = CommandLine & { readonly cwd?: string }
 /** A line, and when it was written, as far as that is known. */
 export type Heard = { readonly text: string; readonly atNs: number }
 
+/** `stopped`: it was told to end; `killed`: by a fault; `died`: it exited by itself. */
+export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
+
 export interface MemberProcess {
   readonly pid: number
   readonly exit: Exit | undefined

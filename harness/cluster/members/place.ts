@@ -1,6 +1,7 @@
 /** Where the members of a cluster have their addresses: side by side on loopback, or in a network of our own. */
 import { availableParallelism } from 'node:os'
 import { takePorts, USUAL_BASE_PORT } from '../../machine/ports.ts'
+import { addressOf } from '../../machine/socket-table.ts'
 import type { Members } from '../../network/conditions/conditions.ts'
 import type { VirtualNetwork } from '../../network/virtual-network.ts'
 import type { VirtualHost } from '../../network/wire.ts'
@@ -36,6 +37,19 @@ export function loopback(basePort: number | undefined): Place {
     startsAtOnce: ON_THIS_MACHINE,
     reach: async (port) => `${LOOPBACK}:${port}`,
     disturb: undefined,
+  }
+}
+
+/** Free ports on the host of `last`, which is the last address of the first batch. */
+export function loopbackEndingAt(last: { readonly host: string; readonly port: number }): Place {
+  const pending = [last.port]
+  return {
+    ...loopback(0),
+    async take(count) {
+      const free = (await takePorts(LOOPBACK, 0, count + 1)).filter((port) => port !== last.port)
+      const ports = [...free, ...pending.splice(0)].slice(-count)
+      return ports.map((port) => addressOf({ host: last.host, port }))
+    },
   }
 }
 

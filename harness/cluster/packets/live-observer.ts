@@ -14,7 +14,7 @@ import { CycleInference, type MemberAt } from './cycle-inference.ts'
 import type { PacketStatistics } from './packet-statistics.ts'
 import { probesEvent, RunObserver } from './run-observer.ts'
 
-type Options = {
+export type LiveObserverOptions = {
   readonly decoder?: Decoder | undefined
   /** Our agents report their own events and spans, which are more exact. */
   readonly isOurs: boolean
@@ -33,7 +33,7 @@ const [DELAY_MS, FAR_DELAY_MS] = [200, 1000]
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
-  readonly #options: Options
+  readonly #options: LiveObserverOptions
   readonly #observer: RunObserver | undefined
   readonly #epochNs = monotonicEpochNs()
   /** Undefined once there is a better source. */
@@ -45,7 +45,7 @@ export class LiveObserver {
   #listener: (event: HeardEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
-  constructor(options: Options) {
+  constructor(options: LiveObserverOptions) {
     this.#options = options
     const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'

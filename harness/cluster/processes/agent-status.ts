@@ -1,5 +1,6 @@
-/** A cluster at one moment, as somebody sees it who looks at all of its members. */
+/** The state of each member at one moment, for the `status` command of `swimbench cluster`. */
 import type { LaunchedProcess } from './launched-process.ts'
+import { memberPid } from './member-pid.ts'
 import type { ProcessCluster } from './process-cluster.ts'
 
 export type AgentStatus = {
@@ -14,14 +15,21 @@ export type AgentStatus = {
   readonly others: number
 }
 
-export function statusOf({ slots, running, views }: ProcessCluster): AgentStatus[] {
+export async function statusOf(cluster: ProcessCluster): Promise<AgentStatus[]> {
+  const { slots, running, views } = cluster
   const agents = new Set(running)
+  // Our agents are never behind a wrapper.
+  const pids = await Promise.all(
+    slots.map((slot) =>
+      slot.process.program.isOurs || !slot.process.isRunning ? undefined : memberPid(slot),
+    ),
+  )
   return slots.map(({ address, process, hasLeft }, index) => {
     const counts = views.countsOf(address)
     return {
       index,
       address,
-      pid: process.pid,
+      pid: pids[index] ?? process.pid,
       condition: hasLeft ? 'left' : process.condition,
       sees: {
         alive: counts.get('alive') ?? 0,

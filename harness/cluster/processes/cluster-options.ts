@@ -18,14 +18,18 @@ export type ClusterOptions = {
   readonly basePort: number | undefined
   /** Loopback when left out. */
   readonly place?: Place
+  /** The addresses of the first members, if they have already been taken from `place`. */
+  readonly addresses?: readonly string[]
   readonly protocol: ProtocolConfig
   readonly seed: number
   readonly spans: boolean
   readonly transport: TransportChoice
   /** SCHED_FIFO for the agents' protocol threads. */
   readonly realtime?: boolean
-  /** How often our own agents report probe cycles; their default when left out. */
-  readonly reportMs?: number
+  /** How often our agents report probe cycles. Older builds do not have this option. */
+  readonly reportMs?: number | undefined
+  /** A few members may start at the same time as their seed, because they retry a join at once. */
+  readonly startsWithSeed?: boolean
   /** Keeps the members from probing in step. */
   readonly phasePosition?: PhasePosition
   /** Members start only as fast as the machine has CPU for them, because other clusters are being measured. */
@@ -33,15 +37,13 @@ export type ClusterOptions = {
   /** Added to the agents' environment. */
   readonly environment: Readonly<Record<string, string>>
   readonly signal: AbortSignal
-  /** Our own agent of this build when left out. */
-  readonly program?: MemberProgram
+  readonly program: MemberProgram
   /** Sees their packets, where members do not tell all by themselves. */
   readonly packetObserver?: LiveObserver | undefined
 }
 
 export function takesProbeInterval({ program }: ClusterOptions): boolean {
-  if (program === undefined || program.isOurs) return true
-  return program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
+  return program.isOurs || program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
 }
 
 export function launchOptions(
@@ -51,7 +53,7 @@ export function launchOptions(
     'number' | 'name' | 'directory' | 'addresses' | 'join' | 'peers' | 'run' | 'overrides'
   >,
 ): LaunchOptions {
-  const { name = 'swimbench', seed, reportMs, program, phasePosition, ...shared } = options
+  const { name = 'swimbench', seed, phasePosition, ...shared } = options
   return {
     ...shared,
     ...own,
@@ -64,6 +66,5 @@ export function launchOptions(
     seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,
     // Where other machines reach them, our agents have a key.
     isWithoutKey: true,
-    ...(program === undefined ? { reportMs } : { program }),
   }
 }

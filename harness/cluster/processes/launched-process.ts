@@ -13,7 +13,6 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
-import { ownAgent } from '../../subjects/own-agent.ts'
 import type { AdaptedMember } from '../adapted/adapted-member.ts'
 import { type Launch, type StartedMember, startMember } from '../adapted/start-member.ts'
 import { ObserverIds } from '../members/event-ids.ts'
@@ -21,6 +20,7 @@ import { MemberDirectory } from '../members/member-directory.ts'
 import {
   type Heard,
   type MemberProcess,
+  type ProcessCondition,
   type StartProgram,
   startHere,
 } from '../members/member-process.ts'
@@ -39,8 +39,7 @@ export type LaunchOptions = MemberOptions & {
   readonly environment: Readonly<Record<string, string>>
   /** Runs a program where the process has its addresses; on this machine when left out. */
   readonly run?: StartProgram
-  /** Our own agent of this build when left out. */
-  readonly program?: MemberProgram
+  readonly program: MemberProgram
 }
 
 export interface ProcessObserver {
@@ -56,9 +55,8 @@ export interface ProcessObserver {
   ended(process: LaunchedProcess): void
 }
 
-/** `stopped`: it was told to end; `killed`: by a fault; `died`: by itself. */
-export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
-
+/** On an idle core an agent is ready in half a second. */
+const READY_DEADLINE_MS = 30_000
 const PROBLEMS_KEPT_MAX = 5
 const LAST_LINES = 5
 /** Enough for a crash report with the stacks of many threads. */
@@ -102,13 +100,13 @@ export class LaunchedProcess {
   #becameReady = Promise.withResolvers<void>()
 
   static async start(options: LaunchOptions, observer: ProcessObserver): Promise<LaunchedProcess> {
-    const { program = ownAgent(), run = startHere, directory = new MemberDirectory() } = options
+    const { run = startHere, directory = new MemberDirectory() } = options
     const startedAtNs = nowNs()
     const environment = {
       ...options.environment,
       ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
     }
-    const launch = { ...options, program, run, directory, environment }
+    const launch = { ...options, run, directory, environment }
     return new LaunchedProcess(await startMember(launch), launch, observer, startedAtNs)
   }
 
@@ -186,6 +184,11 @@ export class LaunchedProcess {
     }
   }
 
+  /** The last lines on stderr, unless the observer has already had them together with stdout. */
+  get unreadStderr(): string[] {
+    return this.#speaksContract ? this.stderrTail.split('\n').filter((line) => line !== '') : []
+  }
+
   get adapterFailure(): string | undefined {
     return this.#lastError?.code === 'adapter' ? this.#lastError.message : undefined
   }
@@ -202,7 +205,7 @@ export class LaunchedProcess {
   }
 
   /** Resolves when every agent of the process listens. */
-  async ready(defaultDeadlineMs: number): Promise<void> {
+  async ready(defaultDeadlineMs = READY_DEADLINE_MS): Promise<void> {
     const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
     const timer = setTimeout(() => {
       const missing = this.addresses.filter((address) => !this.#ready.has(address))

@@ -16,7 +16,7 @@ import { loopback, type Place } from '../members/place.ts'
 import { type PeerView, ReportedViews } from '../members/reported-views.ts'
 import { MemberViews } from '../members/views.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
-import { onePerTurn } from './in-parallel.ts'
+import { inParallel, onePerTurn } from './in-parallel.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
 import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
 import { startInOrder } from './start-order.ts'
@@ -26,11 +26,12 @@ import { Waiters } from './waiters.ts'
 export type AgentFailure = {
   readonly agent: string
   readonly process: LaunchedProcess
+  readonly code: string
   readonly message: string
 }
 
-/** On an idle core an agent is ready in half a second. */
-const READY_DEADLINE_MS = 30_000
+/** How long members may take to answer a request for their counters. */
+export const REPORT_MS_MAX = 2000
 /** Agents of one process join one after the other: on few cores the last of many waits for long. */
 const JOIN_MS_PER_AGENT = 200
 /** What can make a difference to those who wait. Probe cycles are told by the thousand, and do not. */
@@ -49,6 +50,8 @@ export class ProcessCluster implements Cluster {
   readonly lives: MemberLife[] = []
   /** Why the first agent that had to give up did so. */
   failure: AgentFailure | undefined
+  /** Why a member of the first start did not become ready. */
+  startError: UserError | undefined
   /** When the first process was started; time to convergence counts from here. */
   startedAtNs = 0
   readonly #options: ClusterOptions
@@ -57,7 +60,7 @@ export class ProcessCluster implements Cluster {
   #slots = new Map<string, Slot>()
   /** How many processes have been launched, those included that are still starting. */
   #launches = 0
-  #observers: Set<ProcessObserver>
+  #observers: Set<Partial<ProcessObserver>>
   readonly #waiters = new Waiters()
   readonly #joined = new Set<string>()
   readonly #incarnations = new Incarnations()
@@ -66,10 +69,10 @@ export class ProcessCluster implements Cluster {
   readonly #names = new MemberNames()
   #reportedAtNs = new Map<string, number>()
 
-  private constructor(options: ClusterOptions, observer: ProcessObserver) {
+  private constructor(options: ClusterOptions, observers: readonly Partial<ProcessObserver>[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
-    this.#observers = new Set([observer])
+    this.#observers = new Set(observers)
     options.packetObserver?.listen(
       (event) => this.#witness(event),
       (host) =>
@@ -79,11 +82,15 @@ export class ProcessCluster implements Cluster {
 
   /**
    * Starts all agents. Returns when each of them listens and, where a process hosts several, has joined.
-   * Also returns when an agent had to give up: see `failure`.
+   * Also returns when a member has failed to start: see `brokenBy`.
    */
-  static async start(options: ClusterOptions, observer: ProcessObserver): Promise<ProcessCluster> {
-    const cluster = new ProcessCluster(options, observer)
-    const addresses = await cluster.#place.take(options.nodes, options.agentsPerProcess)
+  static async start(
+    options: ClusterOptions,
+    ...observers: readonly Partial<ProcessObserver>[]
+  ): Promise<ProcessCluster> {
+    const cluster = new ProcessCluster(options, observers)
+    const addresses =
+      options.addresses ?? (await cluster.#place.take(options.nodes, options.agentsPerProcess))
     // After Ctrl-C nobody should have to wait for an agent that never becomes ready.
     const abandon = () => void cluster.stop()
     options.signal.addEventListener('abort', abandon)
@@ -91,7 +98,9 @@ export class ProcessCluster implements Cluster {
       await cluster.#startAll(addresses)
     } catch (error) {
       await cluster.stop()
-      throw error
+      const isMembersFault = error instanceof UserError && cluster.processes.length > 0
+      if (!isMembersFault || options.signal.aborted) throw error
+      cluster.startError = error
     } finally {
       options.signal.removeEventListener('abort', abandon)
     }
@@ -125,6 +134,7 @@ export class ProcessCluster implements Cluster {
   }
 
   get brokenBy(): string | undefined {
+    if (this.startError !== undefined) return this.startError.message
     const died = this.processes.find(({ condition }) => condition === 'died')
     if (this.failure === undefined)
       return died && `agent ${died.name} ended (${died.describeEnd()})`
@@ -136,7 +146,7 @@ export class ProcessCluster implements Cluster {
     return `agent ${agent}${others} ended (${message})`
   }
 
-  observe(observer: ProcessObserver): () => void {
+  observe(observer: Partial<ProcessObserver>): () => void {
     this.#observers.add(observer)
     return () => this.#observers.delete(observer)
   }
@@ -244,6 +254,12 @@ export class ProcessCluster implements Cluster {
     return address
   }
 
+  /** Starts more members, without waiting for them to converge. */
+  async grow(count: number): Promise<void> {
+    const width = this.#options.program.takesPeers ? 1 : this.#place.startsAtOnce
+    await inParallel(Array.from({ length: count }), width, async () => void (await this.join()))
+  }
+
   /** Ends all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
     await onePerTurn(this.#runningProcesses(), (one) => one.stop())
@@ -295,13 +311,13 @@ export class ProcessCluster implements Cluster {
       name: this.#names.at(addresses[0] ?? ''),
       directory: this.#directory,
       join: seeds,
-      peers: this.#options.program && peersFor(addresses, this.slots),
+      peers: peersFor(addresses, this.slots),
       overrides,
       run,
     })
     const started = await LaunchedProcess.start(options, {
       line: async (one, text, isEvent) => {
-        for (const observer of this.#observers) await observer.line(one, text, isEvent)
+        for (const observer of this.#observers) await observer.line?.(one, text, isEvent)
       },
       event: (one, event) => {
         if (this.#options.packetObserver?.admits(event) !== false) this.#take(one, event)
@@ -325,7 +341,7 @@ export class ProcessCluster implements Cluster {
       this.views.add(member, startedAtNs)
       this.lives.push({ member, name: this.#names.at(member), startedAtNs, process: started })
     }
-    await started.ready(READY_DEADLINE_MS)
+    await started.ready()
     return started
   }
 
@@ -352,7 +368,12 @@ export class ProcessCluster implements Cluster {
     const event = this.#incarnations.complete(heard)
     if (event.event === 'member') this.views.take(event)
     if (event.event === 'error' && event.fatal) {
-      this.failure ??= { agent: event.agent, process: one, message: event.message }
+      this.failure ??= {
+        agent: event.agent,
+        process: one,
+        code: event.code,
+        message: event.message,
+      }
     }
     if (event.event === 'joined') this.#joined.add(event.agent)
     if (event.event === 'stats') this.#reportedAtNs.set(event.agent, event.timeNs)
@@ -361,17 +382,21 @@ export class ProcessCluster implements Cluster {
       if (slot !== undefined) slot.hasLeft = true
       this.views.forget(event.agent, event.timeNs)
     }
-    for (const observer of this.#observers) observer.event(one, event)
+    for (const observer of this.#observers) observer.event?.(one, event)
     if (RELEVANT.has(event.event)) this.#waiters.look()
   }
 
   #ended(one: LaunchedProcess): void {
+    // The stored output should have the crash report of a member that exited.
+    for (const text of one.condition === 'died' ? one.unreadStderr : []) {
+      for (const observer of this.#observers) void observer.line?.(one, text, false)
+    }
     for (const address of one.addresses) {
       this.views.forget(address, this.nowNs())
       this.#reported.forget(address)
       this.#options.packetObserver?.forget(address)
     }
-    for (const observer of this.#observers) observer.ended(one)
+    for (const observer of this.#observers) observer.ended?.(one)
     this.#waiters.look()
   }
 

@@ -31,17 +31,12 @@ export async function startInOrder(
     // A program that is slow to start, such as a JVM, stays busy for a while after it is ready.
     if (options.startsGradually) await untilCpuFree(2 * (performance.now() - startedAtMs), signal)
   }
-  // Our agents retry a join within a fraction of a second, so a few of them need not wait for the seed.
-  if (program === undefined && size === 1 && groups.length <= START_TOGETHER_MAX) {
+  if (options.startsWithSeed && size === 1 && groups.length <= START_TOGETHER_MAX) {
     await inParallel(groups, START_TOGETHER_MAX, start)
   } else {
     // The seed starts first, so that the others can join it. Processes with many agents start one at a time:
     // hundreds of simultaneous joins would leave no core to answer them.
     await start(groups.shift() ?? [])
-    await inParallel(
-      groups,
-      size > 1 || program?.takesPeers === true ? 1 : place.startsAtOnce,
-      start,
-    )
+    await inParallel(groups, size > 1 || program.takesPeers ? 1 : place.startsAtOnce, start)
   }
 }

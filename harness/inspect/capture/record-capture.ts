@@ -7,19 +7,18 @@ import { readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { CYCLE_SOURCE_WORDS } from '../../../analysis/records/probe-cycles.ts'
+import { attachInstrument, type Watch } from '../../cluster/attach-instrument.ts'
+import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { removeFolder } from '../../machine/files/write.ts'
-import { nowNs } from '../../machine/now-ns.ts'
 import {
   abandonRun,
   createCapture,
   type RunFolders,
   writeCapture,
 } from '../../records/store/store.ts'
-import { endedMeanwhile } from '../target/find-process.ts'
-import type { TimeWindow } from '../target/probe-log.ts'
 import type { Target } from '../target/target.ts'
 import { captureCost } from './capture-cost.ts'
 import { type CaptureObserver, letPass, type Passed, whileShown } from './let-pass.ts'
@@ -79,16 +78,6 @@ export async function recordCapture<R extends CaptureRecord>(
     const isCutShort = options.signal.aborted && !capturing.hasAttached
     throw isCutShort ? interrupted('interrupted before the capture started', error) : error
   }
-}
-
-/** A tool that watches a process. Disposed of, it lets the process go. */
-export interface Watch<Seen> extends AsyncDisposable {
-  /** Set when the target is the tool itself, which has started the process that it watches. */
-  readonly childPid?: number
-  /** Set when the tool or the target has ended by itself, so that there is nothing more to wait for. */
-  readonly ended?: 'tool' | 'target' | undefined
-  /** Lets the process go and returns what was seen. */
-  stop(): Promise<Seen>
 }
 
 /** What every record says about the watching, and what this tool has seen. */
@@ -154,9 +143,11 @@ export class Capturing {
     const observer = this.#observer
     signal.throwIfAborted()
     if (target.probes !== undefined) target.probes.isWarm = true
-    await using watch = await this.#attach(target, attach)
+    await using attached = await whileShown('attaching', observer, () =>
+      attachInstrument(target, attach),
+    )
+    const { watch } = attached
     this.hasAttached = true
-    const fromNs = nowNs()
     // A process that was started under the tool never ran without it, so nobody can tell what the tool
     // costs.
     using moment = watch.childPid === undefined ? await WatchedMoment.begin(target) : undefined
@@ -176,9 +167,10 @@ export class Capturing {
     }
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
-    this.window = { fromNs, toNs: moment?.close() ?? nowNs() }
+    moment?.close()
     // Stopped first, so that the tool does not see the member answer the request for its probe cycles.
-    const seen = await whileShown('processing the capture', observer, () => watch.stop())
+    const { seen, window } = await whileShown('processing the capture', observer, attached.detach)
+    this.window = window
     const during = await moment?.end()
     const { pid, address = null, command, isOurs, cluster } = target
     const { source: origin = null } = target.probes?.count(this.window, target.address) ?? {}
@@ -199,15 +191,6 @@ export class Capturing {
       cost: during === undefined ? null : captureCost(control, during, source),
       seen,
     }
-  }
-
-  async #attach<Seen>(target: Target, attach: () => Promise<Watch<Seen>>): Promise<Watch<Seen>> {
-    try {
-      if (target.isAlive()) return await whileShown('attaching', this.#observer, attach)
-    } catch (error) {
-      if (target.isAlive()) throw error
-    }
-    throw endedMeanwhile(target.pid)
   }
 
   /** Names of all files with raw data. */

@@ -9,18 +9,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { parseClinicConclusion } from '../../../analysis/readers/clinic-doctor.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Watch } from '../../cluster/attach-instrument.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { CaptureObserver } from '../capture/let-pass.ts'
-import {
-  type Captured,
-  type CaptureOptions,
-  recordCapture,
-  type Watch,
-} from '../capture/record-capture.ts'
+import { type Captured, type CaptureOptions, recordCapture } from '../capture/record-capture.ts'
 import type { StartedMember } from '../target/started-member.ts'
 import type { Target } from '../target/target.ts'
 import {

@@ -4,17 +4,16 @@
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { describeViews } from '../../cluster/members/describe-views.ts'
-import { virtualHosts } from '../../cluster/members/place.ts'
-import { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { PlainLogError } from '../../cluster/processes/startup-advice.ts'
+import { type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
-import { VirtualNetwork } from '../../network/virtual-network.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { defaultProtocol, speaksContract } from '../../subjects/from-adapter.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
 import { startingAdapter } from '../../subjects/starting-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
 import { learnPatterns } from './learn-patterns.ts'
@@ -25,11 +24,11 @@ const SERVERS = 5
 /** As long as the slowest of memberlist's presets takes for a crash among so few. */
 const PATIENCE_MS = 30_000
 
-/** A line is heard sooner, on the slowest machine. */
+/** Even on a slow machine, a line is read sooner than this. */
 const HEARD_NS_MAX = 60e9
 
-/** What can be told besides, what a run has without it, and a line that tells it. */
-const BONUSES = [
+/** The optional parts of the contract: a word that shows each, what it adds to a run, and an example. */
+const OPTIONAL_PARTS = [
   ['suspect', 'when a crash was first suspected', '"state": "suspect", "by": "10.77.0.2:9000"'],
   ['incarnation', 'incarnation numbers', '"incarnation": 1'],
   ['probes', 'round trips', '{"event": "probes", …}'],
@@ -41,14 +40,7 @@ export async function examineImplementation(
   signal: AbortSignal,
   note: (text: string) => void = () => {},
 ): Promise<Finding[]> {
-  return examineProgram((await openSubject(asked, { note })).program, signal, note)
-}
-
-async function examineProgram(
-  program: MemberProgram,
-  signal: AbortSignal,
-  note: (text: string) => void = () => {},
-): Promise<Finding[]> {
+  const { program } = await openSubject(asked, { note })
   const adapter = program.adapted?.adapter
   const server = adapter && !speaksContract(adapter) ? adapter : undefined
   const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
@@ -56,47 +48,53 @@ async function examineProgram(
   const patienceMs = PATIENCE_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
   const texts: string[] = []
   let isOtherClock = false
-  await using network = await VirtualNetwork.open({ seed: 1 })
-  const options = {
-    nodes,
-    agentsPerProcess: 1,
-    basePort: undefined,
-    place: virtualHosts(network),
-    protocol,
-    seed: 1,
-    spans: false,
-    transport: 'auto',
-    environment: {},
-    signal,
-    program,
-  } as const
-  const observer = {
-    note,
-    line() {},
-    event(_: unknown, event: AgentEvent) {
-      texts.push(JSON.stringify(event))
-      isOtherClock ||= Math.abs(event.timeNs - nowNs()) > HEARD_NS_MAX
-    },
-    ended() {},
+  const event = (_: unknown, event: AgentEvent): void => {
+    texts.push(JSON.stringify(event))
+    isOtherClock ||= Math.abs(event.timeNs - nowNs()) > HEARD_NS_MAX
   }
-  let cluster: ProcessCluster
+  const spec = { program, protocol, nodes, seed: 1, isVirtual: true, signal }
+  let started: StartedCluster
   try {
-    cluster = await ProcessCluster.start(options, observer)
+    started = await startCluster(spec, { note, event })
   } catch (error) {
-    if (error instanceof PlainLogError && adapter && program.typedCommand !== undefined) {
-      note('Crashing one of three members, to see how the program logs it.')
-      const draft = startingAdapter(program.typedCommand, await learnPatterns(adapter, signal))
-      const advice = `Save this adapter as mine.ts, and check it with: swimbench doctor ./mine.ts\n\n${draft}`
-      return [{ ...needed('ready', false, '', advice), detail: error.message }]
-    }
-    const advice = error instanceof UserError ? error.suggestion : undefined
-    const fallback = server ? 'See docs/your-implementation.md.' : '{"event": "ready"}'
-    return [needed('ready', false, messageOf(error), advice ?? fallback)]
+    return [notReady(error, server)]
   }
-  await using _ = cluster
-  const findings = [needed('ready', true, 'members report that they are listening', '')]
-  findings.push(...(await examineVerdicts(cluster, server, patienceMs, signal)))
-  if (server !== undefined) return findings
+  await using _ = started
+  const { cluster, formation, warnings } = started
+  if (cluster.startError instanceof PlainLogError && adapter && program.typedCommand) {
+    note('Crashing one of three members, to see how the program logs it.')
+    const draft = startingAdapter(program.typedCommand, await learnPatterns(adapter, signal))
+    const advice = `Save this adapter as mine.ts, and check it with: swimbench doctor ./mine.ts\n\n${draft}`
+    return [{ ...needed('ready', false, '', advice), detail: cluster.startError.message }]
+  }
+  if (cluster.startError !== undefined) return [notReady(cluster.startError, server)]
+  const { problem } = formation
+  return [
+    needed('ready', true, 'members report that they are listening', ''),
+    ...(problem === undefined
+      ? await examineVerdicts(cluster, server, patienceMs, signal)
+      : [notConverged(problem, server)]),
+    ...warnings
+      .filter((one) => one !== problem)
+      .map(({ message, advice }) => finding('process', 'warn', message, advice ?? undefined)),
+    ...(server === undefined ? examineOutput(cluster, texts.join('\n'), isOtherClock) : []),
+  ]
+}
+
+function notReady(error: unknown, server: Adapter | undefined): Finding {
+  const advice = error instanceof UserError ? error.suggestion : undefined
+  const fallback = server ? 'See docs/your-implementation.md.' : '{"event": "ready"}'
+  return needed('ready', false, messageOf(error), advice ?? fallback)
+}
+
+function notConverged({ code, message, advice }: Warning, server: Adapter | undefined): Finding {
+  const fallback = code === NOT_FORMED ? 'Fix the cause of the exit.' : howToReport('alive', server)
+  return needed('alive', false, message, advice ?? fallback)
+}
+
+/** Checks the lines of a program that speaks the contract. `events` has them all as JSON. */
+function examineOutput(cluster: ProcessCluster, events: string, isOtherClock: boolean): Finding[] {
+  const findings: Finding[] = []
   const [unread] = cluster.processes.flatMap(({ problems }) => problems)
   if (unread !== undefined) {
     const advice = 'Write one JSON object per line to stdout, and everything else to stderr.'
@@ -106,17 +104,16 @@ async function examineProgram(
     const advice = 'CLOCK_MONOTONIC, in nanoseconds; or leave timeNs out.'
     findings.push(finding('timeNs', 'warn', 'timestamps come from a different clock', advice))
   }
-  const told = texts.join('\n')
-  for (const [word, what, line] of BONUSES) {
-    const isTold = told.includes(`"${word}"`)
+  for (const [word, what, line] of OPTIONAL_PARTS) {
+    const isReported = events.includes(`"${word}"`)
     findings.push(
-      isTold ? finding(word, 'ok', what) : finding(word, 'warn', `not reported: ${what}`, line),
+      isReported ? finding(word, 'ok', what) : finding(word, 'warn', `not reported: ${what}`, line),
     )
   }
   return findings
 }
 
-/** Whether members notice who comes, who leaves and who crashes, and whether they do as they are told. */
+/** Checks that the members of a converged cluster obey a leave command, and report a leave and a crash. */
 async function examineVerdicts(
   cluster: ProcessCluster,
   server: Adapter | undefined,
@@ -132,13 +129,6 @@ async function examineVerdicts(
   const [first = '', crashing = '', leaving = ''] = addresses
   const isSeen = (peer: string, ...states: string[]) =>
     states.includes(views.of(first, peer)?.state ?? '')
-  const agreed = await until(() => cluster.convergedAtNs !== undefined)
-  const alive = needed('alive', agreed, 'every member sees every other', member('alive'))
-  if (!agreed) {
-    const { description, advice = alive.advice } = describeViews(views, addresses)
-    const isBroken = cluster.brokenBy !== undefined
-    return [isBroken ? alive : { ...alive, detail: `check failed: ${description}`, advice }]
-  }
   await cluster.leave(leaving)
   const exit = cluster.slots.find(({ address }) => address === leaving)?.process.exit
   const hasObeyed = server ? exit?.signal !== 'SIGKILL' : exit?.code === 0
@@ -146,7 +136,7 @@ async function examineVerdicts(
   await cluster.kill(crashing)
   const isDead = await until(() => isSeen(crashing, 'dead'))
   return [
-    alive,
+    needed('alive', true, 'every member sees every other', ''),
     needed('dead', isDead, 'a member that is killed is declared dead', member('dead')),
     isGone && isSeen(leaving, 'left')
       ? finding('left', 'ok', 'a graceful leave is reported as left')

@@ -1,9 +1,8 @@
 /** Finds the log lines in which a program reports itself ready and a peer alive or dead, by trying it in a cluster. */
 
-import { virtualHosts } from '../../cluster/members/place.ts'
-import { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { formationError } from '../../cluster/formation.ts'
+import { startCluster } from '../../cluster/start-cluster.ts'
 import { waitFor } from '../../machine/wait.ts'
-import { VirtualNetwork } from '../../network/virtual-network.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { type Example, type Examples, exampleIn, WORDS } from '../../subjects/starting-adapter.ts'
@@ -23,33 +22,20 @@ export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Prom
   const timeoutMs = 2 * DETECTION_MS
   const { program, protocol } = await openSubject({ ...adapter, ready: /./, patterns, timeoutMs })
   const lines = new Map<string, string[]>()
-  await using network = await VirtualNetwork.open({ seed: 1 })
-  await using cluster = await ProcessCluster.start(
-    {
-      nodes: 3,
-      agentsPerProcess: 1,
-      basePort: undefined,
-      place: virtualHosts(network),
-      program,
-      protocol,
-      seed: 1,
-      spans: false,
-      transport: 'auto',
-      environment: {},
-      signal,
-    },
+  // No pattern matches yet, so the wait for convergence lasts its full time.
+  await using started = await startCluster(
+    { program, protocol, nodes: 3, seed: 1, convergenceMs: STEADY_MS, signal },
     {
       line({ name }, text, isEvent) {
         const own = lines.get(name) ?? []
         if (!isEvent && own.length < LINES_MAX) own.push(plainLine(text))
         lines.set(name, own)
       },
-      event() {},
-      ended() {},
     },
   )
+  const { cluster, formation } = started
+  if (formation.kind === 'broken') throw formationError(formation.problem, '')
   const [seed = '', , victim = ''] = cluster.addresses
-  await waitFor(STEADY_MS, signal)
   const steady = lines.get(seed)?.splice(0) ?? []
   await cluster.kill(victim)
   const afterCrash = (words: RegExp, unless: RegExp): Example | undefined =>

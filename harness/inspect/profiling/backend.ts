@@ -4,9 +4,9 @@
  */
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Watch } from '../../cluster/attach-instrument.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { Availability } from '../../machine/tools/tool.ts'
-import type { Watch } from '../capture/record-capture.ts'
 import type { Target } from '../target/target.ts'
 import type { AgentLauncher } from '../target/target-or-cluster.ts'
 

@@ -66,7 +66,6 @@ type Recorded = Watched<Profiled> & {
 }
 
 const CONTROL_MS_MAX = 2000
-const CONVERGENCE_MS = 3000
 /** At least one probe interval of a frugal member. */
 const CPU_READING_MS = 1000
 /** Added members get no full warm-up: with it, the waits of a default capture would add up to 29 s. */
@@ -133,11 +132,7 @@ async function profile(
   const folder = capture.folders.traces
   const note = (text: string) => observer.note(text)
   await planned.prepare?.(note)
-  const load = { convergenceMs: CONVERGENCE_MS, ...options.load }
-  await using target = await openTargetOrCluster(
-    { ...options, load, note },
-    { tool: planned, folder },
-  )
+  await using target = await openTargetOrCluster({ ...options, note }, { tool: planned, folder })
   const backend = await betterBackend(planned, target, options, note)
   const version = requireAvailable(await backend.availability(thisMachine()))
   backend.requireWatchable?.(target.pid)

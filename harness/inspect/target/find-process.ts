@@ -3,6 +3,7 @@
  * this address comes before one that listens on all addresses, as it does when a datagram arrives. Where
  * this network namespace has none, the others are searched, such as those of containers.
  */
+import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { UserError } from '../../machine/errors.ts'
 import {
   boundSockets,
@@ -107,12 +108,6 @@ function requireOpen({ pid, uid }: ProcessInfo): void {
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
   throw new UserError(`no permission to inspect process ${pid}, which belongs to user ${uid}`, {
     suggestion: 'Run this as that user or as root (sudo).',
-  })
-}
-
-export function endedMeanwhile(pid: number): UserError {
-  return new UserError(`process ${pid} exited before the capture started`, {
-    suggestion: 'Start it again, and keep it running until the capture is over.',
   })
 }
 

@@ -1,14 +1,15 @@
 /** Starts one built-in agent outside any cluster of ours, so that it can join the user's cluster (`--join`). */
 import { randomInt } from 'node:crypto'
-import { agentEntry } from '../../../agent/entry.ts'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import { LaunchedProcess, type ProcessObserver } from '../../cluster/processes/launched-process.ts'
+import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
+import { launchedFor, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
-import { type AgentLaunch, type MemberListener, StartedMember } from './started-member.ts'
+import { type MemberListener, StartedMember } from './started-member.ts'
 
-export type StartAgent = AgentLaunch & {
+export type StartAgent = ToolLaunch & {
   readonly join: readonly string[]
   /** The key of the cluster that it joins, if there is one. */
   readonly keyFile?: string | undefined
@@ -19,26 +20,11 @@ export type StartAgent = AgentLaunch & {
   readonly signal: AbortSignal
 }
 
-const CLUSTER = 'swimbench'
 const SEED_MAX = 2 ** 32 - 1
-/** Alone on an idle core it is ready in half a second. */
-const READY_MS_MAX = 30_000
 
 /** Resolves when the agent listens and, if it has seeds, has joined. */
 export async function startOwnAgent(address: string, options: StartAgent): Promise<StartedMember> {
-  const {
-    join,
-    keyFile,
-    nodeOptions = [],
-    agentOptions = [],
-    cwd,
-    environment = {},
-    leftovers = () => [],
-    protocol = PRESETS.default,
-    reportMs,
-    signal,
-  } = options
-  if (signal.aborted) throw interrupted(`interrupted before an agent was started on ${address}`)
+  const { protocol = PRESETS.default, signal } = options
   const listeners = new Set<MemberListener>()
   const joined = Promise.withResolvers<void>()
   const observer: ProcessObserver = {
@@ -52,41 +38,22 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
     ended: (one) => joined.reject(endedEarly(address, one)),
   }
   joined.promise.catch(() => {})
-  const started = await LaunchedProcess.start(
-    {
-      number: 0,
-      addresses: [address],
-      join,
-      clusterName: CLUSTER,
-      keyFile,
-      seed: randomInt(SEED_MAX),
-      protocol,
-      spans: false,
-      transport: 'auto',
-      environment,
-      program: ownAgent({
-        file: process.execPath,
-        args: [...nodeOptions, agentEntry(), ...agentOptions],
-        ...(cwd === undefined ? {} : { cwd }),
-      }),
-      ...(reportMs === undefined ? {} : { reportMs }),
-    },
-    observer,
-  )
-  const agent = new StartedMember(started, listeners, leftovers(started.pid))
-  const abandon = () => void agent.kill()
+  const program = launchedFor(ownAgent(), options)
+  let agent: StartedMember | undefined
+  const abandon = (): void => joined.reject(signal.reason)
   signal.addEventListener('abort', abandon)
   try {
-    await started.ready(READY_MS_MAX)
+    const spec = { ...options, address, program, protocol, seed: randomInt(SEED_MAX) }
+    const started = await startAgent(spec, observer)
+    agent = new StartedMember(started, listeners, options.leftovers?.(started.pid))
     await joined.promise
+    return agent
   } catch (error) {
-    await agent[Symbol.asyncDispose]()
-    if (signal.aborted) throw interrupted(`interrupted while an agent started on ${address}`)
-    throw error
+    await agent?.kill()
+    throw signal.aborted ? interrupted(`interrupted while an agent started on ${address}`) : error
   } finally {
     signal.removeEventListener('abort', abandon)
   }
-  return agent
 }
 
 function endedEarly(address: string, one: LaunchedProcess): UserError {

@@ -1,23 +1,10 @@
 /** A member that was started only to be inspected. Disposing of it stops it, with any tool that it runs under. */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
-
-/** How a tool needs members to be started. */
-export type AgentLaunch = {
-  /** For members whose command is `node`: options for it, or a program that starts the member. */
-  readonly nodeOptions?: readonly string[]
-  /** Further options, for the built-in agent only. */
-  readonly agentOptions?: readonly string[]
-  /** The working directory of such a member. */
-  readonly cwd?: string
-  /** Added to the environment of every member. */
-  readonly environment?: Readonly<Record<string, string>>
-  /** Files that a process writes for the tool. They are removed when it has stopped. */
-  readonly leftovers?: (pid: number) => readonly string[]
-}
 
 /** `line` is called for every line that the member writes, `event` for every event. */
 export type MemberListener = {
@@ -26,8 +13,6 @@ export type MemberListener = {
 }
 
 type Stats = Extract<AgentEvent, { readonly event: 'stats' }>
-
-export const REPORT_MS_MAX = 2000
 
 export class StartedMember implements AsyncDisposable {
   readonly process: LaunchedProcess

@@ -3,6 +3,7 @@ import { resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
+import { isNodeCommand, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
@@ -11,8 +12,7 @@ import { findImplementation } from '../../subjects/registry.ts'
 import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
 import { localClusterKey } from './local-cluster-key.ts'
-import type { AgentLaunch } from './started-member.ts'
-import { isNodeCommand, REPORT_MS, startSubjectCluster } from './subject-cluster.ts'
+import { REPORT_MS, startSubjectCluster } from './subject-cluster.ts'
 import { findRunning, openTarget, type Target, type TargetRequest } from './target.ts'
 import { parseTargetAddress } from './target-address.ts'
 
@@ -28,6 +28,8 @@ export type TargetOrClusterOptions = {
   readonly load?: Load | undefined
   /** Shows the progress of a build, and what was started. */
   readonly note?: ((text: string) => void) | undefined
+  /** A file for the output of the members that are started. */
+  readonly outputPath?: string
   readonly signal: AbortSignal
 }
 
@@ -36,8 +38,6 @@ export type Load = {
   readonly nodes?: number
   readonly probeIntervalMs?: number
   readonly settings?: Partial<ProtocolConfig>
-  /** How long to wait for convergence once all members listen. */
-  readonly convergenceMs?: number
 }
 
 /** A tool that needs members to be started in a special way. */
@@ -46,7 +46,7 @@ export interface AgentLauncher {
   /** Whether it can watch a running process. If not, it starts a Node.js member as its child. */
   readonly attaches: boolean
   /** `folder`: where the tool may write files of its own. */
-  launch(folder: string, program?: MemberProgram): AgentLaunch
+  launch(folder: string, program?: MemberProgram): ToolLaunch
 }
 
 type Profiler = { readonly tool: AgentLauncher; readonly folder: string }
@@ -65,7 +65,6 @@ const INTERVAL_MS = {
 const SUSPICION_MS = 5000
 /** For subjects whose suspicion timeout shrinks with the probe interval and cannot be set. */
 const CAUTIOUS_INTERVAL_MS = 50
-const CONVERGENCE_MS = 10_000
 
 /** `profiler` is omitted for tools that need no special launch. */
 export async function openTargetOrCluster(
@@ -103,7 +102,7 @@ export async function openTargetOrCluster(
     signal,
     nodes: options.nodes ?? load?.nodes ?? NODES,
     launch: profiler?.tool.launch(profiler.folder, subject.program) ?? {},
-    convergenceMs: load?.convergenceMs ?? CONVERGENCE_MS,
+    outputPath: options.outputPath,
   })
   note?.(startedText(subject, target))
   return target

@@ -3,7 +3,10 @@
  * Only started processes are ever stopped.
  */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
+import { ProbeLog } from '../../cluster/packets/probe-log.ts'
 import { UserError } from '../../machine/errors.ts'
 import { commandOf } from '../../machine/port-owner.ts'
 import { isRunning, readProcess, readThreads } from '../../machine/process-info.ts'
@@ -11,9 +14,8 @@ import { addressOf } from '../../machine/socket-table.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { SubjectSpec } from '../../subjects/registry.ts'
 import type { Subject } from '../../subjects/subject.ts'
-import { endedMeanwhile, type FoundProcess, findByAddress, findByPid } from './find-process.ts'
+import { type FoundProcess, findByAddress, findByPid } from './find-process.ts'
 import { type StartAgent, startOwnAgent } from './own-agent.ts'
-import { ProbeLog } from './probe-log.ts'
 import type { StartedMember } from './started-member.ts'
 import { parseTargetAddress, type TargetAddress } from './target-address.ts'
 
@@ -48,6 +50,8 @@ export interface Target extends AsyncDisposable {
   readonly warmupMs?: number
   /** Problems with the started cluster so far. */
   warnings(): readonly Warning[]
+  /** The started members that have exited unexpectedly so far, earliest first. */
+  exits(): readonly MemberExit[]
   isAlive(): boolean
   /** The member's whole process tree, `pid` first. Just `pid` for a process that was found. */
   pids(): readonly number[]
@@ -110,6 +114,7 @@ export async function targetOf(found: FoundProcess, agent?: StartedMember): Prom
     isOurs: agent !== undefined,
     agent,
     warnings: () => [],
+    exits: () => [agent?.process.unexpectedExit ?? []].flat(),
     isAlive: () => isRunning(found),
     pids: () => [pid],
     memberPids: () => [[pid]],

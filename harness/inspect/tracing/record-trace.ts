@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { cyclesOf, withProbeCycles } from '../../../analysis/metrics/syscalls/per-cycle.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { ProbeLog, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { monotonicEpochNs } from '../../machine/now-ns.ts'
@@ -20,7 +21,6 @@ import {
   recordCapture,
   type Watched,
 } from '../capture/record-capture.ts'
-import type { ProbeLog, TimeWindow } from '../target/probe-log.ts'
 import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { attachFirst, type ChosenTool, chooseTool, type ToolChoice } from './choose-tool.ts'
 import { type Control, measureControl, withRoundTrips } from './control-moment.ts'

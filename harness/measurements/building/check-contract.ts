@@ -1,6 +1,6 @@
 /** Checks that a build of our agent starts with the measurement's settings, and reports `ready` in our contract version. */
 import { CONTRACT_VERSION } from '../../../agent/contract.ts'
-import { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, messageOf } from '../../machine/errors.ts'
 import { takePorts } from '../../machine/ports.ts'
 import type { RunOptions } from '../../run/run-options.ts'
@@ -9,7 +9,6 @@ import { describeRevision } from './revision.ts'
 import type { Build } from './side.ts'
 
 const HOST = '127.0.0.1'
-const READY_DEADLINE_MS = 30_000
 const FLUSH_MS = 1000
 
 export async function checkContract(
@@ -21,55 +20,33 @@ export async function checkContract(
   if (!program.isOurs) return
   const name = describeRevision(revision)
   const [port] = await takePorts(HOST, 0, 1)
-  const spoken = Promise.withResolvers<number>()
-  const alone = {
-    number: 0,
-    addresses: [`${HOST}:${port}`],
-    join: [],
-    clusterName: 'swimbench',
-    seed: 0,
-    protocol,
-    spans: false,
-    transport,
-    environment: {},
-    program,
+  // An agent of another version may write lines that are not valid events, so its version is read from the text.
+  const otherVersion = new AbortController()
+  const line = (_: unknown, text: string): void => {
+    const version = versionIn(text)
+    if (version !== undefined && version !== CONTRACT_VERSION) otherVersion.abort(version)
   }
-  const agent = await LaunchedProcess.start(alone, {
-    line(_, text) {
-      const version = versionIn(text)
-      if (version !== undefined) spoken.resolve(version)
-    },
-    event() {},
-    ended() {},
-  })
-  const stop = () => void agent.stop(0)
-  signal.addEventListener('abort', stop)
+  const stop = AbortSignal.any([signal, otherVersion.signal])
+  const spec = { program, protocol, transport, address: `${HOST}:${port}`, seed: 0, signal: stop }
   try {
-    // An agent of another version may write lines that are not valid events, so its version is also read from the text.
-    const version = await Promise.race([
-      spoken.promise,
-      agent.ready(READY_DEADLINE_MS).then(() => spoken.promise),
-    ])
-    if (version !== CONTRACT_VERSION) {
-      const which = version < CONTRACT_VERSION ? 'an older' : 'a newer'
-      throw new UnmeasurableError(
-        `${name} uses version ${version} of the agent contract, but this swimbench uses version ${CONTRACT_VERSION}`,
-        { suggestion: `Measure it with ${which} swimbench that uses version ${version}.` },
-      )
-    }
-    await agent.ready(READY_DEADLINE_MS)
+    await (await startAgent(spec, { line })).stop(FLUSH_MS)
   } catch (error) {
     if (signal.aborted)
       throw interrupted('interrupted while building, before anything was measured', error)
-    if (error instanceof UnmeasurableError) throw error
-    throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {
-      suggestion: 'It may not support every setting. Use only flags that both commits support.',
-      cause: error,
-    })
-  } finally {
-    signal.removeEventListener('abort', stop)
-    await agent.stop(FLUSH_MS)
+    if (!otherVersion.signal.aborted) {
+      throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {
+        suggestion: 'It may not support every setting. Use only flags that both commits support.',
+        cause: error,
+      })
+    }
   }
+  if (!otherVersion.signal.aborted) return
+  const version: number = otherVersion.signal.reason
+  const which = version < CONTRACT_VERSION ? 'an older' : 'a newer'
+  throw new UnmeasurableError(
+    `${name} uses version ${version} of the agent contract, but this swimbench uses version ${CONTRACT_VERSION}`,
+    { suggestion: `Measure it with ${which} swimbench that uses version ${version}.` },
+  )
 }
 
 /** The version that a `ready` line names, whatever else is in it. */

@@ -10,12 +10,12 @@ import {
   parseExplanation,
 } from '../../../analysis/records/explanation.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { CpuMeter } from '../../inspect/profiling/sampling-plan.ts'
-import type { AgentLaunch } from '../../inspect/target/started-member.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -105,7 +105,7 @@ type Started = { readonly side: SideName; readonly cluster: TrialCluster }
 /** The clusters are in the same order in every call, and end with `opened`. */
 function startClusters(
   { builds, runOptions, set }: Sides,
-  launch: AgentLaunch,
+  launch: ToolLaunch,
   opened: AsyncDisposableStack,
   signal: AbortSignal,
 ): Promise<Started[]> {
@@ -141,6 +141,7 @@ async function runTrials(
   await using opened = new AsyncDisposableStack()
   const started = await startClusters(sides, perf.launch(scratch.path), opened, signal)
   const clusters = started.map(({ cluster }) => cluster)
+  for (const { problem } of clusters) if (problem) throw new UserError(problem.message)
   const members = clusters.flatMap((cluster) => cluster.members)
   const into: Pick<Explanation, 'frames' | 'stacks' | 'warnings'> = {
     frames: [],
@@ -181,6 +182,8 @@ async function runTrials(
   )
   const readings = (await allEnded([memory, inTurn()])).flat()
   await allEnded([...started, ...twins].map(({ cluster }) => cluster.finish()))
+  for (const { cluster } of [...started, ...twins])
+    if (cluster.exits().length > 0) throw new UserError('a member exited')
   const trialsOf = (name: SideName): MemberTrial[][] =>
     started
       .filter(({ side }) => side === name)

@@ -4,14 +4,12 @@
  */
 import { join } from 'node:path'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import { isBulk, OUTPUT_FILE, outputLine } from '../../cluster/processes/member-output.ts'
 import { Receiver } from '../../cluster/telemetry/receiver.ts'
 import type { UserError } from '../../machine/errors.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import type { RunFolders } from '../../records/store/store.ts'
 import type { CaptureRoom } from './capture-room.ts'
-
-/** Lines that are written for every probe cycle. */
-const BULK = /"event":"(?:probes|answers)"/
 
 export class RunCaptures implements AsyncDisposable {
   /** Undefined when agents send telemetry elsewhere, or none. */
@@ -30,7 +28,7 @@ export class RunCaptures implements AsyncDisposable {
     room: CaptureRoom,
   ): Promise<RunCaptures> {
     await using stack = new AsyncDisposableStack()
-    const events = stack.use(new Capture(join(folders.traces, 'events.jsonl')))
+    const events = stack.use(new Capture(join(folders.traces, OUTPUT_FILE)))
     if (!receives) return new RunCaptures(stack.move(), [events], undefined, room)
     const spans = stack.use(new Capture(join(folders.traces, 'spans.jsonl')))
     const metrics = stack.use(new Capture(join(folders.traces, 'metrics.jsonl')))
@@ -67,9 +65,8 @@ export class RunCaptures implements AsyncDisposable {
    * `failed`, so that the member's output is still drained.
    */
   async event(process: LaunchedProcess, line: string, isEvent: boolean): Promise<void> {
-    const value = isEvent ? line : JSON.stringify(line)
-    const tagged = `{"process":${process.number},"pid":${process.pid},"line":${value}}`
-    await this.#append(this.#captures[0], tagged, BULK.test(line)).catch(() => {})
+    const tagged = outputLine(process, line, isEvent)
+    await this.#append(this.#captures[0], tagged, isBulk(line)).catch(() => {})
   }
 
   async #append(capture: Capture, line: string, isBulk: boolean): Promise<void> {

@@ -2,10 +2,10 @@
 import { join } from 'node:path'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { startSimulation } from '../../cluster/simulation/start-simulation.ts'
 import { ProcessSampler } from '../../machine/process-sampler.ts'
 import { writeRecord } from '../../records/write-run.ts'
 import { MeasuredRun } from '../measured-run.ts'
-import { simulated } from '../open-cluster.ts'
 import { buildRecord } from '../recording/build-record.ts'
 import { keepRun } from '../recording/keep-run.ts'
 import { Parts } from '../recording/parts.ts'
@@ -36,29 +36,25 @@ export async function performSimulated(
   const newsAges = new NewsAges()
   const state = () => run.state(options.nodes)
   using phases = observer && new RunPhases(observer, state, 'starting', () => run.nowMs)
-  const told = await run.perform({
+  const parts = {
     id,
     options,
     scenario,
     sampler,
-    spectator: observer?.spectator,
-    open: async (hearing, signal) => {
-      const event: typeof hearing.event = (process, event) => {
-        if (!options.simulator) newsAges.take(event, run.measurement.isMeasured(event.timeNs))
-        hearing.event(process, event)
-      }
-      const open = simulated(options, observer?.spectator !== undefined)
-      const cluster = await open({ ...hearing, event }, signal)
-      run.measurement.views.table.begin(cluster.addresses, -options.warmupMs / 1000)
-      run.measurement.timeline.startConverged(cluster.addresses)
-      return cluster
-    },
-    network: undefined,
-    packetStatistics: undefined,
+    observer,
     captures: NOTHING_IS_KEPT,
     phases: phases ?? NOBODY_WATCHES,
-    note: (text) => observer?.note(text),
-  })
+  }
+  const listener = run.observe(parts)
+  const event: typeof listener.event = (process, event) => {
+    if (!options.simulator) newsAges.take(event, run.measurement.isMeasured(event.timeNs))
+    listener.event(process, event)
+  }
+  const isPaced = observer?.spectator !== undefined
+  await using cluster = await startSimulation({ ...options, isPaced }, { ...listener, event })
+  run.measurement.views.table.begin(cluster.addresses, -options.warmupMs / 1000)
+  run.measurement.timeline.startConverged(cluster.addresses)
+  const told = await run.measure(cluster, parts)
   const { measurement, unaccounted } = run
   const { simulator, nodes } = options
   const faults = run.faults()

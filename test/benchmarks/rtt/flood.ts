@@ -9,6 +9,7 @@ import { formatCount } from '../../../analysis/index.ts'
 import { ProcessCluster } from '../../../harness/cluster/processes/process-cluster.ts'
 import { Receiver } from '../../../harness/cluster/telemetry/receiver.ts'
 import { takePorts } from '../../../harness/machine/ports.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { floodFromC, startCEcho } from './c-program.ts'
 import { ratioOfRounds, shuffled } from './spread.ts'
 import { atMost, printTable, printTargets, ratioTarget } from './targets.ts'
@@ -37,6 +38,7 @@ export async function flood({ program, rounds, durationS, seed }: FloodPlan): Pr
   await using receiver = await Receiver.start({ traces: async () => {}, metrics: async () => {} })
   await using cluster = await ProcessCluster.start(
     {
+      program: ownAgent(),
       name: CLUSTER_NAME,
       nodes: MEMBERS,
       agentsPerProcess: 1,

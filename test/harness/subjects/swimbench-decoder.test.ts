@@ -9,6 +9,7 @@ import { RunObserver } from '../../../harness/cluster/packets/run-observer.ts'
 import { ProcessCluster } from '../../../harness/cluster/processes/process-cluster.ts'
 import { PacketReader } from '../../../harness/network/packet-reader.ts'
 import { VirtualNetwork } from '../../../harness/network/virtual-network.ts'
+import { ownAgent } from '../../../harness/subjects/own-agent.ts'
 import { swimbenchDecoder } from '../../../harness/subjects/swimbench-decoder.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -44,6 +45,7 @@ test('what is told of our own agents is what they tell themselves', {
   {
     await using cluster = await ProcessCluster.start(
       {
+        program: ownAgent(),
         nodes: 3,
         agentsPerProcess: 1,
         basePort: undefined,

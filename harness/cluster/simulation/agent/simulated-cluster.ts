@@ -52,8 +52,6 @@ export class SimulatedCluster implements Cluster {
   readonly views = new MemberViews()
   readonly lives: MemberLife[] = []
   readonly pids: readonly number[] = []
-  readonly startedAtNs = 0
-  readonly brokenBy = undefined
   readonly #options: SimulationOptions
   readonly #heard: Heard
   readonly #time: VirtualTime

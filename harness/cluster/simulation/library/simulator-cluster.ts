@@ -56,8 +56,6 @@ export class SimulatorCluster implements Cluster {
   readonly views = new MemberViews()
   readonly lives: MemberLife[] = []
   readonly pids: readonly number[] = []
-  readonly startedAtNs = 0
-  readonly brokenBy = undefined
   readonly #options: SimulatorOptions
   readonly #observer: Observer
   readonly #simulator: SimulatorProcess

@@ -10,6 +10,7 @@ import { test } from 'node:test'
 import { configFrom, createAgent } from '../../../../agent/index.ts'
 import { makeKeyFile } from '../../../../harness/cluster/processes/key-file.ts'
 import { ProcessCluster } from '../../../../harness/cluster/processes/process-cluster.ts'
+import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const NOBODY = { line() {}, event() {}, ended() {} }
 const PATIENCE_MS = 20_000
@@ -37,6 +38,7 @@ test('an agent with the key joins a cluster, one without does not, and ps shows 
   })
   await using cluster = await ProcessCluster.start(
     {
+      program: ownAgent(),
       keyFile: key.path,
       nodes: 2,
       agentsPerProcess: 1,

@@ -30,9 +30,7 @@ async function options(mode?: string): Promise<LaunchOptions> {
     spans: false,
     transport: 'auto',
     environment: {},
-    ...(mode === undefined
-      ? {}
-      : { program: ownAgent({ file: process.execPath, args: [ODD_AGENT, mode] }) }),
+    program: ownAgent(mode && { file: process.execPath, args: [ODD_AGENT, mode] }),
   }
 }
 

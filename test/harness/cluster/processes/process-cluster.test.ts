@@ -29,6 +29,8 @@ function options(some: Partial<ClusterOptions> = {}): ClusterOptions {
     spans: false,
     transport: 'auto',
     environment: {},
+    program: ownAgent(),
+    startsWithSeed: true,
     signal: never,
     ...some,
   }
@@ -56,7 +58,7 @@ describe('a cluster', () => {
       [first, third].every((agent) => cluster.views.of(agent, victim)?.state === 'dead')
     assert.equal(await cluster.until(isDead, PATIENCE_MS, never), true)
     assert.deepEqual(
-      statusOf(cluster).map(({ condition, seenAliveBy }) => [condition, seenAliveBy]),
+      (await statusOf(cluster)).map(({ condition, seenAliveBy }) => [condition, seenAliveBy]),
       [
         ['running', 1],
         ['killed', 0],
@@ -72,7 +74,7 @@ describe('a cluster', () => {
     assert.equal(await cluster.join(), cluster.addresses[3])
     assert.equal(await converge(cluster), true)
     assert.equal(cluster.membersAlive, 4)
-    assert.deepEqual(statusOf(cluster)[3]?.sees, { alive: 3, suspect: 0, dead: 0, left: 0 })
+    assert.deepEqual((await statusOf(cluster))[3]?.sees, { alive: 3, suspect: 0, dead: 0, left: 0 })
   })
 
   test('sees a member that says goodbye as left', async () => {
@@ -84,7 +86,7 @@ describe('a cluster', () => {
     const hasLeft = () =>
       [first, second].every((agent) => cluster.views.of(agent, leaver)?.state === 'left')
     assert.equal(await cluster.until(hasLeft, PATIENCE_MS, never), true)
-    assert.equal(statusOf(cluster)[2]?.condition, 'left')
+    assert.equal((await statusOf(cluster))[2]?.condition, 'left')
   })
 
   test('suspects a member that is paused, and takes it back when it is resumed', async () => {
@@ -95,7 +97,7 @@ describe('a cluster', () => {
     await converge(cluster)
     const [first = '', , paused = ''] = cluster.addresses
     cluster.pause(paused)
-    assert.equal(statusOf(cluster)[2]?.condition, 'paused')
+    assert.equal((await statusOf(cluster))[2]?.condition, 'paused')
     const isSuspect = () => cluster.views.of(first, paused)?.state === 'suspect'
     assert.equal(await cluster.until(isSuspect, PATIENCE_MS, never), true)
     cluster.resume(paused)
@@ -182,10 +184,10 @@ test('a cluster that cannot start leaves no process behind', async () => {
   const pids: number[] = []
   const oddAgent = fileURLToPath(new URL('../../../support/odd-agent.ts', import.meta.url))
   const program = ownAgent({ file: process.execPath, args: [oddAgent, 'dies'] })
-  await assert.rejects(
-    ProcessCluster.start(options({ program }), { ...NOBODY, ended: ({ pid }) => pids.push(pid) }),
-    /during startup \(exit code 3: the reason why\)/,
-  )
+  const cluster = await ProcessCluster.start(options({ program, startsWithSeed: false }), {
+    ended: ({ pid }) => pids.push(pid),
+  })
+  assert.match(cluster.brokenBy ?? '', /during startup \(exit code 3: the reason why\)/)
   assert.deepEqual(pids.filter(isGone), pids)
   assert.equal(pids.length, 1)
 })

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { MEMBERS_UNREACHED } from '../../../analysis/metrics/record-warnings.ts'
-import { verdictOf } from '../../../analysis/reports/run/run-verdict.ts'
-import { startCommand } from '../../../harness/machine/command.ts'
-import { unreachedMembers } from '../../../harness/run/unreached-members.ts'
-import { sampleRun } from '../../support/sample-run.ts'
+import { MEMBERS_UNREACHED } from '../../../../analysis/metrics/record-warnings.ts'
+import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
+import { unreachedMembers } from '../../../../harness/cluster/processes/member-pid.ts'
+import { startCommand } from '../../../../harness/machine/command.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
 
 const LISTEN = `const socket = require('dgram').createSocket('udp4')
 socket.bind(0, '127.0.0.1', () => setTimeout(() => console.log(String(socket.address().port)), 150))`
@@ -18,8 +18,7 @@ test('a run is good only if the gossip port belongs to the process tree of its m
   await new Promise<void>((resolve) => outside.bind(0, '127.0.0.1', resolve))
   const { record } = sampleRun({ agents: 4, durationS: 30 })
   const judged = async (port: number) => {
-    const cluster = { pids: [wrapper.pid], addresses: [`127.0.0.1:${port}`] }
-    const warnings = await unreachedMembers(cluster)
+    const warnings = await unreachedMembers([{ process: wrapper, address: `127.0.0.1:${port}` }])
     return [verdictOf({ ...record, warnings }).tone, ...warnings.map(({ code }) => code)]
   }
   assert.deepEqual(await judged(Number(childPort)), ['good'])

@@ -1,17 +1,30 @@
 /** The probe cycles of started members, kept so that a capture can count those in its own time window. */
 import type { AgentEvent } from '../../../agent/contract.ts'
+import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
+import type { LiveObserver } from './live-observer.ts'
 
 /** On CLOCK_MONOTONIC. */
 export type TimeWindow = { readonly fromNs: number; readonly toNs: number }
 
 /** Where a cluster's cycles come from, or why it has none. */
-export type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'>
+type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'>
 
 const SETTLE_MS_MAX = 5000
 const SETTLE_STEP_MS = 100
+/** If inference worked for less of the time, too many cycles are missing to divide by their number. */
+const COVERAGE_MIN = 0.95
+
+/** Without a packet observer, the only source is the members' own events. */
+export function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
+  if (observer === undefined) return { source: 'events', reason: null }
+  const { source = null, withheld = null, coverage } = observer
+  if (source !== 'inferred' || coverage >= COVERAGE_MIN) return { source, reason: withheld }
+  const reason = `cycles could be inferred for only ${formatPercent(coverage)} of the time`
+  return { source: null, reason }
+}
 
 export type ProbeCycle = {
   readonly member: string
@@ -32,7 +45,7 @@ export class ProbeLog {
   /** `flush` makes members and the packet observer deliver the cycles that they still hold. */
   constructor(
     flush: () => Promise<unknown>,
-    origin: () => CycleOrigin = () => ({ source: 'events', reason: null }),
+    origin: () => CycleOrigin = () => cycleOrigin(undefined),
   ) {
     this.#flush = flush
     this.#origin = origin

@@ -1,0 +1,107 @@
+/** Waits until all members of a new cluster see each other, and explains why if they do not. */
+import { availableParallelism } from 'node:os'
+import { formatNumber, plural } from '../../analysis/formatting/format.ts'
+import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
+import type { Warning } from '../../analysis/records/run-record.ts'
+import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
+import { UserError } from '../machine/errors.ts'
+import { describeViews } from './members/describe-views.ts'
+import type { ClusterOptions } from './processes/cluster-options.ts'
+import type { ProcessCluster } from './processes/process-cluster.ts'
+
+/**
+ * `partial`: the members run, but not all see each other; the problem says who sees whom. An interrupted wait ends this
+ * way too. `broken`: a member exited or never became ready, or the network failed; the problem says which, and why.
+ */
+export type Formation =
+  | { readonly kind: 'converged'; readonly atNs: number; readonly problem?: undefined }
+  | { readonly kind: 'partial' | 'broken'; readonly problem: Warning }
+
+export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & {
+  readonly deadlineMs: number
+  /** The CPU use of the members since they became ready. */
+  readonly cpu: CpuDemand
+  /** Aborted with the error if the network between the members fails. */
+  readonly networkLost: AbortSignal
+}
+
+/** Allowed on top of the join timeout, because starting members costs CPU. */
+const CONVERGENCE_SLACK_MS = 15_000
+const CONVERGENCE_MS_PER_MEMBER = 200
+const EXIT_MS_MAX = 1000
+const REDUCE_LOAD =
+  'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
+
+export function convergenceDeadlineMs({
+  protocol,
+  nodes,
+}: Pick<ClusterOptions, 'protocol' | 'nodes'>): number {
+  return protocol.joinTimeoutMs + CONVERGENCE_SLACK_MS + nodes * CONVERGENCE_MS_PER_MEMBER
+}
+
+export async function awaitFormation(
+  cluster: ProcessCluster,
+  forming: Forming,
+): Promise<Formation> {
+  const { deadlineMs, signal, networkLost, program } = forming
+  let atNs: number | undefined
+  const isDecided = (): boolean => {
+    // Saved at once, because the next update in the same line may undo it.
+    atNs ??= cluster.convergedAtNs
+    return atNs !== undefined || cluster.brokenBy !== undefined
+  }
+  await cluster.until(isDecided, deadlineMs, AbortSignal.any([signal, networkLost]))
+  if (networkLost.aborted) return broken(networkLost.reason.message, networkLost.reason.suggestion)
+  if (cluster.brokenBy !== undefined && !signal.aborted) {
+    // A member that reported a fatal error is about to exit. Stopping it now would hide its exit code.
+    const hasEnded = (): boolean => cluster.failure?.process.condition !== 'running'
+    await cluster.until(hasEnded, EXIT_MS_MAX, signal)
+    return explainBreak(cluster, forming)
+  }
+  if (atNs !== undefined) return { kind: 'converged', atNs }
+  const { description, advice = null } = describeViews(cluster.views, cluster.running)
+  const message = `after ${formatNumber(deadlineMs / 1000)} s, ${description}`
+  return {
+    kind: 'partial',
+    problem: { code: 'partial-views', message, advice: program.isOurs ? null : advice },
+  }
+}
+
+/** The problem of a cluster that has not converged, and the CPU shortage that may have caused it. */
+export function formationWarnings({ problem }: Formation, { cpu, signal }: Forming): Warning[] {
+  if (problem === undefined || signal.aborted) return []
+  if (cpu.saturation === undefined) return [problem]
+  const message = `CPU saturation while the cluster was forming: ${describeLoad(cpu.saturation)}`
+  return [problem, { code: 'cpu-saturated', message, advice: REDUCE_LOAD }]
+}
+
+/** The error for a cluster that did not form. `files` says where its output is. */
+export function formationError({ message, advice }: Warning, files: string): UserError {
+  // Advice of several lines ends in code that is meant to be copied.
+  const parts = advice?.includes('\n') ? `${files}\n${advice}` : `${advice ?? ''} ${files}`
+  return new UserError(message, { suggestion: parts.trim() })
+}
+
+function explainBreak(cluster: ProcessCluster, { program, protocol, cpu }: Forming): Formation {
+  const { failure, brokenBy = '', startError } = cluster
+  if (failure?.code !== 'join-failed' || !program.isOurs) {
+    return broken(brokenBy, startError?.suggestion)
+  }
+  // The agent's own message suggests a wrong name or key, but all agents of a cluster get the same ones.
+  const timeout = `agent ${failure.agent} could not join within ${protocol.joinTimeoutMs / 1000} s`
+  if (cpu.saturation === undefined) {
+    const advice = 'Raise --join-timeout, and check that members reach each other over TCP and UDP.'
+    return broken(timeout, advice)
+  }
+  const load = describeLoad(cpu.saturation)
+  return broken(`${timeout}, probably because of CPU saturation (${load})`, REDUCE_LOAD)
+}
+
+function broken(reason: string, advice: string | null = null): Formation {
+  const message = `the cluster did not form: ${reason}`
+  return { kind: 'broken', problem: { code: NOT_FORMED, message, advice } }
+}
+
+function describeLoad({ usedCores, waitingCores }: Saturation): string {
+  return `the busiest process used ${formatNumber(usedCores)} cores and was waiting for ${formatNumber(waitingCores)} more; this machine has ${plural(availableParallelism(), 'core')}`
+}

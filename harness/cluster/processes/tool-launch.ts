@@ -1,0 +1,57 @@
+/** Changes the command of members for a tool that needs them started in a special way, such as a profiler. */
+import { existsSync } from 'node:fs'
+import { basename, resolve } from 'node:path'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+
+export type ToolLaunch = {
+  /** For members whose command is `node`: options for it, or a program that starts the member. */
+  readonly nodeOptions?: readonly string[]
+  /** Further options, for the built-in agent only. */
+  readonly agentOptions?: readonly string[]
+  /** The working directory of a member whose command is `node`. */
+  readonly cwd?: string
+  /** Keeps V8 from inlining. perf would name the caller of an inlined function, which differs between processes. */
+  readonly withoutInlining?: boolean
+  /** Added to the environment of every member. */
+  readonly environment?: Readonly<Record<string, string>>
+  /** Files that a process writes for the tool. They are removed when it has stopped. */
+  readonly leftovers?: (pid: number) => readonly string[]
+}
+
+/** Returns the same program with the tool's options. With `only`, just the member at that address gets them. */
+export function launchedFor(
+  program: MemberProgram,
+  { nodeOptions = [], agentOptions = [], cwd, withoutInlining }: ToolLaunch,
+  only?: string,
+): MemberProgram {
+  return {
+    ...program,
+    start(member) {
+      const command = program.start(member)
+      const isWatched = only === undefined || member.addresses.includes(only)
+      if (!isWatched || !isNodeCommand(command.file)) return command
+      // In another working directory, relative paths would no longer find their files.
+      const located = (word: string): string => {
+        const path = resolve(command.cwd ?? '.', word)
+        return cwd !== undefined && /[./]/.test(word) && existsSync(path) ? path : word
+      }
+      const args = [
+        ...nodeOptions,
+        ...(withoutInlining ? inliningOptions(command.file) : []),
+        ...command.args.map(located),
+        ...(program.isOurs ? agentOptions : []),
+      ]
+      return { ...command, args, ...(cwd !== undefined && { cwd }) }
+    },
+  }
+}
+
+export function isNodeCommand(file: string): boolean {
+  return file === process.execPath || /^node(?:js)?$/.test(basename(file))
+}
+
+/** Another Node may be older than ours, and refuses options that it does not know. */
+function inliningOptions(node: string): string[] {
+  const hasMaglev = node === process.execPath && Number.parseInt(process.versions.node, 10) >= 22
+  return ['--no-turbo-inlining', ...(hasMaglev ? ['--no-maglev-inlining'] : [])]
+}

@@ -1,0 +1,30 @@
+/** Starts a cluster on virtual time. Its members know each other from the start, so it needs no formation. */
+import type { MemberLine } from '../../../agent/contract.ts'
+import type { Cluster } from '../members/cluster.ts'
+import type { HeardEvent } from '../members/member-rows.ts'
+import type { LaunchedProcess } from '../processes/launched-process.ts'
+import { SimulatedCluster, type SimulationOptions } from './agent/simulated-cluster.ts'
+import { SimulatorCluster, type SimulatorOptions } from './library/simulator-cluster.ts'
+
+type Process = Pick<
+  LaunchedProcess,
+  'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
+>
+
+type Observer = {
+  event(process: Process, event: HeardEvent): void
+  report(process: Process, line: MemberLine): void
+}
+
+/** With a `simulator` it runs a library's own code, and otherwise our agent's protocol. */
+export async function startSimulation(
+  options: SimulationOptions & Omit<SimulatorOptions, 'simulator'> & Partial<SimulatorOptions>,
+  observer: Observer,
+): Promise<Cluster> {
+  const { simulator } = options
+  if (simulator !== undefined) return SimulatorCluster.start({ ...options, simulator }, observer)
+  return new SimulatedCluster(options, (process, event) => {
+    if (event.event === 'member') observer.report(process, event)
+    observer.event(process, event)
+  })
+}

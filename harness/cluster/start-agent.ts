@@ -1,0 +1,47 @@
+/** Starts one of our agents on its own, at a given address. It is not a cluster: it has no network, key or peers of ours. */
+import type { MemberOptions, MemberProgram } from '../subjects/implementation.ts'
+import { LaunchedProcess, type ProcessObserver } from './processes/launched-process.ts'
+
+export type AgentSpec = Pick<MemberOptions, 'protocol' | 'seed'> &
+  Partial<Omit<MemberOptions, 'addresses'>> & {
+    readonly program: MemberProgram
+    readonly address: string
+    readonly environment?: Readonly<Record<string, string>> | undefined
+    /** It may listen without a key where other machines can reach it. */
+    readonly isWithoutKey?: boolean
+    /** Stops the agent if it is aborted before the agent listens. */
+    readonly signal: AbortSignal
+  }
+
+/** Resolves when the agent listens. If it throws, no process is left. */
+export async function startAgent(
+  { address, signal, environment = {}, ...spec }: AgentSpec,
+  observer: Partial<ProcessObserver>,
+): Promise<LaunchedProcess> {
+  signal.throwIfAborted()
+  const agent = await LaunchedProcess.start(
+    {
+      join: [],
+      clusterName: 'swimbench',
+      spans: false,
+      transport: 'auto',
+      ...spec,
+      number: 0,
+      addresses: [address],
+      environment,
+    },
+    { line() {}, event() {}, ended() {}, ...observer },
+  )
+  const stop = (): void => void agent.stop()
+  signal.addEventListener('abort', stop)
+  if (signal.aborted) stop()
+  try {
+    await agent.ready()
+    return agent
+  } catch (error) {
+    await agent.stop()
+    throw error
+  } finally {
+    signal.removeEventListener('abort', stop)
+  }
+}

@@ -1,0 +1,212 @@
+/**
+ * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
+ * members and waits for them to converge. Disposing of the result undoes all of that.
+ */
+import type { MemberExit } from '../../analysis/records/member-exit.ts'
+import type { Warning } from '../../analysis/records/run-record.ts'
+import { CpuDemand } from '../machine/cpu-demand.ts'
+import { Capture } from '../machine/files/capture.ts'
+import { removeLeftovers } from '../machine/files/write.ts'
+import { reserveDefaultPorts } from '../machine/ports.ts'
+import { pidsOfTree } from '../machine/process-tree.ts'
+import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
+import {
+  awaitFormation,
+  convergenceDeadlineMs,
+  type Formation,
+  formationWarnings,
+} from './formation.ts'
+import type { Hosts } from './hosts/hosts.ts'
+import { loopback, loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
+import { LiveObserver, type LiveObserverOptions } from './packets/live-observer.ts'
+import { cycleOrigin, ProbeLog } from './packets/probe-log.ts'
+import type { ClusterOptions } from './processes/cluster-options.ts'
+import { makeKeyFile } from './processes/key-file.ts'
+import type { ProcessObserver } from './processes/launched-process.ts'
+import { outputObserver } from './processes/member-output.ts'
+import { unreachedMembers } from './processes/member-pid.ts'
+import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
+import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
+
+type Required = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
+type Derived = 'place' | 'addresses' | 'keyFile' | 'packetObserver' | 'environment'
+
+export type ClusterSpec = Pick<ClusterOptions, Required> &
+  Partial<Omit<ClusterOptions, Required | Derived>> & {
+    /** Gives each member a host in a virtual network. By default only our agents do without one. */
+    readonly isVirtual?: boolean
+    /** Default: this machine. */
+    readonly hosts?: Hosts | undefined
+    /** The address of the last member. The others get free ports on the same host. Not for a virtual network. */
+    readonly lastAddress?: { readonly host: string; readonly port: number } | undefined
+    /** A key file for our agents, or false for none. Default: a new key. On `hosts` they always get one. */
+    readonly key?: string | false | undefined
+    /** Further environment variables. `reach` returns the address at which members find a local port of ours. */
+    readonly environment?: (reach: Place['reach']) => Promise<Readonly<Record<string, string>>>
+    /** Starts the members as a tool needs them. With `isForLastOnly`, the command of the others stays as it is. */
+    readonly launch?: ToolLaunch & { readonly isForLastOnly?: boolean }
+    /** Replaces the usual wait for convergence, for members that cannot report their peers. */
+    readonly convergenceMs?: number
+    /** Observes the packets of a virtual network. */
+    readonly packets?: Pick<LiveObserverOptions, 'bestSource' | 'infers' | 'exporter'> & {
+      /** Where to save them. */
+      readonly path?: string | undefined
+      /** Start-up traffic can defeat inference, so it is ignored until `probes.isWarm`. Decoders still get it. */
+      readonly skipsStartUp?: boolean
+    }
+    /** Keeps every probe cycle in `probes`, which is only affordable for a short time. */
+    readonly keepsCycles?: boolean
+    /** A file for the members' output, without their probe cycles. */
+    readonly outputPath?: string | undefined
+  }
+
+export type ClusterObserver = Partial<ProcessObserver> & {
+  /** All members listen, and the wait for convergence begins. */
+  started?(cluster: ProcessCluster, deadlineMs: number, network: VirtualNetwork | undefined): void
+}
+
+export interface StartedCluster extends AsyncDisposable {
+  /** The members, and the faults that can be injected. If the formation is `broken`, they have all been stopped. */
+  readonly cluster: ProcessCluster
+  readonly formation: Formation
+  /** Problems of the start, including that of the formation. */
+  readonly warnings: readonly Warning[]
+  readonly network: VirtualNetwork | undefined
+  readonly packetObserver: LiveObserver | undefined
+  /** Empty without `keepsCycles`. */
+  readonly probes: ProbeLog
+  readonly keyFile: string | undefined
+  /** The unexpected exits so far, earliest first. */
+  exits(): MemberExit[]
+}
+
+const NEVER = new AbortController().signal
+
+/** Throws if it is interrupted before all members listen, or if not even one process could be launched. */
+export async function startCluster(
+  spec: ClusterSpec,
+  observer: ClusterObserver = {},
+): Promise<StartedCluster> {
+  const { program, hosts, launch = {} } = spec
+  await using opened = new AsyncDisposableStack()
+  const probes: ProbeLog = new ProbeLog(
+    () => cluster.report(REPORT_MS_MAX, NEVER),
+    () => cycleOrigin(packetObserver),
+  )
+  const { place, network, packetObserver } = await openNetwork(spec, probes, opened)
+  const networkLost = new AbortController()
+  network?.failed.catch((error) => networkLost.abort(error))
+  const environment = { ...(await spec.environment?.(place.reach)), ...launch.environment }
+  const keyFile = await openKey(spec, opened)
+  if (program.build !== undefined) await hosts?.bringBuild(program.build)
+  await hosts?.bringFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
+  const output = spec.outputPath && opened.use(new Capture(spec.outputPath))
+  const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
+
+  using cpu = new CpuDemand()
+  let isForming = true
+  const ownObserver: Partial<ProcessObserver> = {
+    event({ pid }, event) {
+      if (spec.keepsCycles) probes.take(event)
+      if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)
+    },
+  }
+  const cluster: ProcessCluster = await ProcessCluster.start(
+    {
+      ...spec,
+      agentsPerProcess: spec.agentsPerProcess ?? 1,
+      basePort: spec.basePort,
+      spans: spec.spans ?? false,
+      transport: spec.transport ?? 'auto',
+      program: launchedFor(program, launch, launch.isForLastOnly ? addresses.at(-1) : undefined),
+      place,
+      addresses,
+      keyFile,
+      packetObserver,
+      environment,
+    },
+    ownObserver,
+    observer,
+    output ? outputObserver(output) : {},
+  )
+  opened.defer(() => stopMembers(cluster, launch))
+
+  const deadlineMs = spec.convergenceMs ?? convergenceDeadlineMs(spec)
+  if (cluster.startError === undefined) observer.started?.(cluster, deadlineMs, network)
+  const forming = { ...spec, deadlineMs, cpu, networkLost: networkLost.signal }
+  const formation = await awaitFormation(cluster, forming)
+  isForming = false
+  const warnings = formationWarnings(formation, forming)
+  if (formation.kind === 'broken') await stopMembers(cluster, launch)
+  else if (!program.isOurs && hosts === undefined) {
+    warnings.push(...(await unreachedMembers(cluster.slots)))
+  }
+  const kept = opened.move()
+  return {
+    cluster,
+    formation,
+    warnings,
+    network,
+    packetObserver,
+    probes,
+    keyFile,
+    exits: () =>
+      cluster.processes
+        .toSorted((a, b) => (a.exit?.atNs ?? 0) - (b.exit?.atNs ?? 0))
+        .flatMap(({ unexpectedExit }) => unexpectedExit ?? []),
+    [Symbol.asyncDispose]: () => kept.disposeAsync(),
+  }
+}
+
+type Network = {
+  readonly place: Place
+  readonly network?: VirtualNetwork
+  readonly packetObserver?: LiveObserver | undefined
+}
+
+/** Chooses the path that the members' packets take: loopback, the hosts' own network, or the virtual switch. */
+async function openNetwork(
+  spec: ClusterSpec,
+  probes: ProbeLog,
+  opened: AsyncDisposableStack,
+): Promise<Network> {
+  const { program, hosts, packets, basePort, lastAddress, isVirtual = !program.isOurs } = spec
+  const memberPort = basePort || undefined
+  if (!isVirtual) {
+    if (hosts !== undefined) return { place: hosts.place(memberPort) }
+    if (lastAddress !== undefined) return { place: loopbackEndingAt(lastAddress) }
+    return { place: loopback(opened.use(await reserveDefaultPorts(basePort)).basePort) }
+  }
+  const decoder = packets && program.decoder?.()
+  const { isOurs } = program
+  const packetObserver =
+    packets && new LiveObserver({ ...packets, decoder, isOurs, isFar: hosts !== undefined })
+  const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
+  const options: NetworkOptions = {
+    seed: spec.seed,
+    packetsPath: packets?.path,
+    onPacket: packetObserver?.readsPackets
+      ? (packet) => {
+          if (probes.isWarm || !skipsStartUp) packetObserver.see(packet)
+        }
+      : undefined,
+  }
+  const network = opened.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
+  const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
+  return { place, network, packetObserver }
+}
+
+/** Only our agents read a key file. */
+async function openKey(
+  { program, key, hosts }: ClusterSpec,
+  opened: AsyncDisposableStack,
+): Promise<string | undefined> {
+  if (!program.isOurs || (key === false && hosts === undefined)) return undefined
+  return key || opened.use(await makeKeyFile()).path
+}
+
+async function stopMembers(cluster: ProcessCluster, { leftovers }: ToolLaunch): Promise<void> {
+  const files = leftovers ? cluster.pids.flatMap(pidsOfTree).flatMap((pid) => leftovers(pid)) : []
+  await cluster.stop()
+  await removeLeftovers(files)
+}
