@@ -74,7 +74,7 @@ export async function pinConditions(
     ...edited('program', before?.programs, programs),
     ...edited('scenario', before?.scenarios, scenarios),
     ...differences(before?.machine ?? machine, machine).map((text) => `machine ${text}`),
-    ...differences(before?.settings ?? settings, settings),
+    ...differences(storable(before?.settings ?? settings), settings),
   ])
   if (
     !isPinned &&

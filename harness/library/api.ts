@@ -7,6 +7,7 @@ import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { plainText, type Text } from '../../analysis/reports/document.ts'
 import type { ExperimentObserver } from '../experiment/progress.ts'
+import { maskSecrets, rememberSecrets } from '../machine/credentials.ts'
 import {
   findOption,
   flagName,
@@ -168,6 +169,7 @@ async function call<Result>(
     requireObject('scenarioOptions', scenarioOptions)
     const key = typeof scenario === 'object' ? scope.use(registerScenario(scenario)).key : scenario
     if (sweep !== undefined) input['sweep'] = sweepsOf(await withScenario(table, key), sweep)
+    for (const subject of subjects) rememberSecrets(subject)
     const all = { scenario: key, ...scenarioOptions, ...input }
     return (await perform(subjects, all, callbackSession(stop, report))).result
   })
@@ -184,7 +186,8 @@ function sweepsOf(table: OptionTable, sweep: unknown): string[] {
 }
 
 function callbackSession(signal: AbortSignal, report: (progress: Progress) => void): Session {
-  const note = (text: Text) => report({ kind: 'note', text: [text].flat().map(plainText).join('') })
+  const note = (text: Text) =>
+    report({ kind: 'note', text: maskSecrets([text].flat().map(plainText).join('')) })
   const observer: ExperimentObserver = {
     note,
     progress: (progress) => report({ kind: 'run', ...progress }),

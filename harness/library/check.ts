@@ -7,6 +7,7 @@ import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
 import type { CheckPlan } from '../check/plan.ts'
 import { closest } from '../machine/closest.ts'
+import { maskCommand } from '../machine/credentials.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import {
@@ -185,7 +186,7 @@ function suiteCommand(spec: string | undefined, input: Input): string {
   const { case: _, seed, jobs, attempts, simulate, runs, junit, out, resume, ...kept } = input
   return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, kept)]
     .flat()
-    .map(shellWord)
+    .map((word) => shellWord(maskCommand(word)))
     .join(' ')
 }
 

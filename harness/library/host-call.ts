@@ -1,6 +1,7 @@
 /** What every call from another program needs: cancellation, progress, errors and the form of the result. */
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { maskedJson } from '../machine/credentials.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { enterHostProcess } from '../machine/host-process.ts'
 import { type Input, invalidOption } from '../machine/option.ts'
@@ -31,7 +32,7 @@ export async function hostCall<Event, Result>(
     const result = await work(AbortSignal.any([signal, callbackFailed.signal]), report)
     callbackFailed.signal.throwIfAborted()
     // Exactly what --json prints: no undefined fields, and null for numbers that are not finite.
-    return JSON.parse(JSON.stringify(withFormerJson(result)))
+    return JSON.parse(maskedJson(withFormerJson(result)))
   } catch (error) {
     callbackFailed.signal.throwIfAborted()
     signal.throwIfAborted()

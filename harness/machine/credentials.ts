@@ -1,6 +1,11 @@
-/** Masks credentials in command lines and system call traces before they are shown or stored. */
+/**
+ * The one place that masks credentials in commands. `rememberSecrets` learns them from each command that the user
+ * gives. Stored commands then pass through `maskCommand`, and errors, terminal output and the output of the commands
+ * themselves through `maskSecrets`, which also finds a secret that is repeated without its option.
+ */
+import { secretsIn } from '../../analysis/readers/logs/redact.ts'
 
-export const MASK = '***'
+const MASK = '***'
 
 const USER_INFO = /(:\/\/)[^\s'"?]*@/g
 const QUERY = /(:\/\/[^\s'"?]*\?)[^\s'"]+/g
@@ -14,12 +19,87 @@ const SECRET_OPTION = new RegExp(
   'gi',
 )
 
-/** Masks the user, password and query string of URLs, and the values of options that are named like secrets. */
-export function maskCommand(command: string): string {
+/** Shorter values are masked only next to their option, because elsewhere they could be ordinary text. */
+const SECRET_CHARS_MIN = 6
+
+/** The masked form of each command that had credentials. */
+const knownCommands = new Map<string, string>()
+let knownSecrets: readonly string[] = []
+
+/** From now on, the credentials in `command` are masked wherever this process stores or prints them. */
+export function rememberSecrets(command: string): void {
+  // Placeholders and shell variables only stand for a value.
+  const literal = command.replaceAll(/\$?\{\w+\}|\$\w+/g, '-')
+  const values = [...command.matchAll(SECRET_OPTION)].map(([all, option = '']) =>
+    all.slice(option.length).replace(/^(['"])(.*)\1$/s, '$2'),
+  )
+  const secrets = longestFirst([...values, ...secretsIn(literal)])
+  const masked = replaced(maskForms(command), secrets)
+  if (masked === command) return
+  knownCommands.set(command, masked)
+  knownSecrets = longestFirst([...knownSecrets, ...secrets])
+}
+
+/** Masks remembered commands, the user, password and query of URLs, and the values of options named like secrets. */
+export function maskCommand(text: string): string {
+  return maskForms(maskKnownCommands(text))
+}
+
+/** Masks remembered secrets in any text, and changes nothing else. */
+export function maskSecrets(text: string): string {
+  return replaced(maskKnownCommands(text), knownSecrets)
+}
+
+/** `JSON.stringify` with remembered secrets masked in strings. Masking the finished text could break a number. */
+export function maskedJson(value: unknown, indent?: number): string {
+  const mask = (_: string, one: unknown) => (typeof one === 'string' ? maskSecrets(one) : one)
+  return JSON.stringify(value, knownCommands.size > 0 ? mask : undefined, indent)
+}
+
+function maskForms(command: string): string {
   return command
     .replace(USER_INFO, `$1${MASK}@`)
     .replace(QUERY, `$1${MASK}`)
     .replace(SECRET_OPTION, `$1${MASK}`)
+}
+
+function maskKnownCommands(text: string): string {
+  let result = text
+  for (const [command, masked] of knownCommands) result = result.split(command).join(masked)
+  return result
+}
+
+/** Adds the parts that a program may print alone: the password of `user:password`, and the items of a list. */
+function longestFirst(secrets: readonly string[]): string[] {
+  const parts = secrets.flatMap((one) => [one, one.slice(one.indexOf(':') + 1), ...one.split(',')])
+  return [...new Set(parts)]
+    .filter((one) => one.length >= SECRET_CHARS_MIN)
+    .sort((a, b) => b.length - a.length)
+}
+
+function replaced(text: string, secrets: readonly string[]): string {
+  return secrets.reduce((masked, secret) => masked.replaceAll(secret, MASK), text)
+}
+
+const NAME = '(?:pass(?:word|wd|phrase)?|secret|token|key(?:_base)?|credential|encrypt|auth)s?'
+const ASSIGNMENT = `${NAME}["']?(?: *[=:] *| +)`
+/** In a configuration, any word after such a name is its value. In a log it could be prose. */
+const FORMS = [
+  // --token=VALUE, -encrypt VALUE, password: VALUE
+  String.raw`${ASSIGNMENT}["']?(?:Bearer |Basic )?(?!-)([^\s"',]+)`,
+  // A whole variable or argument, or the argument after an option
+  String.raw`^(?:[-\w.]*${NAME}=|-[-\w.]*${NAME}\n(?!-))(.+)$`,
+].map((source) => new RegExp(source, 'gim'))
+
+/**
+ * Returns a function that masks the secrets of one member in its output, including those that its adapter supplies.
+ * `configuration` holds command lines, single arguments, `NAME=value` pairs and the contents of files.
+ */
+export function redactor(configuration: readonly string[]): (text: string) => string {
+  const all = configuration.join('\n')
+  const values = FORMS.flatMap((form) => [...all.matchAll(form)]).map(([, value = '']) => value)
+  const secrets = longestFirst([...values, ...secretsIn(all), ...knownSecrets])
+  return (text) => replaced(text, secrets)
 }
 
 /** Whether a stored value, of any type, had credentials. */
@@ -33,8 +113,8 @@ const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g
 
 /**
  * Removes TCP payloads from a line of strace output, as `strace -s 0` would: a traced member sends its collector's
- * credentials in them. Byte counts and datagrams are kept.
+ * credentials in them. Byte counts and datagrams are kept, except for remembered secrets.
  */
 export function maskStraceLine(line: string): string {
-  return STREAM_DATA.test(line) ? line.replace(QUOTED, '""...') : line
+  return STREAM_DATA.test(line) ? line.replace(QUOTED, '""...') : maskSecrets(line)
 }

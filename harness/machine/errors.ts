@@ -2,7 +2,9 @@
  * Failures that a person can do something about. The command line prints message and suggestion and ends
  * with the exit code; it never shows a stack. Anything else that is thrown is a bug.
  */
+import { maskSecrets } from './credentials.ts'
 
+/** Its texts may quote a command or that command's output, so they are masked. */
 export class UserError extends Error {
   override readonly name: string = 'UserError'
   /** What to do about it: a sentence or a command. */
@@ -18,8 +20,8 @@ export class UserError extends Error {
       readonly cause?: unknown
     } = {},
   ) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause })
-    this.suggestion = options.suggestion
+    super(maskSecrets(message), options.cause === undefined ? undefined : { cause: options.cause })
+    this.suggestion = options.suggestion && maskSecrets(options.suggestion)
     this.exitCode = options.exitCode ?? 1
   }
 }

@@ -4,6 +4,7 @@
  */
 import { inspect } from 'node:util'
 import { closest } from './closest.ts'
+import { rememberSecrets } from './credentials.ts'
 import { parseDuration } from './duration.ts'
 import { UserError } from './errors.ts'
 import { parseSize } from './size.ts'
@@ -82,6 +83,15 @@ export function repeatable<Value>(option: Option<Value>, separator?: RegExp): Op
 }
 
 export const text = optionType((text) => text)
+
+/** A command line. Its credentials are masked wherever it is stored or printed. */
+export const command = optionType(
+  (text) => {
+    rememberSecrets(text)
+    return text
+  },
+  { placeholder: '<command>' },
+)
 
 export const toggle = optionType((text) => text === 'yes', { kind: 'switch' })
 

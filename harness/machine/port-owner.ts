@@ -3,7 +3,7 @@
  * port without an owner may still be taken.
  */
 import { readdir, readFile, readlink } from 'node:fs/promises'
-import { maskCommand } from './credentials.ts'
+import { maskCommand, rememberSecrets } from './credentials.ts'
 import { type BoundSocket, socketsIn } from './socket-table.ts'
 
 export type PortOwner = {
@@ -75,7 +75,10 @@ export async function heldBy(
 /** The command line of a process, on one line, shortened and without credentials. A process can write anything there. */
 export async function commandOf(pid: number): Promise<string> {
   const text = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
-  const command = maskCommand(text.replace(/[\0\s]+/g, ' ').trim())
+  const unmasked = text.replace(/[\0\s]+/g, ' ').trim()
+  // A traced process may print its own arguments.
+  rememberSecrets(unmasked)
+  const command = maskCommand(unmasked)
   return command.length > COMMAND_CHARS_MAX
     ? `${command.slice(0, COMMAND_CHARS_MAX - 1)}…`
     : command

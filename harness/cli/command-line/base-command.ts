@@ -7,6 +7,7 @@ import { stripVTControlCharacters } from 'node:util'
 import { Command, Flags } from '@oclif/core'
 import type { Document, Link } from '../../../analysis/reports/document.ts'
 import { withFormerJson } from '../../library/host-call.ts'
+import { maskedJson, maskSecrets } from '../../machine/credentials.ts'
 import { describeFailure, isOrderlyExit } from './failure.ts'
 
 export abstract class BaseCommand extends Command {
@@ -31,11 +32,11 @@ export abstract class BaseCommand extends Command {
   }
 
   override log(text = ''): void {
-    super.log(this.#harmless(text))
+    super.log(this.#harmless(maskSecrets(text)))
   }
 
   override logToStderr(text = ''): void {
-    super.logToStderr(this.#harmless(text))
+    super.logToStderr(this.#harmless(maskSecrets(text)))
   }
 
   override warn(problem: string): string {
@@ -45,7 +46,7 @@ export abstract class BaseCommand extends Command {
 
   /** What is spelt out in it stays the same to whoever reads JSON. */
   protected override logJson(value: unknown): void {
-    process.stdout.write(`${this.#harmless(JSON.stringify(withFormerJson(value), null, 2))}\n`)
+    process.stdout.write(`${this.#harmless(maskedJson(withFormerJson(value), 2))}\n`)
   }
 }
 

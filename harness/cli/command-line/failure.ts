@@ -5,6 +5,7 @@
 
 import { asUserError } from '../../library/host-call.ts'
 import { closest } from '../../machine/closest.ts'
+import { maskSecrets } from '../../machine/credentials.ts'
 import { systemCode, UserError } from '../../machine/errors.ts'
 import { columnsOf, paintFor } from '../terminal/paint.ts'
 import { paintLines } from '../terminal/paint-text.ts'
@@ -40,6 +41,16 @@ export function isOrderlyExit(error: unknown): boolean {
 }
 
 export function describeFailure(error: unknown): Failure {
+  const { message, suggestion, exitCode } = failureOf(error)
+  // The parser's errors quote the command line.
+  return {
+    message: maskSecrets(message),
+    suggestion: suggestion && maskSecrets(suggestion),
+    exitCode,
+  }
+}
+
+function failureOf(error: unknown): Failure {
   if (error instanceof UserError) {
     const { suggestion, exitCode } = error
     // Of a flag, it has words of oclif around it.

@@ -9,6 +9,7 @@ import { userInfo } from 'node:os'
 import { dirname, extname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
+import { rememberSecrets } from '../../machine/credentials.ts'
 import { compileCache } from '../../machine/files/user-cache.ts'
 import { copyToFormerFolder } from '../compat/former-folders.ts'
 import { ownWordsFor, readCall } from './read-call.ts'
@@ -31,6 +32,8 @@ export async function start(): Promise<void> {
   })
   process.stderr.on('error', () => {})
   const argv = process.argv.slice(2)
+  // Any word may be a quoted command, even a misplaced one that an error will repeat.
+  for (const word of argv) if (/[\s{]/.test(word)) rememberSecrets(word)
   const manifestPath = findPackageJSON(import.meta.url) ?? 'package.json'
   const manifest = JSON.parse(readFileSync(manifestPath, 'utf8')) as Manifest
   if (VERSION.includes(argv[0] ?? '')) {

@@ -2,6 +2,7 @@
 import { plainText, type Text } from '../../../analysis/reports/document.ts'
 import type { Context } from '../../experiment/engine.ts'
 import type { Session } from '../../library/session.ts'
+import { maskSecrets } from '../../machine/credentials.ts'
 import type { LivePage, LivePageOptions } from '../../run/live/live-page.ts'
 import type { RunObserver } from '../../run/run-options.ts'
 import {
@@ -73,7 +74,7 @@ export class TerminalSession implements Session, AsyncDisposable {
     if (page === undefined) return display
     const note = (text: Text): void => {
       display.note(text)
-      page.note([text].flat().map(plainText).join(''))
+      page.note(maskSecrets([text].flat().map(plainText).join('')))
     }
     return { ...display, spectator: page, note }
   }

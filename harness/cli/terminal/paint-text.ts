@@ -5,6 +5,7 @@
 
 import { printable, printableLines } from '../../../analysis/formatting/printable.ts'
 import { type Piece, plainText, type Text, type Tone } from '../../../analysis/reports/document.ts'
+import { maskSecrets } from '../../machine/credentials.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 
 export const FORMATS: Readonly<Record<Tone, PaintFormat>> = {
@@ -34,7 +35,7 @@ function painted(text: Text, paint: Paint, spell: (text: string) => string): str
     .flat()
     .map((piece) => {
       const format = typeof piece === 'string' ? undefined : formatOf(piece)
-      const shown = spell(plainText(piece))
+      const shown = spell(maskSecrets(plainText(piece)))
       return format === undefined || shown === '' ? shown : paint(format, shown)
     })
     .join('')

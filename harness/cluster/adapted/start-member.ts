@@ -1,4 +1,6 @@
 /** Starts a member as its adapter describes: data folder, files, environment and command. */
+
+import { redactor } from '../../machine/credentials.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
@@ -6,7 +8,6 @@ import type { MemberDirectory } from '../members/member-directory.ts'
 import type { MemberProcess, Program, StartProgram } from '../members/member-process.ts'
 import { type AdaptedListener, AdaptedMember } from './adapted-member.ts'
 import { MemberAccess } from './member-access.ts'
-import { redactor } from './redaction.ts'
 
 export type Launch = MemberOptions & {
   readonly program: MemberProgram

@@ -4,6 +4,7 @@ import type { HostsChoice } from '../../cluster/hosts/launchers/launcher.ts'
 import type { Jobs } from '../../experiment/executors.ts'
 import { closest } from '../../machine/closest.ts'
 import {
+  command,
   duration,
   milliseconds,
   optionType,
@@ -72,10 +73,9 @@ export const hostsOptions = {
     placeholder: '<hosts>',
     group: 'hosts',
   }),
-  launcher: text("Custom remote-execution command: 'kubectl exec -i swimbench-{index} --'.", {
+  launcher: command("Custom remote-execution command: 'kubectl exec -i swimbench-{index} --'.", {
     description:
       '--hosts 3 sets {index} to 0, 1 and 2; --hosts a,b sets {host}. The command must forward stdin and stdout.',
-    placeholder: '<command>',
     group: 'hosts',
   }),
 }

@@ -1,11 +1,11 @@
 /** The options of interleaved measurements, which `compare` and `bisect` share. */
 
 import {
+  command,
   duration,
   type Given,
   refuse,
   share,
-  text,
   toggle,
   type Values,
 } from '../../machine/option.ts'
@@ -39,17 +39,15 @@ export const methodOptions = {
   bareRtt,
   transport,
   ...conditionOptions,
-  build: text("Command that builds a commit of your project: 'cargo build --release'.", {
+  build: command("Command that builds a commit of your project: 'cargo build --release'.", {
     description:
       'It runs in a checkout of each commit, in the folder that corresponds to the current one.',
-    placeholder: '<command>',
     group: 'project',
   }),
-  start: text(
+  start: command(
     "What to run in each commit: an adapter file, a built-in name, or a command such as './target/release/mine --bind {address} --join {seeds}'.",
     {
       description: 'As for `swimbench run`, but paths refer to the built checkout.',
-      placeholder: '<command>',
       group: 'project',
     },
   ),

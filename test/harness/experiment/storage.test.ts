@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
 import { parseCheck } from '../../../analysis/conformance/result.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
-import { bisectRequestFrom } from '../../../harness/library/bisect.ts'
+import { bisectRequestFrom, performBisect } from '../../../harness/library/bisect.ts'
 import { performCheck } from '../../../harness/library/check.ts'
 import { performCompare } from '../../../harness/library/compare.ts'
 import { performSimulate } from '../../../harness/library/simulate.ts'
@@ -148,6 +148,33 @@ describe('experiments', () => {
     assert.equal(context.measured().length, 1)
     assert.match(context.notes.join(), /earlier release/)
   })
+
+  for (const [kind, perform, args, options] of [
+    ['comparison', performCompare, ['main~1', 'main'], { blocks: 1 }],
+    ['sweep', performCompare, ['main~1', 'main'], { blocks: 1, sweep: 'nodes=4,5' }],
+    ['bisection', performBisect, ['main~1', 'main'], {}],
+  ] as const) {
+    test(`a ${kind} with credentials names the option to repeat, and resumes with it`, async (t) => {
+      await using folder = await temporaryFolder()
+      process.env['XDG_CACHE_HOME'] = join(folder.path, 'cache')
+      const cwd = process.cwd()
+      process.chdir(repository.path)
+      t.after(() => process.chdir(cwd))
+      const context = mockContext(usual)
+      const call = (sides: readonly string[], input: object) =>
+        perform(sides, { out: folder.path, explain: false, ...input }, session(context))
+      const secret = { build: 'true --token Zr8hidden' }
+      await call(args, { ...options, ...secret, start: adapter(folder.path) })
+      const runs = context.measured().length
+      await assert.rejects(call([], { resume: 'latest' }), {
+        exitCode: 2,
+        message: /without --build,/,
+        suggestion: /--build 'true --token \*\*\*'$/,
+      })
+      await call([], { resume: 'latest', ...secret })
+      assert.equal(context.measured().length, runs)
+    })
+  }
 
   test('a parallel comparison stays parallel when it is resumed', async () => {
     await using folder = await temporaryFolder()

@@ -3,7 +3,14 @@ import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { maskCommand, maskStraceLine } from '../../../harness/machine/credentials.ts'
+import {
+  maskCommand,
+  maskedJson,
+  maskSecrets,
+  maskStraceLine,
+  rememberSecrets,
+} from '../../../harness/machine/credentials.ts'
+import { UserError } from '../../../harness/machine/errors.ts'
 import { rewriteLines } from '../../../harness/machine/files/rewrite-lines.ts'
 
 test('credentials in a command line are masked, and the rest is kept', () => {
@@ -21,6 +28,28 @@ test('credentials in a command line are masked, and the rest is kept', () => {
   }
   const harmless = './a --key-file k --no-encrypt --url http://c:1/x --bind {address}'
   assert.equal(maskCommand(harmless), harmless)
+})
+
+test('the secrets of a remembered command are masked wherever they are repeated', () => {
+  const command = './a --auth Xk3hidden --token abc -u me:Yq4hidden --password 31415926 {address}'
+  rememberSecrets(command)
+  const masked = './a --auth *** --token *** -u me:*** --password *** {address}'
+  assert.equal(maskCommand(`${command} 1.0`), `${masked} 1.0`)
+  assert.equal(maskSecrets(`cannot run ${command}`), `cannot run ${masked}`)
+  const { message, suggestion } = new UserError('bad Xk3hidden', { suggestion: 'Yq4hidden, abc' })
+  assert.deepEqual([message, suggestion], ['bad ***', '***, abc'])
+  assert.equal(maskedJson({ text: '31415926', pi: 0.31415926 }), '{"text":"***","pi":0.31415926}')
+})
+
+test('a command without credentials is left as it is', () => {
+  for (const command of [
+    './monkey server --bind {address} --key {key} --key-file ./cluster.key',
+    'python3 auth.py {address} {seeds}',
+    'cargo build --release --features auth memberlist',
+  ]) {
+    rememberSecrets(command)
+    assert.deepEqual([maskCommand(command), maskSecrets(command)], [command, command])
+  }
 })
 
 test('a strace capture loses its TCP payloads and keeps its datagrams', async () => {

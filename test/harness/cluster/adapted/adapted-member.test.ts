@@ -3,10 +3,10 @@ import { type TestContext, test } from 'node:test'
 import { setImmediate as settle } from 'node:timers/promises'
 import { AdaptedMember } from '../../../../harness/cluster/adapted/adapted-member.ts'
 import { MemberAccess } from '../../../../harness/cluster/adapted/member-access.ts'
-import { redactor } from '../../../../harness/cluster/adapted/redaction.ts'
 import { Watchdog } from '../../../../harness/cluster/adapted/watchdog.ts'
 import { MemberDirectory } from '../../../../harness/cluster/members/member-directory.ts'
 import { startHere } from '../../../../harness/cluster/members/member-process.ts'
+import { redactor } from '../../../../harness/machine/credentials.ts'
 import type { Adapter } from '../../../../harness/subjects/adapter.ts'
 
 const LOGGING = {
