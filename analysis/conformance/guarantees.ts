@@ -26,7 +26,10 @@ export const CASE_MEMBERS = 5
 export type Guarantees = {
   /** The longest time from a member going silent until every peer has declared it dead, with unconfirmed suspicions. */
   readonly detectionMs: number
-  /** The longest time from a join, or the end of a fault, until all views agree. Allow two rounds of the slowest repair timer. */
+  /**
+   * The longest time from a join, or the end of a fault, until all views agree. Allow two rounds of the slowest repair
+   * timer.
+   */
   readonly repairMs: number
   /** A pause or partition this long may cause suspicions, but no member is declared dead. */
   readonly toleratedOutageMs: number

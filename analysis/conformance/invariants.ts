@@ -1,4 +1,4 @@
-/** What must hold throughout every case. */
+/** The invariants that must hold throughout every case. */
 
 import { formatCount } from '../formatting/format.ts'
 import { isListed, runningAt, transitionsOf } from '../metrics/detection/member-lists.ts'

@@ -113,7 +113,10 @@ function neverStarted(record: CaseRecord): Judgement {
   return hasExited ? violation(record, exited(cause, 0)) : inconclusive('not-formed', cause)
 }
 
-/** Members that never found each other may be misconfigured. Members that did, and then removed each other, fail the case. */
+/**
+ * Members that never found each other may be misconfigured. Members that did, and then removed each other, fail the
+ * case.
+ */
 function neverFormed(
   record: CaseRecord,
   history: History,

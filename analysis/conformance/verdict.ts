@@ -1,4 +1,4 @@
-/** What is judged, and the result of judging one expectation. */
+/** The input and the result of judging one expectation. */
 import type { Pair } from '../metrics/detection/member-lists.ts'
 import type { Mark, Timeline } from '../records/timeline.ts'
 import type { Limits } from './limits.ts'

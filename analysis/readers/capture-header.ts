@@ -26,7 +26,10 @@ export class CaptureHeader {
     return line.startsWith('# swimbench ')
   }
 
-  /** A call missing from the header is looked up in the architecture table that fits the listed calls, or named `syscall_999`. */
+  /**
+   * A call missing from the header is looked up in the architecture table that fits the listed calls, or named
+   * `syscall_999`.
+   */
   nameOf(number: string): string {
     const listed = this.#names.get(number)
     if (listed !== undefined) return listed

@@ -27,7 +27,10 @@ export const cpuDelay = z.object({
   }),
   /** Whether a delay exceeded its limit, so that the run was short of CPU. */
   isShort: z.boolean(),
-  /** No delay exceeded its limit before this moment of the run. Absent unless the run was short, and the moment is known. */
+  /**
+   * No delay exceeded its limit before this moment of the run. Absent unless the run was short, and the moment is
+   * known.
+   */
   validUntilS: z.number().optional(),
   /** The cluster itself used at least 40 % of the machine's cores when the shortage began. */
   isOwnLoad: z.boolean().optional(),

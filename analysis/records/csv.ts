@@ -123,7 +123,10 @@ export class TableReader {
   #head: string | undefined = ''
   #hasCrLineEnds = false
 
-  /** The table must start with one of `headers`. `take` receives each row's fields, and returns a reason if they are invalid. */
+  /**
+   * The table must start with one of `headers`. `take` receives each row's fields, and returns a reason if they are
+   * invalid.
+   */
   constructor(
     headers: readonly [string, ...string[]],
     take: (fields: readonly string[]) => string | undefined,

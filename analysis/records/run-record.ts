@@ -24,7 +24,7 @@ export const SCHEMA_VERSION = 2
 const seconds = z.number()
 const count = z.number().int().nonnegative()
 /** A count that not every implementation reports. */
-const toldCount = count.nullable()
+const reportedCount = count.nullable()
 const address = z.string()
 /** Bounds the cost of the detection model, which iterates over members. */
 const NODES_MAX = 10_000_000
@@ -51,17 +51,17 @@ const runtime = z.object({
 
 /** Where they are known, intended = sent + skipped and sent = acked + ackedIndirect + timedOut + inFlight. */
 const probeCounts = z.object({
-  intended: toldCount,
-  skipped: toldCount,
-  sent: toldCount,
-  acked: toldCount,
+  intended: reportedCount,
+  skipped: reportedCount,
+  sent: reportedCount,
+  acked: reportedCount,
   /** Answered through a relay, when the target itself did not answer in time. */
-  ackedIndirect: toldCount,
-  timedOut: toldCount,
+  ackedIndirect: reportedCount,
+  timedOut: reportedCount,
   /** Still pending when the measurement ended. */
-  inFlight: toldCount,
+  inFlight: reportedCount,
   /** Acks that arrived after their cycle ended; those cycles count as timed out. */
-  late: toldCount,
+  late: reportedCount,
 })
 
 /** Detection of one crash. `firstSuspectS`, `firstDeadS` and `allDeadS` count from `goneAtS`. */
@@ -126,7 +126,7 @@ const spanSummary = z.object({
 const agentRecord = z.object({
   agent: address,
   /** Null for members without a process. */
-  pid: toldCount,
+  pid: reportedCount,
   /** `stopped`: shut down by the harness. `killed`: ended by an injected fault. `died`: exited unexpectedly. */
   outcome: z.enum(['stopped', 'killed', 'died']),
   exit: z
@@ -149,10 +149,10 @@ const agentRecord = z.object({
   /** CPU use of the agent's process, where 1 is one busy core. Agents that share a process have the same value. */
   cpuCores: z.number().nullable(),
   rssBytes: count.nullable(),
-  selfRefutations: toldCount,
+  selfRefutations: reportedCount,
   /** Acks that matched no probe. */
   acksStray: count.exactOptional(),
-  localHealthMax: toldCount,
+  localHealthMax: reportedCount,
 })
 
 export const warning = z.object({
@@ -305,7 +305,7 @@ const runRecord = z.object({
   /** Members that were paused, or cut off from the largest part of the cluster. */
   interruptions: z.array(interruption).default([]),
   /** Null if the members did not report state changes. */
-  falsePositives: z.object({ suspicions: toldCount, deaths: toldCount }),
+  falsePositives: z.object({ suspicions: reportedCount, deaths: reportedCount }),
   accusations: z.array(accusation),
   messages: z
     .object({

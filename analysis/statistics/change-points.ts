@@ -15,7 +15,7 @@
  * for Performance Regressions*, ICPE 2023.
  */
 import { mean } from 'simple-statistics'
-import { placeOfStep } from './step-place.ts'
+import { locateStep } from './step-place.ts'
 import { studentTWithin } from './student-t.ts'
 
 export type ChangePoint = {
@@ -156,7 +156,7 @@ function refinePositions(values: readonly number[], points: readonly number[]): 
   const places: number[] = []
   for (const order of points.keys()) {
     const next = points[order + 1] ?? values.length
-    places.push(placeOfStep(values, places.at(-1) ?? 0, next).index)
+    places.push(locateStep(values, places.at(-1) ?? 0, next).index)
   }
   return places
 }
@@ -164,7 +164,7 @@ function refinePositions(values: readonly number[], points: readonly number[]): 
 function describePoints(values: readonly number[], points: readonly number[]): ChangePoint[] {
   return points.map((index, order) => {
     const [start, end] = neighbours(values, points, order)
-    return { index, range: placeOfStep(values, start, end).range, p: pOf(values, points, order) }
+    return { index, range: locateStep(values, start, end).range, p: pOf(values, points, order) }
   })
 }
 
@@ -181,7 +181,9 @@ function neighbours(
   return [points[order - 1] ?? 0, points[order + 1] ?? values.length]
 }
 
-/** Student's two-sided t test of [start, split) against [split, end) with pooled variance. Returns 1 for too few values. */
+/**
+ * Student's two-sided t test of [start, split) against [split, end) with pooled variance. Returns 1 for too few values.
+ */
 function sameMeanP(values: readonly number[], start: number, split: number, end: number): number {
   const [n, m] = [split - start, end - split]
   if (n < LEVEL_LENGTH || m < LEVEL_LENGTH) return 1

@@ -10,11 +10,11 @@ const CELLS_PER_E = 500
 const NANOSECOND = 1e-9
 
 /** For one run, the number of values below the start of each cell. The last element is the total count. */
-export type Cumulated = Float64Array
+export type CumulativeCounts = Float64Array
 
 export type Decoded = {
   /** One entry for each encoded histogram; undefined if that histogram is corrupt. */
-  readonly runs: readonly (Cumulated | undefined)[]
+  readonly runs: readonly (CumulativeCounts | undefined)[]
   /** The index of the first cell on the logarithmic scale. */
   readonly firstCell: number
   readonly problems: readonly { readonly index: number; readonly reason: string }[]
@@ -49,7 +49,7 @@ function cellOf(value: number): number {
   return Math.floor(Math.log(Math.max(1, value)) * CELLS_PER_E)
 }
 
-function cumulated(histogram: JsHistogram, firstCell: number, cells: number): Cumulated {
+function cumulated(histogram: JsHistogram, firstCell: number, cells: number): CumulativeCounts {
   const below = new Float64Array(cells + 1)
   for (let index = 0; index < histogram.countsArrayLength; index += 1) {
     const count = histogram.getCountAtIndex(index)
@@ -65,13 +65,13 @@ function cumulated(histogram: JsHistogram, firstCell: number, cells: number): Cu
   return below
 }
 
-export function totalOf(runs: readonly Cumulated[]): number {
+export function totalOf(runs: readonly CumulativeCounts[]): number {
   return belowAll(runs, (runs[0]?.length ?? 1) - 1)
 }
 
 /** Quantiles, in seconds, of the pooled values of `runs`. `quantiles` must be in ascending order. */
 export function quantilesOf(
-  runs: readonly Cumulated[],
+  runs: readonly CumulativeCounts[],
   firstCell: number,
   quantiles: readonly number[],
 ): number[] {
@@ -88,7 +88,7 @@ export function quantilesOf(
   })
 }
 
-function belowAll(runs: readonly Cumulated[], cell: number): number {
+function belowAll(runs: readonly CumulativeCounts[], cell: number): number {
   let sum = 0
   for (const run of runs) sum += run[cell] as number
   return sum

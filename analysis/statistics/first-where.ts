@@ -1,4 +1,7 @@
-/** Binary search for the first integer in [from, to) at which the monotonic `holds` is true. Returns `to` if there is none. */
+/**
+ * Binary search for the first integer in [from, to) at which the monotonic `holds` is true. Returns `to` if there is
+ * none.
+ */
 export function firstWhere(from: number, to: number, holds: (index: number) => boolean): number {
   let [low, high] = [from, to]
   while (low < high) {

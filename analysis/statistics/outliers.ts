@@ -34,7 +34,7 @@ const MEAN_TO_DEVIATION = Math.sqrt(Math.PI / 2)
  */
 export function strayValues(values: readonly number[]): number[] {
   if (values.length < COUNT_MIN) return []
-  const bound = Z_MAX * noiseAlong(values)
+  const bound = Z_MAX * seriesNoise(values)
   return [...values.keys()].filter((index) => {
     const start = Math.min(Math.max(0, index - (NEIGHBOURS - 1) / 2), values.length - NEIGHBOURS)
     const middle = median(values.slice(start, start + NEIGHBOURS))
@@ -46,7 +46,7 @@ export function strayValues(values: readonly number[]): number[] {
  * Estimates the standard deviation of a series around its level from the differences between neighbours. Most of those
  * are pure noise, so steps and outliers do not affect the estimate.
  */
-export function noiseAlong(values: readonly number[]): number {
+export function seriesNoise(values: readonly number[]): number {
   const steps = values.slice(1).map((value, before) => Math.abs(value - (values[before] ?? value)))
   if (steps.length === 0) return 0
   const usual = TO_DEVIATION * median(steps)

@@ -17,7 +17,7 @@ const TAIL = 0.05
 const HALF_WINDOW = 2
 
 /** Locates the step within [start, end), which must contain at least two values. */
-export function placeOfStep(values: readonly number[], start: number, end: number): StepPlace {
+export function locateStep(values: readonly number[], start: number, end: number): StepPlace {
   const likelihoods = likelihoodsOf(values.slice(start, end))
   const place = (offset: number) => start + 1 + offset
   const likeliest = argmax(

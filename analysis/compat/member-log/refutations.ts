@@ -4,7 +4,10 @@ import type { ViewChange } from '../../records/view-change.ts'
 /** Many logs have whole seconds only. */
 const CLOCK_ERROR_S = 1.1
 
-/** Returns an `alive` change for each refuted suspicion. A refutation reaches every reporter. Both inputs are in time order. */
+/**
+ * Returns an `alive` change for each refuted suspicion. A refutation reaches every reporter. Both inputs are in time
+ * order.
+ */
 export function refutedSuspicions(
   refutations: readonly { readonly name: string; readonly objectedS: readonly number[] }[],
   changes: readonly ViewChange[],

@@ -74,7 +74,7 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
   return ps.length * Math.min(...ps) <= criterion.alpha ? levels : undefined
 }
 
-/** Of Welch's, the paired and Yuen's trimmed t test, that the sides differ by no more than `margin`. */
+/** The p-values of Welch's, the paired and Yuen's trimmed t test, for a difference of at most `margin`. */
 function pValues(
   values: Sides<number>,
   { sign, margin, varianceMin }: Readonly<Record<'sign' | 'margin' | 'varianceMin', number>>,

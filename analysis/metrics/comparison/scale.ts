@@ -44,7 +44,10 @@ export function rulerOf(
   }
 }
 
-/** The mean of scaled values in the metric's unit, which is the geometric mean on the ratio scale. Null if there are none. */
+/**
+ * The mean of scaled values in the metric's unit, which is the geometric mean on the ratio scale. Null if there are
+ * none.
+ */
 export function levelOf(
   scaled: readonly number[],
   { fromScale }: Ruler,

@@ -8,7 +8,12 @@
  * (the expanded percentile interval of T. Hesterberg, *What Teachers Should Know About the Bootstrap*, 2015).
  */
 import { errorFunction, quantile as quantileOf } from 'simple-statistics'
-import { type Cumulated, decodeToGrid, quantilesOf, totalOf } from '../../statistics/count-grid.ts'
+import {
+  type CumulativeCounts,
+  decodeToGrid,
+  quantilesOf,
+  totalOf,
+} from '../../statistics/count-grid.ts'
 import { seededRandom } from '../../statistics/seeded-random.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { samplesNeeded } from '../latency/quantile-interval.ts'
@@ -81,12 +86,12 @@ export function shiftFunction(
   const sides: Sides = [readable(base, 0), readable(candidate, base.length)]
   const pairs = pairedBlocks(sides)
   const [bases, candidates] = (pairs ?? sides).map((side) => side.map(({ counts }) => counts)) as [
-    Cumulated[],
-    Cumulated[],
+    CumulativeCounts[],
+    CumulativeCounts[],
   ]
   const fewest = Math.min(totalOf(bases), totalOf(candidates))
   const quantiles = QUANTILES.filter((quantile) => fewest >= samplesNeeded(quantile))
-  const measure = (picked: readonly Cumulated[]) => quantilesOf(picked, firstCell, quantiles)
+  const measure = (picked: readonly CumulativeCounts[]) => quantilesOf(picked, firstCell, quantiles)
   const fewestRuns = Math.min(bases.length, candidates.length)
   const hasBands = fewestRuns >= BLOCKS_MIN
   const tail = hasBands ? tailFor(fewestRuns) : 0
@@ -108,7 +113,7 @@ export function shiftFunction(
   }
 }
 
-type Run = { readonly counts: Cumulated; readonly block: number | undefined }
+type Run = { readonly counts: CumulativeCounts; readonly block: number | undefined }
 type Sides = readonly [readonly Run[], readonly Run[]]
 /** Quantiles of the base and of the candidate. */
 type Measured = readonly [readonly number[], readonly number[]]
@@ -159,7 +164,7 @@ function draw(count: number, random: () => number): number[] {
   return Array.from({ length: count }, () => Math.floor(random() * count))
 }
 
-function pick(runs: readonly Cumulated[], places: readonly number[]): Cumulated[] {
+function pick(runs: readonly CumulativeCounts[], places: readonly number[]): CumulativeCounts[] {
   return places.flatMap((place) => runs[place] ?? [])
 }
 
@@ -168,7 +173,9 @@ function bandOf(values: readonly number[], tail: number): readonly [number, numb
   return [quantileOf([...values], tail), quantileOf([...values], 1 - tail)]
 }
 
-/** The share of resampled results to cut off at each end. It is below 2.5 %, which widens the band to match Student's t. */
+/**
+ * The share of resampled results to cut off at each end. It is below 2.5 %, which widens the band to match Student's t.
+ */
 function tailFor(runs: number): number {
   const t = Math.sqrt(runs / (runs - 1)) * studentTQuantile(CONFIDENCE, runs - 1)
   return (1 - errorFunction(t / Math.SQRT2)) / 2

@@ -143,7 +143,9 @@ type DetectionTimes = {
   readonly deadS: number | undefined
 }
 
-/** When a survivor first suspected the member and first declared it dead. A time is zero if it already did at the crash. */
+/**
+ * When a survivor first suspected the member and first declared it dead. A time is zero if it already did at the crash.
+ */
 function detectionTimesOf(crash: Outage, own: readonly ViewChange[]): DetectionTimes {
   const before = statusAt(own, crash.fromS)
   const within = own.filter((change) => crash.fromS < change.atS && change.atS <= crash.toS)

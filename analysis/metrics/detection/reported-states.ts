@@ -1,7 +1,7 @@
-/** Tells "it never happened" from "the implementation does not report it". */
+/** Distinguishes "it never happened" from "the implementation does not report it". */
 import type { RunRecord } from '../../records/run-record.ts'
 
-/** Where a field is false, the absence of such events says nothing. */
+/** If a field is false, the absence of such events is not evidence that none occurred. */
 export type ReportedStates = {
   /** Members report their view of each other. */
   readonly membership: boolean

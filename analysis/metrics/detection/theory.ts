@@ -73,7 +73,10 @@ function survivalAt(survival: Float64Array, periods: number): number {
   return from + (to - from) * (periods - whole)
 }
 
-/** The expected time until any member probes the crashed one: ∫ P(not yet)^m dt, integrated exactly on each linear piece. */
+/**
+ * The expected time until any member probes the crashed one: ∫ P(not yet)^m dt, integrated exactly on each linear
+ * piece.
+ */
 function expectedMinimum(survival: Float64Array, probers: number): number {
   let sum = 0
   for (let k = 0; k + 1 < survival.length; k += 1) {

@@ -9,7 +9,7 @@ import type { Spread } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
 import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
-import { noiseAlong, strayValues } from '../../statistics/outliers.ts'
+import { seriesNoise, strayValues } from '../../statistics/outliers.ts'
 import { methodWarnings } from '../comparison/measurement-methods.ts'
 import { levelOf, type Ruler, rulerOf } from '../comparison/scale.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
@@ -47,7 +47,7 @@ export function findSteps(
   const kept = considered.filter((_, place) => !strays.has(place))
   const found = changePoints(scaled.filter((_, place) => !strays.has(place)))
   const edges = [0, ...found.map(({ index }) => index), kept.length]
-  const sizeMin = Math.max(ruler.marginOnScale, noiseAlong(scaled))
+  const sizeMin = Math.max(ruler.marginOnScale, seriesNoise(scaled))
   const steps = found.map(({ index, p }, order) => {
     const sides = {
       before: kept.slice(edges[order], index),

@@ -20,7 +20,9 @@ import { beyondChance, type Counts, type Exposure } from './sampling-error.ts'
 export type Change = {
   readonly before: number
   readonly after: number
-  /** Whether the change exceeds sampling error. Undefined for off-CPU and memory profiles, whose samples vary in weight. */
+  /**
+   * Whether the change exceeds sampling error. Undefined for off-CPU and memory profiles, whose samples vary in weight.
+   */
   readonly isBeyondChance: boolean | undefined
 }
 

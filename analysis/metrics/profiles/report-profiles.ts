@@ -1,4 +1,7 @@
-/** Builds the profile summary that a capture record stores: the samples per thread, and the hottest layers and functions. */
+/**
+ * Builds the profile summary that a capture record stores: the samples per thread, and the hottest layers and
+ * functions.
+ */
 
 import type { Profile, ProfileThread } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'

@@ -4,7 +4,10 @@
  * open on the thread at that moment. A call that carries anything else is charged to no cycle.
  */
 
-/** After this long without an ack, a cycle is charged no further calls. It still counts as answered if the ack arrives later. */
+/**
+ * After this long without an ack, a cycle is charged no further calls. It still counts as answered if the ack arrives
+ * later.
+ */
 const ATTRIBUTED_NS_MAX = 1e9
 /** If more cycles than this are open, the oldest is charged with no more calls. */
 const OPEN_MAX = 16

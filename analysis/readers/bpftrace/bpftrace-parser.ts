@@ -11,7 +11,7 @@ import { CaptureHeader } from '../capture-header.ts'
 import { LineCounter } from '../line-counter.ts'
 import { PlainLines } from '../plain-lines.ts'
 import type { CaptureParser, ParseOutcome, SyscallSink } from '../syscall.ts'
-import { NotedCall } from './noted-call.ts'
+import { RecordedCall } from './recorded-call.ts'
 
 const MAP_ENTRY = /^@(even|odd)(_data)?\[(-?\d+(?:, -?\d+)*)\]: 1$/
 const SEEN = /^@seen: (\d+)$/
@@ -28,11 +28,11 @@ export class BpftraceParser implements CaptureParser {
   readonly #lines = new PlainLines()
   readonly #counter = new LineCounter()
   readonly #header = new CaptureHeader()
-  #batch = new Map<string, NotedCall>()
+  #batch = new Map<string, RecordedCall>()
   /** The two previous batches. When it is stopped, bpftrace may print one of them again after the last batch. */
-  #previousBatches: readonly ReadonlyMap<string, NotedCall>[] = []
+  #previousBatches: readonly ReadonlyMap<string, RecordedCall>[] = []
   /** One batch is held back, because on exit bpftrace prints its maps by name, so the later batch may come first. */
-  #held: readonly NotedCall[] = []
+  #held: readonly RecordedCall[] = []
   #parity = ''
   #calls = 0
   #seen = 0
@@ -85,7 +85,7 @@ export class BpftraceParser implements CaptureParser {
       return
     }
     const known = this.#batch.get(identity)
-    const call = known ?? new NotedCall(fields, this.#header.nameOf(fields[2] ?? ''))
+    const call = known ?? new RecordedCall(fields, this.#header.nameOf(fields[2] ?? ''))
     if (known === undefined) this.#batch.set(identity, call)
     if (data !== undefined) {
       call.add({ index, sizeBytes, words: fields.slice(CALL_FIELDS + 2) })
@@ -103,7 +103,7 @@ export class BpftraceParser implements CaptureParser {
     this.#emit(calls)
   }
 
-  #emit(calls: readonly NotedCall[]): void {
+  #emit(calls: readonly RecordedCall[]): void {
     this.#calls += calls.length
     for (const call of calls) {
       const fd = call.fd()

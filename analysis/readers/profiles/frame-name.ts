@@ -53,7 +53,10 @@ export function scriptSymbol(symbol: string): ScriptSymbol | undefined {
   return { ...located(rest), tier }
 }
 
-/** The start of the file after a function's name: a URL scheme, an absolute path, or a last word with a script extension. */
+/**
+ * The start of the file after a function's name: a URL scheme, an absolute path, or a last word with a script
+ * extension.
+ */
 const FILE_START =
   /(?:^| )(?=(?:file|node|https?|wasm|data|evalmachine):|\/)|(?:^| )(?=\S+\.[cm]?[jt]sx?$)/
 

@@ -49,7 +49,9 @@ export function spells(bytes: Uint8Array, at: number, text: string): boolean {
   return true
 }
 
-/** Long strings are built in chunks, because each character appended singly takes 32 bytes until V8 flattens the string. */
+/**
+ * Long strings are built in chunks, because each character appended singly takes 32 bytes until V8 flattens the string.
+ */
 const PIECE_BYTES = 4096
 
 /** Converts each byte to one character. This works for any bytes, and is correct for ASCII. */

@@ -14,7 +14,10 @@ const KEY_BYTES_MAX = 512
 export class ByteTable<Value> {
   readonly #make: (text: string) => Value
   readonly #entriesMax: number
-  /** Each slot's entry index plus one, or 0 if empty. Allocated on first use, because in a short capture most tables are unused. */
+  /**
+   * Each slot's entry index plus one, or 0 if empty. Allocated on first use, because in a short capture most tables are
+   * unused.
+   */
   #slots = new Uint16Array(0)
   readonly #texts: string[] = []
   readonly #values: Value[] = []

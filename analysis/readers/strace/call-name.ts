@@ -33,7 +33,10 @@ const CARRIES: Readonly<Partial<Record<string, Carries>>> = Object.assign(Object
   recvmmsg: 'vectors',
 })
 
-/** Covers all architectures. It includes calls that take a directory descriptor, which may be AT_FDCWD instead of a number. */
+/**
+ * Covers all architectures. It includes calls that take a directory descriptor, which may be AT_FDCWD instead of a
+ * number.
+ */
 const TAKE_DESCRIPTOR: ReadonlySet<string> = new Set(
   `read write close fstat fstat64 lseek _llseek llseek ioctl pread64 pwrite64 readv writev preadv pwritev
   preadv2 pwritev2 fcntl fcntl64 flock fsync fdatasync ftruncate ftruncate64 getdents getdents64 fchdir

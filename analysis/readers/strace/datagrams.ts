@@ -202,7 +202,10 @@ function closingBrace(bytes: Uint8Array, from: number, to: number): number {
 const PORT = /htons\((\d+)\)/
 const HOST = /inet_(?:addr\(|pton\(AF_INET6, )"([^"]*)"/
 
-/** Converts a socket address as strace prints it to `127.0.0.1:9001`. Returns an empty string for an address without a port. */
+/**
+ * Converts a socket address as strace prints it to `127.0.0.1:9001`. Returns an empty string for an address without a
+ * port.
+ */
 function peerOf(text: string): string {
   const port = PORT.exec(text)?.[1]
   const host = HOST.exec(text)?.[1]

@@ -242,7 +242,9 @@ export class Leader {
     }
   }
 
-  /** Reads `[pid  4021]`, `[ 257]` or `[00007f54c11a6b1d]`. Returns −1 for anything else, such as a message from strace. */
+  /**
+   * Reads `[pid  4021]`, `[ 257]` or `[00007f54c11a6b1d]`. Returns −1 for anything else, such as a message from strace.
+   */
   #bracket(bytes: Uint8Array, from: number): number {
     if (spells(bytes, from, '[pid ')) {
       let at = from + 5

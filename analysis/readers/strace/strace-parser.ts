@@ -73,7 +73,9 @@ export class StraceParser implements CaptureParser {
   #last: Beginning | undefined
   /** Used instead of `#last` if that call's line broke off, and is therefore counted as unrecognized for now. */
   #torn: TornLine | undefined
-  /** The line after which such a continuation may follow. It advances past strace's messages and other programs' output. */
+  /**
+   * The line after which such a continuation may follow. It advances past strace's messages and other programs' output.
+   */
   #lastLine = 0
   #hasDurations = false
 
@@ -172,7 +174,9 @@ export class StraceParser implements CaptureParser {
     return true
   }
 
-  /** Keeps a call's line that broke off because another program wrote to the same file. It may continue on a later line. */
+  /**
+   * Keeps a call's line that broke off because another program wrote to the same file. It may continue on a later line.
+   */
   #tear(called: CallName, bytes: Uint8Array, lineFrom: number, from: number, to: number): void {
     const { tid, timeNs } = this.#leader
     this.#countUnrecognized(bytes, lineFrom, to)
@@ -324,7 +328,10 @@ export class StraceParser implements CaptureParser {
     this.#sink.call(call)
   }
 
-  /** A truncated result can look complete. If earlier calls had durations, a last line without one is treated as cut off. */
+  /**
+   * A truncated result can look complete. If earlier calls had durations, a last line without one is treated as cut
+   * off.
+   */
   #isCutShort(isCut: boolean): boolean {
     return isCut && this.#hasDurations && Number.isNaN(this.#tail.durationNs)
   }

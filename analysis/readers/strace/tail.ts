@@ -39,7 +39,10 @@ const REMARK_BYTES_MAX = 128
 /** The number of possible result positions that are tried if the arguments cannot be parsed. */
 const GUESSES_MAX = 8
 
-/** The bytes allowed in an error description or a remark such as (Timeout). Quotes and brackets, as in arguments, are not. */
+/**
+ * The bytes allowed in an error description or a remark such as (Timeout). Quotes and brackets, as in arguments, are
+ * not.
+ */
 const PLAIN = new Uint8Array(256)
 for (const character of "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789 /-,'_|:.") {
   PLAIN[character.charCodeAt(0)] = 1

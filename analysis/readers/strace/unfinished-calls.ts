@@ -151,7 +151,10 @@ export class UnfinishedCalls {
     return call
   }
 
-  /** Copies the arguments into the call's own buffer, with space for `moreBytes`. Returns false if a size limit is reached. */
+  /**
+   * Copies the arguments into the call's own buffer, with space for `moreBytes`. Returns false if a size limit is
+   * reached.
+   */
   #copyArguments(call: Beginning, moreBytes: number): boolean {
     const length = call.to - call.from
     if (!this.#growBuffer(call, length + moreBytes)) {

@@ -119,7 +119,10 @@ function screening(candidate: Candidate): Batch {
   return { candidate, stage: 'search', runs: SCREENING_RUNS }
 }
 
-/** Confirms a candidate in up to three looks. The first can only reject; each later one accepts wrongly at most 2.5 % of the time. */
+/**
+ * Confirms a candidate in up to three looks. The first can only reject; each later one accepts wrongly at most 2.5 % of
+ * the time.
+ */
 async function confirm(
   candidate: Candidate,
   screened: readonly RunRecord[],

@@ -17,7 +17,7 @@ const quiet = sampleRun({ agents: 8, durationS: 600 }).record
 const crashed = sampleRun({ agents: 8, durationS: 600, crashes: 2 }).record
 const [anAgent] = quiet.perAgent as [AgentRecord]
 
-test('a quiet run of sufficient length gives no reason to doubt it', () => {
+test('a quiet run of sufficient length has no warnings', () => {
   assert.deepEqual(recordWarnings(quiet), [])
 })
 
@@ -35,11 +35,11 @@ test('abandoned streams are expected with TCP pings only', () => {
   assert.deepEqual(codes(false, 'stream-closed'), ['malformed-datagrams'])
 })
 
-test('what was not measured is no reason to doubt the rest', () => {
+test('values that were not measured cause no warning', () => {
   assert.deepEqual(recordWarnings({ ...quiet, bareRtt: null, runtime: null }), [])
 })
 
-test('what an implementation does not tell is no reason either', () => {
+test('values that an implementation does not report cause no warning', () => {
   assert.deepEqual(recordWarnings(untold(quiet)), [])
   const { probes } = quiet
   const partly = { ...probes, intended: null, skipped: null, late: null }
@@ -51,7 +51,7 @@ test('what an implementation does not tell is no reason either', () => {
   )
 })
 
-test('pauses from before the measured part are no reason either', () => {
+test('pauses before the measurement cause no warning', () => {
   const { runtime } = quiet
   if (runtime === null) throw new Error('no sample')
   const before = { count: 1, totalS: 0.2, maxS: 0.3, measuredMaxS: null }
@@ -59,12 +59,12 @@ test('pauses from before the measured part are no reason either', () => {
   assert.deepEqual(recordWarnings({ ...quiet, runtime: { telemetryDelay: before, gc } }), [])
 })
 
-test('members that crashed may well not answer', () => {
+test('unanswered probes of crashed members cause no warning', () => {
   assert.ok(crashed.probes.timedOut > 0)
   assert.deepEqual(recordWarnings(crashed), [])
 })
 
-describe('a record is doubted', () => {
+describe('a record has a warning', () => {
   const { probes, environment, messages } = quiet
   const cases: [code: string, record: Partial<RunRecord>, message: RegExp][] = [
     [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { noiseAlong, outliersOf, strayValues } from '../../../analysis/statistics/outliers.ts'
+import { outliersOf, seriesNoise, strayValues } from '../../../analysis/statistics/outliers.ts'
 import { normalFrom } from '../../support/simulated-runs.ts'
 
 test('finds the two outliers in the example of Iglewicz and Hoaglin, which mean and standard deviation miss', () => {
@@ -33,7 +33,7 @@ test('a value that differs from otherwise constant values is an outlier', () => 
 test('the noise estimate of a series is unaffected by steps and outliers', () => {
   const normal = normalFrom(7)
   const values = Array.from({ length: 400 }, (_, index) => 3 * normal() + (index < 200 ? 0 : 90))
-  const noise = noiseAlong(values.with(20, 1e6))
+  const noise = seriesNoise(values.with(20, 1e6))
   assert.ok(2.5 < noise && noise < 3.5, `${noise}`)
-  assert.equal(noiseAlong([4]), 0)
+  assert.equal(seriesNoise([4]), 0)
 })

@@ -3,11 +3,11 @@ import { errnoName } from '../errno-names.ts'
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
 import type { Syscall, SyscallMessage } from '../syscall.ts'
-import { type NotedMessage, readMessage } from './noted-message.ts'
+import { type RecordedMessage, readMessage } from './recorded-message.ts'
 
 const ERRNO_MAX = 4095
 
-export class NotedCall implements Syscall {
+export class RecordedCall implements Syscall {
   readonly pid: string
   readonly tid: number
   readonly name: string
@@ -17,7 +17,7 @@ export class NotedCall implements Syscall {
   readonly errno: string
   readonly #fd: number
   /** Keyed by the message's index within the call. */
-  readonly #messages = new Map<number, NotedMessage>()
+  readonly #messages = new Map<number, RecordedMessage>()
   /** The description of the file descriptor. The parser sets it once all earlier calls have been processed. */
   descriptorText = ''
 
@@ -42,7 +42,7 @@ export class NotedCall implements Syscall {
     return this.endNs - this.startNs
   }
 
-  add(message: NotedMessage): void {
+  add(message: RecordedMessage): void {
     if (!this.#messages.has(message.index)) this.#messages.set(message.index, message)
   }
 

@@ -1,7 +1,7 @@
 /** Decodes a datagram recorded by our bpftrace program: its size, three words of address, and its first bytes as words. */
 import type { SyscallMessage } from '../syscall.ts'
 
-export type NotedMessage = {
+export type RecordedMessage = {
   /** The datagram's position among those of its call. */
   readonly index: number
   readonly sizeBytes: number
@@ -15,7 +15,7 @@ const AF_INET = 2
 const AF_INET6 = 10
 const IPV6_AT = 8
 
-export function readMessage(message: NotedMessage, connectedPeer: string): SyscallMessage {
+export function readMessage(message: RecordedMessage, connectedPeer: string): SyscallMessage {
   const { sizeBytes, words } = message
   const peer = peerIn(bytesOf(words.slice(0, ADDRESS_WORDS)))
   const bytes = bytesOf(words.slice(ADDRESS_WORDS))
@@ -46,7 +46,10 @@ function peerIn(address: Uint8Array): string {
   return ''
 }
 
-/** Follows RFC 5952, as strace does: the first longest run of zero groups becomes `::`, and a mapped IPv4 address is dotted. */
+/**
+ * Follows RFC 5952, as strace does: the first longest run of zero groups becomes `::`, and a mapped IPv4 address is
+ * dotted.
+ */
 function ipv6Text(bytes: Uint8Array): string {
   const groups = Array.from({ length: 8 }, (_, at) =>
     (((bytes[2 * at] ?? 0) << 8) | (bytes[2 * at + 1] ?? 0)).toString(16),
