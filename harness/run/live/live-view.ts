@@ -1,4 +1,4 @@
-/** How things are in a cluster that is measured, for whoever watches it. Nothing that it works out is part of the record. */
+/** Computes the state of a running cluster for the live page. None of it enters the record. */
 
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
@@ -6,6 +6,8 @@ import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { LiveState } from '../../../analysis/reports/live/live-state.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { PacketStatistics } from '../../cluster/packets/packet-statistics.ts'
@@ -18,7 +20,7 @@ import { witnessedBy } from '../recording/witnessed.ts'
 import type { RunOptions } from '../run-options.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from './spectator.ts'
 
-/** Of a suspicion; more make no difference under any preset. */
+/** Further confirmations do not shorten a suspicion under any preset. */
 const CONFIRMATIONS_MAX = 3
 
 export type LiveParts = {
@@ -31,7 +33,7 @@ export type LiveParts = {
 
 export class LiveView {
   readonly #options: RunOptions
-  /** One of its own, which may judge too soon. */
+  /** Separate from the record's log, because this one is evaluated before late events have arrived. */
   readonly #log: ViewLog
   readonly hear: ViewLog['take']
 
@@ -41,94 +43,110 @@ export class LiveView {
     this.hear = (event) => this.#log.take(event)
   }
 
-  /** The measured part has begun. */
+  /** Call it when the measurement has begun. */
   source(parts: LiveParts, plannedMs: number | undefined): LiveSource {
-    const { cluster, measurement, sampler, packetStatistics, faults } = parts
-    const { name: run, nodes, scenario, program, protocol, thresholds = [] } = this.#options
-    const { beganAtNs = 0, cycles } = measurement
-    this.#log.begin(beganAtNs)
+    const { cluster, measurement } = parts
+    this.#log.begin(measurement.beganAtNs ?? 0)
     // Simulated members know each other from the start without reporting it.
     if (this.#options.isSimulated) {
       this.#log.table.begin(cluster.addresses, -this.#options.warmupMs / 1000)
     }
-    const name = program?.name ?? 'swimbench'
-    const settings = settingsInForce(this.#options, measurement.lives[0]?.ready?.settings)
-    const implementation = { name, version: null, transport: null, ...settings }
-    const suspicionS = settings.suspicion
-      ? Array.from({ length: CONFIRMATIONS_MAX + 1 }, (_, confirmations) => {
-          return suspicionTimeoutMs(protocol, nodes, confirmations) / 1000
-        })
-      : []
     const probes = new ProbeSample(LIVE_PROBES_MAX)
-    cycles.watcher = (cycle) => probes.append(cycle)
-    const nowS = () => measurement.secondsAt(cluster.nowNs())
-    const agents = () => {
-      const { addresses } = cluster
-      const witnessed = packetStatistics && witnessedBy(packetStatistics, addresses)
-      return { witnessed, perAgent: agentRecords(measurement, addresses, sampler, witnessed) }
-    }
-    const standing = (judged: ReturnType<ViewLog['conclude']>) => {
-      if (thresholds.length === 0) return []
-      const { witnessed, perAgent } = agents()
-      const { rtt, lag } = cycles.figures
-      const figures = {
-        ...judged,
-        implementation,
-        convergenceS: null,
-        bareRtt: null,
-        rtt: { ...rtt, segments: null },
-        lag,
-        witnessed: witnessed?.figures ?? null,
-        ...sumsOf(perAgent, measurement, sampler, nowS()),
-      }
-      return checkThresholds(figures, thresholds)
-    }
-    const unanswered = () =>
-      packetStatistics && {
-        pings: packetStatistics.unanswered.map((one) =>
-          unansweredPing(one, (atNs) => measurement.secondsAt(atNs)),
-        ),
-        seesArrivals: true,
-      }
+    measurement.cycles.watcher = (cycle) => probes.append(cycle)
+    const settings = settingsInForce(this.#options, measurement.lives[0]?.ready?.settings)
+    const name = this.#options.program?.name ?? 'swimbench'
+    const implementation = { name, version: null, transport: null, ...settings }
     return {
-      nowS,
+      nowS: () => elapsedS(parts),
       remainingS: () =>
-        plannedMs === undefined ? undefined : Math.max(0, plannedMs / 1000 - nowS()),
-      look: () => {
-        const { addresses, running, views } = cluster
-        const isRunning = new Set(running)
-        const judged = this.#log.conclude(cluster.nowNs())
-        const p50Ms = cycles.liveRttMs(50)
-        return {
-          title: `${nodes} members of ${name}, ${scenario}`,
-          isPartial: false,
-          durationS: nowS(),
-          members: addresses.map((address) => ({ address, isRunning: isRunning.has(address) })),
-          views: addresses.map((by) => addresses.map((of) => views.of(by, of)?.state ?? null)),
-          story: {
-            label: run ?? '',
-            changes: this.#log.table.rows,
-            beganAtS: 0,
-            doubts: [],
-            unanswered: unanswered(),
-            evidence: evidenceRows(packetStatistics?.evidence.entries ?? [], measurement),
-            probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
-          },
-          sizes: clusterSizesOf(this.#log.table.rows, addresses, {
-            durationS: nowS(),
-            faults: [...faults()],
-          }),
-          faults: [...faults()],
-          detection: judged.detection,
-          thresholds: standing(judged),
-          suspicionS,
-          rttP50S: p50Ms === undefined ? null : p50Ms / 1000,
-        }
-      },
+        plannedMs === undefined ? undefined : Math.max(0, plannedMs / 1000 - elapsedS(parts)),
+      look: () => this.#state(parts, implementation, probes),
       details: (member) => ({
-        agent: agents().perAgent.find(({ agent }) => agent === member),
-        unanswered: unanswered(),
+        agent: memberMetrics(parts).perAgent.find(({ agent }) => agent === member),
+        unanswered: unansweredPings(parts),
       }),
     }
   }
+
+  #state(
+    parts: LiveParts,
+    implementation: RunRecord['implementation'],
+    probes: ProbeSample,
+  ): LiveState {
+    const { cluster, measurement, packetStatistics } = parts
+    const { name: label = '', nodes, scenario, protocol } = this.#options
+    const { addresses, views } = cluster
+    const running = new Set(cluster.running)
+    const [durationS, faults] = [elapsedS(parts), [...parts.faults()]]
+    const detected = this.#log.conclude(cluster.nowNs())
+    const p50Ms = measurement.cycles.liveRttMs(50)
+    const suspicionS = Array.from(
+      { length: implementation.suspicion ? CONFIRMATIONS_MAX + 1 : 0 },
+      (_, confirmations) => suspicionTimeoutMs(protocol, nodes, confirmations) / 1000,
+    )
+    return {
+      title: `${nodes} members of ${implementation.name}, ${scenario}`,
+      isPartial: false,
+      durationS,
+      members: addresses.map((address) => ({ address, isRunning: running.has(address) })),
+      views: addresses.map((by) => addresses.map((of) => views.of(by, of)?.state ?? null)),
+      story: {
+        label,
+        changes: this.#log.table.rows,
+        beganAtS: 0,
+        doubts: [],
+        unanswered: unansweredPings(parts),
+        evidence: evidenceRows(packetStatistics?.evidence.entries ?? [], measurement),
+        probes: { table: probes.build(), intervalS: protocol.probeIntervalMs / 1000 },
+      },
+      sizes: clusterSizesOf(this.#log.table.rows, addresses, { durationS, faults }),
+      faults,
+      detection: detected.detection,
+      thresholds: this.#checkThresholds(parts, { ...detected, implementation }),
+      suspicionS,
+      rttP50S: p50Ms === undefined ? null : p50Ms / 1000,
+    }
+  }
+
+  #checkThresholds(
+    parts: LiveParts,
+    known: ReturnType<ViewLog['conclude']> & Pick<RunRecord, 'implementation'>,
+  ): LiveState['thresholds'] {
+    const { thresholds = [] } = this.#options
+    if (thresholds.length === 0) return []
+    const { measurement, sampler } = parts
+    const { witnessed, perAgent } = memberMetrics(parts)
+    const { rtt, lag } = measurement.cycles.figures
+    const metrics = {
+      ...known,
+      convergenceS: null,
+      bareRtt: null,
+      rtt: { ...rtt, segments: null },
+      lag,
+      witnessed: witnessed?.figures ?? null,
+      ...sumsOf(perAgent, measurement, sampler, elapsedS(parts)),
+    }
+    return checkThresholds(metrics, thresholds)
+  }
+}
+
+function elapsedS({ cluster, measurement }: LiveParts): number {
+  return measurement.secondsAt(cluster.nowNs())
+}
+
+function memberMetrics({
+  cluster: { addresses },
+  measurement,
+  sampler,
+  packetStatistics,
+}: LiveParts) {
+  const witnessed = packetStatistics && witnessedBy(packetStatistics, addresses)
+  return { witnessed, perAgent: agentRecords(measurement, addresses, sampler, witnessed) }
+}
+
+function unansweredPings({ measurement, packetStatistics }: LiveParts) {
+  if (packetStatistics === undefined) return undefined
+  const secondsAt = (atNs: number): number => measurement.secondsAt(atNs)
+  const pings = packetStatistics.unanswered.map((ping) => unansweredPing(ping, secondsAt))
+  return { pings, seesArrivals: true }
 }

@@ -1,8 +1,6 @@
 /** The scenarios that are built in, by name. */
-import { churn } from './churn.ts'
 import { crash } from './crash.ts'
 import { crashAndStarve } from './crash-and-starve.ts'
-import { flipFlop } from './flip-flop.ts'
 import {
   duplicateName,
   interfaceDown,
@@ -12,12 +10,9 @@ import {
   wrongAddress,
   wrongKey,
 } from './host-faults.ts'
-import { loss } from './loss.ts'
-import { oneWay } from './one-way.ts'
-import { partition } from './partition.ts'
+import { flipFlop, loss, oneWay, partition } from './network-faults.ts'
 import { pause } from './pause.ts'
-import { restartAll } from './restart-all.ts'
-import { rollingRestart } from './rolling-restart.ts'
+import { churn, restartAll, rollingRestart } from './restarts.ts'
 import type { Scenario } from './scenario.ts'
 import { starve } from './starve.ts'
 import { steady } from './steady.ts'

@@ -1,6 +1,6 @@
 /**
- * What a scenario finds on a cluster of any kind. Whatever it does is noted as a fault: that is the truth that
- * members' verdicts are judged by.
+ * Implements the scenario API (`Stage`) for a cluster on any backend. Every injected fault is logged, and that log is
+ * the ground truth for detection times and false positives.
  */
 
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
@@ -11,7 +11,7 @@ import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
-import { conditionsProblems } from '../../network/conditions/conditions.ts'
+import { type Conditions, conditionsProblems } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
 import type { Traits } from '../../subjects/adapter.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
@@ -35,142 +35,176 @@ export type StageParts = {
   readonly program?: Traits | undefined
   /** Uniform in [0, 1), from the run's seed. */
   readonly random: () => number
-  /** When the measured part is meant to end, by the cluster's clock; infinite where the scenario decides. */
+  /** The planned end of the measurement, by the cluster's clock; infinite if the scenario decides when it ends. */
   readonly endsAtNs: number
   readonly signal: AbortSignal
   readonly warn: (warning: Warning) => void
-  /** Tells the person who watches. */
+  /** Prints a progress message. */
   readonly note: (text: string) => void
 }
 
-/** What a crowded machine may add to any deadline. */
+/** Added to every deadline, to allow for a busy machine. */
 const SLACK_MS = 10_000
 const FLUSH_MS = 500
 
+type Context = StageParts & { readonly act: Act; readonly starter: MemberStarter }
+
+/** The operations are closures, because scenarios may destructure the stage. */
 export function stageOn(parts: StageParts, act: Act): Stage {
-  const { cluster, faults, protocol, random, endsAtNs, signal, note } = parts
-  const starter = new MemberStarter(cluster, faults)
-
-  /** Nobody may have noticed what is over now. */
-  const agreedStill = () => {
-    if (cluster.convergedAtNs !== undefined) faults.agreed(cluster.nowNs())
-  }
-
-  /** What has just been done to a member; what it returns undoes it. */
-  const begun = (
-    kind: FaultKind,
-    member: Member,
-    startedAtNs: number,
-    undo: () => Promise<void> | void,
-  ): End => {
-    const ended = faults.add({ kind, from: null, to: [member], amount: null, startedAtNs })
-    return () =>
-      act(async () => {
-        if (kind !== 'pause') starter.checkRestartable('restart', member)
-        ended(cluster.nowNs())
-        try {
-          await undo()
-        } catch (error) {
-          ended(undefined)
-          throw error
-        }
-        agreedStill()
-      })
-  }
-
-  const end = (kind: 'crash' | 'leave', member: Member) =>
-    act(async () => {
-      // What it has measured so far would otherwise end with it.
-      await cluster.report(FLUSH_MS, signal, [member])
-      const atNs = await (kind === 'crash' ? cluster.kill(member) : cluster.leave(member))
-      note(kind === 'crash' ? `killed ${member}` : `${member} has left`)
-      return begun(kind, member, atNs, () => cluster.restart(member))
-    })
-
-  /** Announces and records faults that start and end together. */
-  const record = (
-    injected: readonly UntimedFault[],
-    startedAtNs: number,
-    disturbance?: Disturbance,
-  ): EndFault => {
-    const ends = injected.map((fault) => {
-      note(faultText(fault))
-      return faults.add({ ...fault, startedAtNs }, disturbance)
-    })
-    return (atNs) => {
-      for (const ended of ends) ended(atNs)
-    }
-  }
-
-  const misconfigure = (member: Member, settings: Misconfiguration): Promise<End> =>
-    act(async () => {
-      checkMisconfiguration(cluster, settings)
-      if (!cluster.running.includes(member)) {
-        throw new UserError(`cannot misconfigure ${member}: it is not a running member`, {
-          exitCode: 2,
-        })
-      }
-      await cluster.report(FLUSH_MS, signal, [member])
-      const ended = record(misconfigurationFaults(member, settings), await cluster.leave(member))
-      await restartMisconfigured(cluster, member, settings)
-      return () =>
-        act(async () => {
-          // A graceful leave under a duplicate name would announce the other member's departure.
-          await cluster.kill(member)
-          const atNs = cluster.nowNs()
-          ended(atNs)
-          faults.restarted(member, atNs)
-          await cluster.restart(member)
-          agreedStill()
-        })
-    })
-
-  const start = <T>(begin: () => Promise<T>, describe: (result: T) => string) =>
-    act(async () => {
-      const result = await begin()
-      note(describe(result))
-      agreedStill()
-      return result
-    })
-
-  /** Waits for what members should come to think, and warns when they do not. Only a full wait shows a failure. */
-  const expect = (isSo: () => boolean, missing: string, advice: string, timeoutMs = Infinity) =>
-    act(async () => {
-      const patienceMs = longestDetectionMs(parts, cluster.addresses.length)
-      const waitMs = Math.min(timeoutMs, patienceMs)
-      if (await cluster.until(isSo, waitMs, signal)) return true
-      const message = `${missing} after ${Math.round(waitMs / 1000)} s`
-      const warning: Warning =
-        waitMs < patienceMs
-          ? {
-              code: 'stopped-waiting',
-              message: `${message}, when the scenario stopped waiting`,
-              advice: 'A member that joins a large cluster can need longer to learn of all peers.',
-            }
-          : { code: 'not-agreed', message, advice }
-      if (!signal.aborted) parts.warn(warning)
-      return false
-    })
-
+  const { cluster, faults, timeline, protocol, random, endsAtNs, signal, note } = parts
+  const context = { ...parts, act, starter: new MemberStarter(cluster, faults) }
   return {
     get members() {
       return cluster.running
     },
     probeIntervalMs: protocol.probeIntervalMs,
     wait: (durationMs) => act(() => cluster.wait(durationMs, signal)),
-    nowMs: () => parts.timeline.nowS() * 1000,
+    nowMs: () => timeline.nowS() * 1000,
     leftMs: () => (endsAtNs - cluster.nowNs()) / 1e6,
     random,
     pick: (from, count) => sample(from, count, random),
-    crash: (member) => end('crash', member),
-    leave: (member) => end('leave', member),
-    pause: (member) =>
-      act(async () => {
-        cluster.pause(member)
-        note(`${member} is paused`)
-        return begun('pause', member, cluster.nowNs(), () => cluster.resume(member))
-      }),
-    misconfigure,
+    crash: (member) => act(() => stopMember(context, 'crash', member)),
+    leave: (member) => act(() => stopMember(context, 'leave', member)),
+    pause: (member) => act(async () => pauseMember(context, member)),
+    misconfigure: (member, settings) => act(() => misconfigure(context, member, settings)),
+    disturb: (conditions) => act(() => disturb(context, conditions)),
+    ...startOperations(context),
+    ...waitOperations(context),
+    view: (member) => cluster.viewOf(member),
+    timeline() {
+      if (timeline.isDetailed) return { ...timeline.snapshot(), nowS: timeline.nowS() }
+      throw new UserError('no timeline is being recorded', {
+        suggestion: "Add needs: ['timeline'] to the scenario.",
+      })
+    },
+    mark(name, members = []) {
+      checkMembers(cluster, 'mark', members)
+      if (!signal.aborted) timeline.mark(String(name), members)
+    },
+    note,
+  }
+}
+
+async function stopMember(context: Context, kind: 'crash' | 'leave', member: Member): Promise<End> {
+  const { cluster, signal, note } = context
+  // Its unreported probe cycles would otherwise be lost with it.
+  await cluster.report(FLUSH_MS, signal, [member])
+  const atNs = await (kind === 'crash' ? cluster.kill(member) : cluster.leave(member))
+  note(kind === 'crash' ? `killed ${member}` : `${member} has left`)
+  return logOutage(context, kind, member, atNs, () => cluster.restart(member))
+}
+
+function pauseMember(context: Context, member: Member): End {
+  const { cluster, note } = context
+  cluster.pause(member)
+  note(`${member} is paused`)
+  return logOutage(context, 'pause', member, cluster.nowNs(), () => cluster.resume(member))
+}
+
+/** Logs an outage that has just begun. The returned function ends it by calling `undo`. */
+function logOutage(
+  context: Context,
+  kind: FaultKind,
+  member: Member,
+  startedAtNs: number,
+  undo: () => Promise<void> | void,
+): End {
+  const { cluster, faults, starter, act } = context
+  const endFault = faults.add({ kind, from: null, to: [member], amount: null, startedAtNs })
+  return () =>
+    act(async () => {
+      if (kind !== 'pause') starter.checkRestartable('restart', member)
+      endFault(cluster.nowNs())
+      try {
+        await undo()
+      } catch (error) {
+        endFault(undefined)
+        throw error
+      }
+      logIfConverged(context)
+    })
+}
+
+async function misconfigure(
+  context: Context,
+  member: Member,
+  settings: Misconfiguration,
+): Promise<End> {
+  const { cluster, faults, signal, act } = context
+  checkMisconfiguration(cluster, settings)
+  if (!cluster.running.includes(member)) {
+    throw new UserError(`cannot misconfigure ${member}: it is not a running member`, {
+      exitCode: 2,
+    })
+  }
+  await cluster.report(FLUSH_MS, signal, [member])
+  const endFaults = logFaults(
+    context,
+    misconfigurationFaults(member, settings),
+    await cluster.leave(member),
+  )
+  await restartMisconfigured(cluster, member, settings)
+  return () =>
+    act(async () => {
+      // A graceful leave under a duplicate name would announce the other member's departure.
+      await cluster.kill(member)
+      const atNs = cluster.nowNs()
+      endFaults(atNs)
+      faults.restarted(member, atNs)
+      await cluster.restart(member)
+      logIfConverged(context)
+    })
+}
+
+async function disturb(context: Context, conditions: Conditions): Promise<End> {
+  const { cluster, act } = context
+  if (cluster.disturb === undefined) {
+    throw new UserError('network faults need the virtual network', {
+      suggestion: "Add needs: ['network'] to the scenario.",
+    })
+  }
+  const [problem] = conditionsProblems(conditions)
+  if (problem !== undefined) throw new UserError(problem)
+  const disturbance = await cluster.disturb(conditions)
+  const endFaults = logFaults(context, packetFaults(conditions), disturbance.atNs, disturbance)
+  return () =>
+    act(async () => {
+      endFaults(await disturbance.end())
+      logIfConverged(context)
+    })
+}
+
+/** Announces and logs faults that start and end together. */
+function logFaults(
+  { faults, note }: Context,
+  injected: readonly UntimedFault[],
+  startedAtNs: number,
+  disturbance?: Disturbance,
+): EndFault {
+  const ends = injected.map((fault) => {
+    note(faultText(fault))
+    return faults.add({ ...fault, startedAtNs }, disturbance)
+  })
+  return (atNs) => {
+    for (const end of ends) end(atNs)
+  }
+}
+
+/** If no member noticed the fault that has just ended, the cluster is still converged and no event will say so. */
+function logIfConverged({ cluster, faults }: Context): void {
+  if (cluster.convergedAtNs !== undefined) faults.agreed(cluster.nowNs())
+}
+
+function startOperations(context: Context): Pick<Stage, 'join' | 'move' | 'replace'> {
+  const { starter, act, note } = context
+  const start = <T>(begin: () => Promise<T>, describe: (result: T) => string) =>
+    act(async () => {
+      const result = await begin()
+      note(describe(result))
+      logIfConverged(context)
+      return result
+    })
+  return {
     join: (options = {}) =>
       start(
         () => starter.join(options),
@@ -186,23 +220,35 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         () => starter.replace(member, options),
         () => `replaced ${member} with a new member`,
       ),
-    disturb: (conditions) =>
-      act(async () => {
-        if (cluster.disturb === undefined) {
-          throw new UserError('network faults need the virtual network', {
-            suggestion: "Add needs: ['network'] to the scenario.",
-          })
-        }
-        const [problem] = conditionsProblems(conditions)
-        if (problem !== undefined) throw new UserError(problem)
-        const disturbance = await cluster.disturb(conditions)
-        const ended = record(packetFaults(conditions), disturbance.atNs, disturbance)
-        return () =>
-          act(async () => {
-            ended(await disturbance.end())
-            agreedStill()
-          })
-      }),
+  }
+}
+
+function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead' | 'until'> {
+  const { cluster, signal, act, warn } = context
+  /** Waits for a state of the members' views, and warns if it is not reached. Only a full wait shows a failure. */
+  const expect = (
+    isReached: () => boolean,
+    missing: string,
+    advice: string,
+    timeoutMs = Infinity,
+  ) =>
+    act(async () => {
+      const fullWaitMs = longestDetectionMs(context, cluster.addresses.length)
+      const waitMs = Math.min(timeoutMs, fullWaitMs)
+      if (await cluster.until(isReached, waitMs, signal)) return true
+      const message = `${missing} after ${Math.round(waitMs / 1000)} s`
+      const warning: Warning =
+        waitMs < fullWaitMs
+          ? {
+              code: 'stopped-waiting',
+              message: `${message}, when the scenario stopped waiting`,
+              advice: 'A member that joins a large cluster can need longer to learn of all peers.',
+            }
+          : { code: 'not-agreed', message, advice }
+      if (!signal.aborted) warn(warning)
+      return false
+    })
+  return {
     agreed: (timeoutMs) =>
       expect(
         () => cluster.convergedAtNs !== undefined,
@@ -216,20 +262,7 @@ export function stageOn(parts: StageParts, act: Act): Stage {
         `not all members had declared ${member} dead`,
         'The views over time in the report show which members detected the failure, and when.',
       ),
-    view: (member) => cluster.viewOf(member),
     until: (condition, timeoutMs) => act(() => waitUntil(cluster, condition, timeoutMs, signal)),
-    timeline() {
-      const { timeline } = parts
-      if (timeline.isDetailed) return { ...timeline.snapshot(), nowS: timeline.nowS() }
-      throw new UserError('no timeline is being recorded', {
-        suggestion: "Add needs: ['timeline'] to the scenario.",
-      })
-    },
-    mark(name, members = []) {
-      checkMembers(cluster, 'mark', members)
-      if (!signal.aborted) parts.timeline.mark(String(name), members)
-    },
-    note,
   }
 }
 
