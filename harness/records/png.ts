@@ -1,14 +1,11 @@
-/**
- * SVG → PNG. Without a font the text of a picture would be missing without a word, so then there is
- * no PNG at all.
- */
+/** Converts SVG to PNG. Without a font the text would silently be missing, so no PNG is produced in that case. */
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { createRequire } from 'node:module'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 
-/** Twice the size of the SVG, for screens of today. */
+/** PNGs have twice the size of the SVG, for high-resolution screens. */
 const ZOOM = 2
 
 const FONT_FOLDERS = [
@@ -34,7 +31,7 @@ export async function pngOf(svg: string): Promise<Uint8Array | undefined> {
 
 let fontsFound: Promise<boolean> | undefined
 
-/** Whether there is any font that a picture can be written with. */
+/** Whether any font is installed. */
 export function hasFonts(): Promise<boolean> {
   fontsFound ??= findFont()
   return fontsFound

@@ -1,4 +1,4 @@
-/** Reads a run's data files back from its folder. What is missing or broken is a problem, not a failure. */
+/** Reads a run's data files. A missing or damaged file is returned as a problem instead of being thrown. */
 
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
@@ -32,7 +32,7 @@ export async function readRunData(folder: string): Promise<RunData> {
     const read = await readProbes(probesPath)
     probes = read.probes
     if (read.damage !== undefined) problems.push(damaged(probesPath, read.damage))
-    else if (read.problemCount > 0) problems.push(lines(probesPath, read))
+    else if (read.problemCount > 0) problems.push(unreadableLines(probesPath, read))
   } catch (error) {
     problems.push(unreadable(probesPath, error))
   }
@@ -40,19 +40,19 @@ export async function readRunData(folder: string): Promise<RunData> {
   try {
     const read = parseViewChanges(await readText(viewsPath, { keepLineEnds: true }))
     views = read.changes
-    if (read.problemCount > 0) problems.push(lines(viewsPath, read))
+    if (read.problemCount > 0) problems.push(unreadableLines(viewsPath, read))
   } catch (error) {
     problems.push(unreadable(viewsPath, error))
   }
   return { probes, views, problems }
 }
 
-/** `damage`: why what was zipped ended early, or is not what it was; what came before that is there. */
+/** `damage` is the gzip error of a truncated or corrupt file. The rows before the damage are still returned. */
 async function readProbes(
   path: string,
 ): Promise<ReturnType<ProbeTableParser['end']> & { readonly damage: unknown }> {
   const file = (await openRegular(path)).createReadStream()
-  // Whoever reads hears of failures.
+  // Errors of the pipeline surface in the loop below, so its callback can ignore them.
   const text = decodeChunks(
     pipeline(file, createGunzip(), () => {}),
     { keepLineEnds: true },
@@ -74,7 +74,7 @@ function damaged(path: string, error: unknown): string {
   return `${path} is damaged or truncated (${messageOf(error)}): only the part before the damage was read`
 }
 
-function lines(
+function unreadableLines(
   path: string,
   { problemCount, problems: [first] }: Omit<ReturnType<typeof parseViewChanges>, 'changes'>,
 ): string {

@@ -1,6 +1,6 @@
 /**
- * A capture's own pages, made from its record. A flame graph is made of whole profiles: once, when they are at
- * hand. The page of clinic is clinic's.
+ * Renders the reports of a capture from its record. A flame graph needs the full profiles, so it is rendered only when
+ * they are passed in. clinic.js writes its own page.
  */
 
 import type { Profile } from '../../analysis/readers/profiles/profile.ts'

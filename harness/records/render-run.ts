@@ -39,7 +39,7 @@ const CAPTURE_FILES = [
   ['perf-trace.txt', 'System calls (perf)'],
 ] as const
 
-/** Renders a recorded run again, from what is on disk. Returns what could not be read. */
+/** Renders a stored run again. Returns a message for each file that could not be read. */
 export async function renderRun(
   run: StoredRun,
   { tracesDir }: { readonly tracesDir: string },
@@ -49,7 +49,7 @@ export async function renderRun(
   return problems
 }
 
-/** Writes everything that is derived from a run into its folder. */
+/** Writes a run's reports and charts into its folder. */
 export async function writeReport(
   folder: string,
   tracesFolder: string,
@@ -61,8 +61,8 @@ export async function writeReport(
   const { rows: unanswered } = await readUnanswered(folder)
   const { rows: accusers } = await readAccusers(folder)
   const { rows: evidence } = await readEvidence(folder)
-  const told = { probes, changes, unanswered, accusers, evidence }
-  const document = runDocument(record, { ...told, syscalls })
+  const tables = { probes, changes, unanswered, accusers, evidence }
+  const document = runDocument(record, { ...tables, syscalls })
   await writeWhole(folder, 'report.md', renderMarkdown(document))
   const page = withFiles(document, filesBeside(folder, tracesFolder))
   await writeWhole(folder, 'report.html', pageOf(page))

@@ -1,4 +1,4 @@
-/** Draws recorded runs and logs of swim-rs into a folder: one page of everything, and every chart by itself. */
+/** Plots stored runs and swim-rs logs into a folder: one combined page, and an image of each chart. */
 
 import { stat } from 'node:fs/promises'
 import { basename, dirname, extname, join } from 'node:path'
@@ -32,22 +32,22 @@ export type DrawnFiles = {
 
 export type DrawingPlaces = {
   readonly resultsDir: string
-  /** The folder to write to; beside comparisons when nobody says. */
+  /** The output folder. By default it is under `results/comparisons`. */
   readonly to?: string | undefined
-  /** Where the page is wanted, too. */
+  /** The path of an additional copy of the page. */
   readonly page?: string | undefined
 }
 
 export async function visualizeFiles(
   names: readonly string[],
-  { resultsDir, to, page: elsewhere }: DrawingPlaces,
+  { resultsDir, to, page: copyPath }: DrawingPlaces,
 ): Promise<DrawnFiles> {
   const visualizations = (await readMeasurements(names, resultsDir)).map(visualize)
   const labels = visualizations.map(({ name }) => name)
   const drawingsDir = to ?? comparisonFolder(resultsDir, labels)
   const page = pageOf(visualizationDocument(visualizations))
   await writeWhole(drawingsDir, PAGE_NAME, page)
-  if (elsewhere !== undefined) await writeWhole(dirname(elsewhere), basename(elsewhere), page)
+  if (copyPath !== undefined) await writeWhole(dirname(copyPath), basename(copyPath), page)
   const pictures = await writeCharts(drawingsDir, chartsTogether(visualizations), '')
   for (const [index, { charts }] of visualizations.entries()) {
     const prefix = visualizations.length === 1 ? '' : `${index + 1}-`
@@ -56,14 +56,14 @@ export async function visualizeFiles(
   return {
     folder: drawingsDir,
     visualizations,
-    page: elsewhere ?? join(drawingsDir, PAGE_NAME),
+    page: copyPath ?? join(drawingsDir, PAGE_NAME),
     pictures: pictures.map((name) => join(drawingsDir, name)),
   }
 }
 
 type NamedLog = { readonly path: string; readonly log: SwimRsLog }
 
-/** In the order of `names`. The logs in one folder are one cluster, in the place of the first of them. */
+/** In the order of `names`. Logs in the same folder form one cluster, at the position of the first of them. */
 export async function readMeasurements(
   names: readonly string[],
   resultsDir: string,
@@ -72,7 +72,7 @@ export async function readMeasurements(
   const clusters = new Map<string, NamedLog[]>()
   for (const name of names) {
     if (!(await isLog(name))) {
-      sources.push(await ofRun(name, resultsDir))
+      sources.push(await runMeasurements(name, resultsDir))
       continue
     }
     const cluster = clusters.get(dirname(name)) ?? []
@@ -80,7 +80,7 @@ export async function readMeasurements(
     cluster.push(await readLog(name))
     clusters.set(dirname(name), cluster)
   }
-  return sources.map((source) => (Array.isArray(source) ? ofLogs(source) : source))
+  return sources.map((source) => (Array.isArray(source) ? logMeasurements(source) : source))
 }
 
 export async function isLog(name: string): Promise<boolean> {
@@ -88,7 +88,7 @@ export async function isLog(name: string): Promise<boolean> {
   return found?.isFile() === true && extname(name) !== '.json'
 }
 
-async function ofRun(name: string, resultsDir: string): Promise<Measurements> {
+async function runMeasurements(name: string, resultsDir: string): Promise<Measurements> {
   const { id, folder, record } = await resolveRun(name, resultsDir)
   const { probes, views, problems } = await readRunData(folder)
   if (probes === undefined) {
@@ -117,7 +117,7 @@ async function readLog(path: string): Promise<NamedLog> {
   })
 }
 
-function ofLogs(logs: readonly NamedLog[]): Measurements {
+function logMeasurements(logs: readonly NamedLog[]): Measurements {
   const [first] = logs
   const tables = swimRsTables(
     logs.map(({ path, log }) => ({ agent: basename(path, extname(path)), log })),
@@ -133,12 +133,12 @@ function ofLogs(logs: readonly NamedLog[]): Measurements {
     faults: [],
     notes: [
       'swim-rs logs only the probes that were acked.',
-      ...logs.flatMap(({ path, log }) => doubts(path, log)),
+      ...logs.flatMap(({ path, log }) => parseWarnings(path, log)),
     ],
   }
 }
 
-function doubts(path: string, { problemCount, problems }: SwimRsLog): string[] {
+function parseWarnings(path: string, { problemCount, problems }: SwimRsLog): string[] {
   const [first] = problems
   if (first === undefined) return []
   const count = plural(problemCount, 'line')

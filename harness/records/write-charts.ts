@@ -1,4 +1,4 @@
-/** Charts as pictures: each as SVG, and as PNG where this system has a font to write with. */
+/** Writes each chart as SVG, and also as PNG if a font is installed. */
 import { LIGHT } from '../../analysis/charts/palette.ts'
 import { renderSvg } from '../../analysis/charts/render-svg.ts'
 import type { Visualization } from '../../analysis/reports/visualization.ts'

@@ -18,14 +18,14 @@ export type WrittenReport = {
   readonly output: string | undefined
 }
 
-/** `path` is undefined if nobody wants the file, and `-` for stdout. */
+/** `path` is undefined if the file was not requested, and `-` for stdout. */
 type Output = {
   readonly label: string
   readonly content: string
   readonly path?: string | undefined
 }
 
-/** A page that needs nothing beside it. */
+/** Renders a self-contained HTML page. */
 export function pageOf(document: Document): string {
   return renderPage(document, readPageAssets())
 }

@@ -1,4 +1,4 @@
-/** A run's data files: written in the order that makes `record.json` the sign that all are there. */
+/** Writes a run's data files. `record.json` comes last, so its presence means that the others are complete. */
 
 import { encodeHistogram, type histogramOf } from '../../analysis/metrics/latency/rtt-histogram.ts'
 import type { AccuserState } from '../../analysis/records/accuser-state.ts'
@@ -19,9 +19,9 @@ export type RunTables = {
   readonly rtts: ReturnType<typeof histogramOf>
   readonly probes: ProbeTable
   readonly views: readonly ViewChange[]
-  /** None where nobody saw packets. */
+  /** Empty if packets were not observed. */
   readonly unanswered?: readonly UnansweredPing[]
-  /** None where nobody accused anybody. */
+  /** Empty if no member raised a suspicion. */
   readonly accusers?: readonly AccuserState[]
   readonly evidence?: readonly PacketEvidence[]
 }

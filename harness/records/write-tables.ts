@@ -16,7 +16,7 @@ const PARQUET_TYPES = { text: 'STRING', number: 'DOUBLE', count: 'INT64' } as co
 
 export type WrittenTable = { readonly path: string; readonly about: string; readonly rows: number }
 
-/** Where nobody names a folder: `results/<run>/tables`. */
+/** The default folder is `results/<run>/tables`. */
 export async function writeTables(
   { folder, record }: StoredRun,
   format: TableFormat,
@@ -41,8 +41,8 @@ export async function writeTables(
   const hasDetails = ['probes.csv.gz', 'views.csv'].some((name) => existsSync(join(folder, name)))
   if (record.world === 'simulated' && !hasDetails) return { written, problems: [ONLY_RECORDS] }
   const leftOut = record.warnings.filter(({ code }) => code === 'details-left-out')
-  const told = leftOut.map(({ message }) => `${record.id}: ${message}`)
-  return { written, problems: [...told, ...problems, ...others] }
+  const samplingNotes = leftOut.map(({ message }) => `${record.id}: ${message}`)
+  return { written, problems: [...samplingNotes, ...problems, ...others] }
 }
 
 async function parquetOf({ columns }: RunTable): Promise<Uint8Array> {

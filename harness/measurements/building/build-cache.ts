@@ -95,7 +95,7 @@ export async function describeCache(cache: string): Promise<string> {
   return `Builds are cached in ${cache}${size} and removed when unused for ${KEPT_DAYS} days.`
 }
 
-/** Programs that hold a lock on a file while another program runs, and their arguments. */
+/** Programs that hold a file lock for as long as a child program runs, with their arguments. */
 const LOCKERS = [
   { program: 'flock', args: (file: string) => ['--exclusive', file] },
   { program: 'lockf', args: (file: string) => ['-k', file] },
@@ -118,7 +118,7 @@ export async function lockCache(
   const locker = LOCKERS.find(({ program }) => findProgram(program) !== undefined)
   if (locker === undefined) return { async [Symbol.asyncDispose]() {} }
   const args = [...locker.args(join(cache, 'lock')), 'cat']
-  // `cat` answers once the lock is ours, and ends with our end of its stdin.
+  // `cat` echoes the line once the lock is held, and exits when we close its stdin.
   const holder = await startCommand(locker.program, args, { stdin: 'pipe', bound: true })
   const waiting = setTimeout(onWaiting, FREE_AT_ONCE_MS)
   const giveUp = () => void holder.stop()

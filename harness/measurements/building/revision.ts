@@ -41,7 +41,7 @@ export async function shaOf(repository: string, ref: string): Promise<string | u
   return ok ? text : undefined
 }
 
-/** Finds what `ref` names; undefined is the working tree. */
+/** Resolves `ref` to a commit. Undefined stands for the working tree. */
 export async function resolveRevision(
   repository: string,
   ref: string | undefined,
@@ -117,7 +117,7 @@ export async function git(
   throw new UserError(`git ${args.slice(0, 2).join(' ')} failed: ${problem}`)
 }
 
-/** The top folder of the repository that `folder` lies in. */
+/** The root of the repository that contains `folder`. */
 export async function repositoryAt(folder: string): Promise<string> {
   const { ok, text, problem } = await askGit(folder, ['rev-parse', '--show-toplevel'])
   if (ok && isAbsolute(text)) return text
@@ -127,7 +127,7 @@ export async function repositoryAt(folder: string): Promise<string> {
   )
 }
 
-/** Where a folder is below the top of its working tree; empty at the top. */
+/** The path of a folder relative to the root of its working tree; empty for the root itself. */
 export function placeInTree(folder: string): Promise<string> {
   return git(folder, ['rev-parse', '--show-prefix'])
 }

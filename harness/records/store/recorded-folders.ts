@@ -1,4 +1,6 @@
-/** Which folders of `results/` hold what, and which of them a person means. Only reads. */
+/**
+ * Recognizes the kinds of folders in `results/`, and resolves a command's argument to one of them. It writes nothing.
+ */
 
 import { createHash } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
@@ -11,22 +13,22 @@ export const RUN_FILE = 'record.json'
 /** In `traces/<id>`, until the run's record is saved. */
 export const JOURNAL_FILE = 'journal.jsonl'
 export const CAPTURE_FILE = 'capture.json'
-/** Stand for folders that hold the runs of a measurement, and of a bisection's measurements. */
+/** These mark a folder that holds the runs of a comparison, or the comparisons of a bisection. */
 export const BLOCKS_FILE = 'blocks.json'
 export const BISECTION_FILE = 'bisection.json'
-/** Stands for a folder that holds the runs of a survey. */
+/** Marks a folder that holds the runs of a sweep. */
 export const SURVEY_FILE = 'survey.json'
 /** Marks a folder that holds the runs of a conformance check. */
 export const CHECK_FILE = 'check.json'
 /** Marks a folder that holds the runs of a field comparison. */
 export const FIELD_FILE = 'field.json'
-/** The folder of reports of comparisons: derived from runs, and none itself. */
+/** The folder for comparison reports. They are derived from runs, so it is not listed as a run. */
 export const COMPARISONS = 'comparisons'
 
-/** What an argument may name. */
+/** The kind of result that an argument must name. */
 type Wanted = {
   readonly noun: string
-  /** Files that stand for their folder. */
+  /** Naming one of these files selects the folder that contains it. */
   readonly files: readonly string[]
   /** The folders to choose from, or a test for those of `resultsDir`. */
   readonly among: readonly string[] | ((folder: string) => boolean)
@@ -39,15 +41,15 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
   return (folder) => files.some((file) => existsSync(join(folder, file)))
 }
 
-/** Also a folder with no record yet: runs are what leaves most of those. */
+/** Also true for a folder that has no record yet, because most of those belong to runs. */
 export function isRun(folder: string): boolean {
   const others = [CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
   return !holding(...others)(folder)
 }
 
 /**
- * Names of the folders in `resultsDir` that are accepted, sorted: those that we name begin with their date and come last,
- * after samples and those that somebody has named. One that was never there holds none.
+ * The sorted names of the accepted folders in `resultsDir`. Generated names begin with a date and come last, after
+ * samples and names that the user chose. A missing `resultsDir` gives an empty list.
  */
 export async function recordedFolders(
   resultsDir: string,
@@ -74,23 +76,25 @@ function isDated(name: string): boolean {
 
 const NAME_CHARS_MAX = 60
 
-/** Where what is made of several recorded things goes. Making it again writes over it. */
+/**
+ * The folder for a report that combines several results. The same labels give the same folder, which is overwritten.
+ */
 export function comparisonFolder(resultsDir: string, labels: readonly string[]): string {
   const [first = '', second, ...others] = labels.map(slug)
-  // Other sets begin with the same two, and must not land on each other.
-  const which = createHash('sha256').update(labels.join('\n')).digest('hex').slice(0, 8)
-  const more = others.length === 0 ? '' : `-and-${others.length}-more-${which}`
+  // Different sets can begin with the same two labels, and must not share a folder.
+  const digest = createHash('sha256').update(labels.join('\n')).digest('hex').slice(0, 8)
+  const more = others.length === 0 ? '' : `-and-${others.length}-more-${digest}`
   const name = second === undefined ? first : `${first}..${second}${more}`
   return join(resultsDir, COMPARISONS, name)
 }
 
-/** Only letters and digits stay, of any script, so that no label can lead to another folder. */
+/** Keeps only letters and digits, of any script, so that a label cannot point to another folder. */
 function slug(label: string): string {
   const text = label.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '')
   return text.slice(0, NAME_CHARS_MAX) || 'unnamed'
 }
 
-/** The folder that `argument` names: by id, the only id that begins with it, `latest`, or a path. */
+/** The folder that `argument` names: an id, a unique prefix of one, `latest`, or a path. */
 export async function resolveFolder(
   argument: string,
   resultsDir: string,

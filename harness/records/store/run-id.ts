@@ -1,4 +1,4 @@
-/** Names of runs and captures: they sort by time and say what was done. */
+/** Generates the ids of runs and captures. They sort by time and name the scenario or tool. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -13,14 +13,14 @@ export function newRunId(
   return newId(`${run.scenario}-${run.nodes}x`, startedAt, random)
 }
 
-/** `20261122-193301-perf-stat-ab12` for what was done. */
-export function newId(what: string, startedAt = new Date(), random = Math.random): string {
+/** For example `20261122-193301-perf-stat-ab12`. */
+export function newId(label: string, startedAt = new Date(), random = Math.random): string {
   const [day = '', time = ''] = startedAt.toISOString().split('T')
   const stamp = `${day.replaceAll('-', '')}-${time.slice(0, 8).replaceAll(':', '')}`
   const suffix = Math.floor(random() * 36 ** SUFFIX_CHARS)
     .toString(36)
     .padStart(SUFFIX_CHARS, '0')
-  return `${stamp}-${what}-${suffix}`
+  return `${stamp}-${label}-${suffix}`
 }
 
 /** `name`, or `name-2` and so on where an earlier attempt has left something in one of `folders`. */

@@ -39,7 +39,7 @@ export type StoredRun = Stored<RunRecord>
 export type StoredCapture = Stored<CaptureRecord>
 export type BrokenRun = { readonly id: string; readonly folder: string; readonly problem: string }
 
-/** Makes both folders of a run, so that a place that cannot be written shows before anything starts. */
+/** Creates both folders of a run, so that an unwritable location is noticed before anything starts. */
 export async function createRun(
   id: string,
   resultsDir: string,
@@ -60,7 +60,7 @@ export function createCapture(
   return createRun(newId(kind, startedAt), resultsDir, tracesDir)
 }
 
-/** The record is the sign that all other files of the capture are on disk, so it comes last. */
+/** Call it last: the record signals that all other files of the capture are on disk. */
 export function writeCapture(folders: RunFolders, record: CaptureRecord): Promise<void> {
   return writeStored(folders.results, CAPTURE_FILE, record)
 }
@@ -103,7 +103,7 @@ export async function listCaptures(resultsDir: string) {
   return { captures, broken }
 }
 
-/** Finds the run that `argument` names: an id, the only id that begins with it, `latest`, or a path. */
+/** Finds the run that `argument` names: an id, a unique prefix of one, `latest`, or a path. */
 export async function resolveRun(argument: string, resultsDir: string): Promise<StoredRun> {
   return runIn(await folderOf(RUN, argument, resultsDir), argument)
 }
@@ -171,7 +171,7 @@ async function readRecord<T>(
   }
 }
 
-/** A run never writes over another. */
+/** A run never overwrites another. */
 async function refuseTaken(id: string, folder: string): Promise<void> {
   const names = await readdir(folder).catch(() => [])
   if (names.length === 0) return

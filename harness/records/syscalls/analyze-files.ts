@@ -1,4 +1,4 @@
-/** Files of a capture → what they say. */
+/** Analyzes the files of a system call trace, and returns its report and warnings. */
 
 import { join } from 'node:path'
 import {
@@ -23,7 +23,7 @@ import { type ReadOptions, readCapture, type TracingTool } from './read-capture.
 import { type ReportedRtts, readRunRtts } from './reported-rtts.ts'
 
 export type AnalyzeOptions = ReadOptions & {
-  /** Who was watched, where that is known. */
+  /** The address of the traced member, if it is known. */
   readonly address?: string | undefined
   readonly rtts?: ReportedRtts
   readonly threadNames?: ReadonlyMap<number, string>
@@ -51,9 +51,9 @@ export async function analyzeFiles(
   )
   const { tool, outcome, warnings } = await readCapture(paths, summary, reading)
   const report = summary.summary(threadNames === undefined ? { outcome } : { outcome, threadNames })
-  const doubts = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
-  const blind = tool === 'perf' && report.sent.datagrams + report.received.datagrams > 0
-  const all = [...warnings, ...(blind ? [NO_DATAGRAMS] : []), ...doubts]
+  const suspicionCounts = [...syscallWarnings(report, tool), ...datagrams.warnings(tool)]
+  const lacksDatagrams = tool === 'perf' && report.sent.datagrams + report.received.datagrams > 0
+  const all = [...warnings, ...(lacksDatagrams ? [NO_DATAGRAMS] : []), ...suspicionCounts]
   return { tool, report, warnings: all, span: summary.span, originS: outcome.originS }
 }
 
@@ -103,7 +103,7 @@ export class DatagramWatch {
   readonly #doubts = { suspect: 0, dead: 0 }
   #isSeen = false
 
-  /** `watched`: the address of the member whose calls these are. */
+  /** `watched` is the address of the traced member. */
   constructor(watched: string | undefined) {
     this.#watched = watched
   }
@@ -122,18 +122,18 @@ export class DatagramWatch {
     return described
   }
 
-  /** What others said about the member while it was watched. */
+  /** Warns if peers suspected the member, or declared it dead, while it was traced. */
   warnings(tool: string): Warning[] {
     const { suspect, dead } = this.#doubts
     if (!this.#isSeen || suspect + dead === 0) return []
-    const what =
+    const outcomeText =
       dead > 0
         ? `was declared dead (in ${plural(dead, 'datagram')}${suspect > 0 ? `; suspected in ${formatCount(suspect)}` : ''})`
         : `was suspected (in ${plural(suspect, 'datagram')})`
     return [
       {
         code: 'member-doubted',
-        message: `${this.#watched} ${what} during the capture`,
+        message: `${this.#watched} ${outcomeText} during the capture`,
         advice: `${tool} may have slowed it down. Use --tool bpftrace or a shorter --duration.`,
       },
     ]
@@ -151,10 +151,10 @@ export function memberlistDescriber(): (bytes: Uint8Array) => DatagramDescriptio
     if (!isMemberlist || (messages.length === 0 && problem !== undefined)) return undefined
     const updates = messages.filter((message) => message.kind === 'update')
     const main = messages.find((message) => 'sequence' in message)
-    const news = updates.length === 0 ? '' : `, ${updates.length} news`
-    if (main === undefined) return { kind: 'gossip', text: `gossip${news}`, updates }
+    const updatesText = updates.length === 0 ? '' : `, ${updates.length} news`
+    if (main === undefined) return { kind: 'gossip', text: `gossip${updatesText}`, updates }
     const { kind, sequence } = main
     const target = main.kind === 'ping-req' ? ` for ${main.target}` : ''
-    return { kind, sequence, text: `${kind} #${sequence}${target}${news}`, updates }
+    return { kind, sequence, text: `${kind} #${sequence}${target}${updatesText}`, updates }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The bytes of one file of a capture, unzipped where they are zipped, in pieces. Regular files are read
- * into one and the same buffer: they come faster than they are parsed, and nothing is left to collect.
+ * Reads a trace file in chunks, decompressing gzip. Regular files are read into one reused buffer: they arrive faster
+ * than they are parsed, and this leaves no garbage to collect.
  */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
 import { Readable } from 'node:stream'
@@ -9,30 +9,30 @@ import { constants, createGunzip, gunzipSync } from 'node:zlib'
 import { systemCode, UserError } from '../../machine/errors.ts'
 import { type CaptureFile, unreadable } from './capture-files.ts'
 
-const PIECE_BYTES = 256 * 1024
-/** Between two turns of the event loop, which Ctrl-C needs. */
-const PIECES_A_TURN = 64
+const CHUNK_BYTES = 256 * 1024
+/** After this many chunks the event loop gets a turn, so that Ctrl-C is handled. */
+const CHUNKS_PER_TURN = 64
 const GZIP = [0x1f, 0x8b] as const
 
-type Pieces = AsyncGenerator<Buffer, void>
+type Chunks = AsyncGenerator<Buffer, void>
 
-/** What is zipped ends too early, or is not what it was; what came before has been given. */
+/** The gzip data is truncated or corrupt. Everything before the damage has already been yielded. */
 export class DamagedArchive extends Error {}
 
-/** A piece is good until the next one is asked for. */
-export async function* captureBytes(file: CaptureFile, stdin: Readable): Pieces {
-  const pieces = file.isRegular ? filePieces(file.path) : streamPieces(file, stdin)
-  const first = await headOf(pieces)
+/** A chunk is valid only until the next one is requested. */
+export async function* captureBytes(file: CaptureFile, stdin: Readable): Chunks {
+  const chunks = file.isRegular ? fileChunks(file.path) : streamChunks(file, stdin)
+  const first = await headOf(chunks)
   if (first === undefined) return
   if (isZipped(first)) {
-    yield* unzipped(copied(first, pieces))
+    yield* unzipped(copied(first, chunks))
     return
   }
   yield first
-  yield* pieces
+  yield* chunks
 }
 
-/** The first bytes of a file, unzipped; none of what can be read only once. */
+/** The first bytes of a file, decompressed. Empty for a pipe, which can be read only once. */
 export function firstBytes({ path, isRegular }: CaptureFile, size: number): Buffer {
   if (!isRegular) return Buffer.alloc(0)
   const fd = attempt(path, () => openSync(path, 'r'))
@@ -42,7 +42,7 @@ export function firstBytes({ path, isRegular }: CaptureFile, size: number): Buff
       0,
       attempt(path, () => readSync(fd, bytes, 0, size, 0)),
     )
-    // The end of what was zipped is not there, and is not asked for.
+    // Only the start of the gzip stream was read, so its missing end must not be an error.
     return isZipped(head) ? gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }) : head
   } catch (error) {
     if (error instanceof UserError) throw error
@@ -56,53 +56,53 @@ function isZipped(head: Buffer): boolean {
   return GZIP.every((byte, index) => head[index] === byte)
 }
 
-async function* filePieces(path: string): Pieces {
+async function* fileChunks(path: string): Chunks {
   const fd = attempt(path, () => openSync(path, 'r'))
   try {
-    const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES)
-    for (let pieces = 1; ; pieces++) {
+    const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES)
+    for (let chunks = 1; ; chunks++) {
       const size = attempt(path, () => readSync(fd, buffer, 0, buffer.length, null))
       if (size === 0) return
       yield buffer.subarray(0, size)
-      if (pieces % PIECES_A_TURN === 0) await setImmediate()
+      if (chunks % CHUNKS_PER_TURN === 0) await setImmediate()
     }
   } finally {
     closeSync(fd)
   }
 }
 
-async function* streamPieces({ path }: CaptureFile, stdin: Readable): Pieces {
+async function* streamChunks({ path }: CaptureFile, stdin: Readable): Chunks {
   const stream = path === '-' ? stdin : createReadStream(path)
   try {
-    for await (const piece of stream) yield Buffer.from(piece)
+    for await (const chunk of stream) yield Buffer.from(chunk)
   } catch (error) {
     throw unreadable(path, error)
   }
 }
 
-/** The first piece; from a pipe it may come byte by byte. */
-async function headOf(pieces: Pieces): Promise<Buffer | undefined> {
+/** The first chunk, long enough to recognize gzip. A pipe may deliver one byte at a time. */
+async function headOf(chunks: Chunks): Promise<Buffer | undefined> {
   let head: Buffer | undefined
   while (head === undefined || head.length < GZIP.length) {
-    const { value, done } = await pieces.next()
+    const { value, done } = await chunks.next()
     if (done || value === undefined) return head
     head = head === undefined ? value : Buffer.concat([head, value])
   }
   return head
 }
 
-/** For those who take a piece and look at it later. */
-async function* copied(first: Buffer, rest: Pieces): Pieces {
+/** Copies each chunk, for a consumer that keeps it after requesting the next. */
+async function* copied(first: Buffer, rest: Chunks): Chunks {
   yield Buffer.from(first)
-  for await (const piece of rest) yield Buffer.from(piece)
+  for await (const chunk of rest) yield Buffer.from(chunk)
 }
 
-async function* unzipped(zipped: Pieces): Pieces {
-  const source = Readable.from(zipped, { objectMode: false, highWaterMark: PIECE_BYTES })
-  const unzip = createGunzip({ chunkSize: PIECE_BYTES })
+async function* unzipped(zipped: Chunks): Chunks {
+  const source = Readable.from(zipped, { objectMode: false, highWaterMark: CHUNK_BYTES })
+  const unzip = createGunzip({ chunkSize: CHUNK_BYTES })
   source.on('error', (error) => unzip.destroy(error))
   try {
-    for await (const piece of source.pipe(unzip)) yield piece
+    for await (const chunk of source.pipe(unzip)) yield chunk
   } catch (error) {
     const isDamage = systemCode(error)?.startsWith('Z_') === true
     throw isDamage ? new DamagedArchive('damaged', { cause: error }) : error

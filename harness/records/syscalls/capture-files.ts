@@ -1,6 +1,6 @@
 /**
- * Paths as somebody typed them → the files of a capture. `strace -ff -o FILE` writes one file for each
- * thread, FILE.4021 and so on: FILE stands for all of them, and the number for the thread.
+ * Expands the user's paths to the files of a trace. `strace -ff -o FILE` writes one file per thread, such as FILE.4021.
+ * FILE then stands for all of them, and the suffix is the thread id.
  */
 
 import { readdirSync, type Stats, statSync } from 'node:fs'
@@ -11,15 +11,15 @@ import { refuse } from '../../machine/option.ts'
 
 /** Standard input. */
 const STDIN = '-'
-/** Linux allows no greater one: a longer number is a date. */
+/** The largest process id on Linux. A larger suffix is a date. */
 const PID_MAX = 4_194_304
 
 export type CaptureFile = {
   /** `-` is standard input. */
   readonly path: string
-  /** Whose calls are in it, where its name says so. */
+  /** The thread id, if the file name ends in one. */
   readonly tid: number | undefined
-  /** It can be read again, and at once. */
+  /** A regular file can be read repeatedly and without blocking. */
   readonly isRegular: boolean
 }
 
@@ -49,7 +49,7 @@ function filesAt(path: string): CaptureFile[] {
   return [{ path, tid: tidOf(path), isRegular: stats.isFile() }]
 }
 
-/** The files that -ff made of one name, in the order of their threads. */
+/** The files that `strace -ff` wrote for this path, ordered by thread id. */
 export function perThreadFiles(path: string): string[] {
   const folder = dirname(path)
   const name = basename(path)
@@ -75,7 +75,7 @@ function stem(name: string): string | undefined {
   return NUMBERED.exec(name)?.groups?.['stem']
 }
 
-/** What to say when a file cannot be opened or read. */
+/** The error for a file that cannot be opened or read. */
 export function unreadable(path: string, cause: unknown): UserError {
   const code = systemCode(cause)
   if (code === 'ENOENT') {

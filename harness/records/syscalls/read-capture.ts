@@ -1,7 +1,6 @@
 /**
- * Captures of system calls from where they are into a sink: files of any of the tools, the many files
- * of one `strace -ff`, zipped ones, standard input. What can be read is read; what is wrong with the
- * rest is a warning.
+ * Parses system call traces into a sink. It accepts the output of any supported tracer, the per-thread files of `strace
+ * -ff`, gzipped files and standard input. Unreadable parts become warnings, and the rest is still read.
  */
 
 import { basename } from 'node:path'
@@ -25,30 +24,32 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
 import { type CaptureFile, captureFiles } from './capture-files.ts'
 
-/** What was read is something else, or has no call in it. */
+/** The code of the warning that the input is not a trace, or contains no system call. */
 export const NOT_A_CAPTURE = 'not-a-capture'
 
-const STRACE_AT_BEST = 'strace -f -ttt -T -yy -x -s 1500 -o FILE'
+const RECOMMENDED_STRACE = 'strace -f -ttt -T -yy -x -s 1500 -o FILE'
 const UNRECOGNIZED_SHOWN = 10
 const HEAD_BYTES = 64 * 1024
-/** What perf record writes is for perf alone. */
+/** The magic number of `perf record` output, which only perf can read. */
 const PERF_DATA = 'PERFILE2'
 
 export type ReadCapture = {
   readonly outcome: ParseOutcome
   readonly tool: TracingTool
-  /** What strace counted itself, with -C. */
+  /** The counts in strace's own summary (-C). */
   readonly countedByStrace: readonly CountedCall[]
   readonly warnings: readonly Warning[]
 }
 
 export type ReadOptions = {
-  /** What `-` stands for. */
+  /** The stream that the path `-` refers to. */
   readonly stdin?: Readable
   readonly signal?: AbortSignal
 }
 
-/** Of several files the threads come one after the other. Rejects with a `UserError` when there is nothing to read. */
+/**
+ * Several files are read one after another, not merged by time. Rejects with a `UserError` if there is nothing to read.
+ */
 export async function readCapture(
   paths: readonly string[],
   sink: SyscallSink,
@@ -70,7 +71,7 @@ export async function readCapture(
   const [first] = parts
   if (first === undefined) throw nothingIn(warnings)
   const outcome = files.length === 1 ? first.outcome : merged(parts)
-  warnings.push(...doubts(outcome, countedByStrace))
+  warnings.push(...formatWarnings(outcome, countedByStrace))
   return { outcome, tool: first.tool, countedByStrace, warnings }
 }
 
@@ -131,7 +132,7 @@ async function readPart(
   return { path, tool, outcome, countedByStrace }
 }
 
-/** From which the times of all files can count; undefined when they do not say. */
+/** The earliest Unix time in the files, as a common origin. Undefined if they have no absolute timestamps. */
 function firstSecond(files: readonly CaptureFile[]): number | undefined {
   const seconds = files.map((file) => {
     const head = decodeText(firstBytes(file, HEAD_BYTES))
@@ -171,17 +172,20 @@ function merged(parts: readonly Part[]): ParseOutcome {
   }
 }
 
-/** Whether what was read is what it was taken for. */
-function doubts({ counts }: ParseOutcome, countedByStrace: readonly CountedCall[]): Warning[] {
+/** Warns if the input does not look like a trace of individual calls. */
+function formatWarnings(
+  { counts }: ParseOutcome,
+  countedByStrace: readonly CountedCall[],
+): Warning[] {
   if (counts.calls > 0) return []
   const code = NOT_A_CAPTURE
   if (countedByStrace.length > 0) {
     const message = 'this is an strace -c summary, which has no individual calls to analyze'
-    return [{ code, message, advice: `Record again without -c: ${STRACE_AT_BEST}` }]
+    return [{ code, message, advice: `Record again without -c: ${RECOMMENDED_STRACE}` }]
   }
   if (counts.unrecognized === 0) return []
   const message = `no system calls found in ${plural(counts.lines, 'line')}`
-  const advice = `Pass output from strace, perf trace or bpftrace. Recommended: ${STRACE_AT_BEST}`
+  const advice = `Pass output from strace, perf trace or bpftrace. Recommended: ${RECOMMENDED_STRACE}`
   return [{ code, message, advice }]
 }
 

@@ -1,6 +1,6 @@
 /**
- * The RTTs that agents tell themselves, by who pinged whom with which sequence number, so that they
- * stand beside those of the system-call boundary.
+ * The RTTs that agents reported, by prober, target and sequence number. Reports show them beside the RTTs that were
+ * measured between system calls.
  */
 import { join } from 'node:path'
 import type { AgentEvent } from '../../../agent/contract.ts'
@@ -21,7 +21,7 @@ export class ReportedRtts {
     this.#rttNs.set(keyOf(agent, peer, sequence), rttNs)
   }
 
-  /** Takes what an event tells of; only transports that know the ack's arrival tell the sequence. */
+  /** Adds the RTTs of a `probes` event. Only transports that report the ack's arrival include its sequence number. */
   take(event: AgentEvent): void {
     if (event.event !== 'probes') return
     for (const [at, [, target, , sentNs, ackNs]] of event.rows.entries()) {
@@ -32,7 +32,7 @@ export class ReportedRtts {
     }
   }
 
-  /** A capture that does not say whose socket it was is of one agent: then any will do. */
+  /** Looks an RTT up by the probed peer, the sequence number and the prober's own address. */
   readonly lookup: NonNullable<SummaryOptions['reportedRtt']> = (peer, sequence, ownAddress) =>
     this.#rttNs.get(keyOf(ownAddress, peer, sequence))
 }
@@ -57,7 +57,7 @@ async function eachLine(path: string, take: (line: string) => void): Promise<voi
 }
 
 function takeSpans(rtts: ReportedRtts, line: string): void {
-  // Most lines are metrics of other spans; only whole JSON is read further.
+  // Most lines have no probe span, and are skipped without being parsed.
   if (!line.includes(ATTRIBUTES.sequence)) return
   for (const span of spansOf(parsed(line)) ?? []) {
     if (span.name !== SPAN_NAMES.probe) continue
@@ -75,8 +75,8 @@ function takeSpans(rtts: ReportedRtts, line: string): void {
 
 function takeEvent(rtts: ReportedRtts, line: string): void {
   if (!line.includes('"arrivals"')) return
-  const told = parsed(line) as { readonly line?: unknown }
-  const event = parseAgentLine(JSON.stringify(told.line ?? null))
+  const captured = parsed(line) as { readonly line?: unknown }
+  const event = parseAgentLine(JSON.stringify(captured.line ?? null))
   if (event.ok) rtts.take(event.event)
 }
 

@@ -1,6 +1,6 @@
 /**
- * Measures the bare round trip: the round trip of this machine with the system calls of the fast transport and
- * no protocol, between two processes of their own, which are gone when it returns.
+ * Measures the baseline RTT: this machine's round trip with the system calls of the fast transport and no protocol. It
+ * uses two processes of its own, which have exited when it returns.
  */
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -17,12 +17,12 @@ import { interrupted, UserError } from '../../machine/errors.ts'
 export type BareRttEnd = { readonly host: string; readonly run: StartProgram }
 
 export type BareRttPlan = {
-  /** Between one round trip and the next. */
+  /** The pause between two round trips. */
   readonly gapMs: number
   readonly count: number
-  /** Both ends with SCHED_FIFO. */
+  /** Runs both processes with SCHED_FIFO. */
   readonly realtime?: boolean | undefined
-  /** Who asks and who answers; both on this machine's loopback when left out. */
+  /** The prober and the echo process. By default both use this machine's loopback interface. */
   readonly ends?: readonly [BareRttEnd, BareRttEnd] | undefined
   readonly signal: AbortSignal
 }
@@ -40,12 +40,12 @@ const listening = z.object({ port: z.number() })
 const measured = z.object({ rttNs: z.array(z.number()), lost: z.number().int() })
 const unmeasurable = z.object({ reason: z.string() })
 
-/** Rejects with a `UserError` where the bare round trip cannot be measured, and when `signal` is aborted. */
+/** Rejects with a `UserError` if the baseline RTT cannot be measured, or if `signal` is aborted. */
 export async function measureBareRtt({
   gapMs,
   count,
   realtime,
-  ends: [asking, answering] = [ON_LOOPBACK, ON_LOOPBACK],
+  ends: [proberEnd, echoEnd] = [ON_LOOPBACK, ON_LOOPBACK],
   signal,
 }: BareRttPlan): Promise<MeasuredBareRtt> {
   const priority = realtime === true ? 'realtime' : 'ordinary'
@@ -63,13 +63,13 @@ export async function measureBareRtt({
   }
   try {
     signal.throwIfAborted()
-    const echo = await start(answering, 'echo')
+    const echo = await start(echoEnd, 'echo')
     const { port } = await lineOf(echo, 'echo', listening, signal)
-    const echoDied = echo.exited.then((exit) => Promise.reject(deathOf(echo, 'echo', exit)))
-    // It also ends when it is told to, and then nobody listens any more.
+    const echoDied = echo.exited.then((exit) => Promise.reject(exitError(echo, 'echo', exit)))
+    // The echo process also exits when it is stopped at the end, and by then nothing awaits this promise.
     echoDied.catch(() => {})
-    const target = `${answering.host}:${port}`
-    const prober = await start(asking, 'probe', target, String(gapMs), String(count))
+    const target = `${echoEnd.host}:${port}`
+    const prober = await start(proberEnd, 'probe', target, String(gapMs), String(count))
     const probed = lineOf(prober, 'prober', measured, signal)
     const { rttNs, lost } = await Promise.race([probed, echoDied])
     return { rttS: Float64Array.from(rttNs, (ns) => ns / 1e9), lost }
@@ -79,12 +79,12 @@ export async function measureBareRtt({
   }
 }
 
-/** It stands beside this file, in whichever form this file is running. */
+/** The entry point is in this folder and has this file's extension: `.ts` in the source, `.js` when built. */
 function entry(): string {
   return fileURLToPath(new URL(`./bare-rtt-process${extname(import.meta.url)}`, import.meta.url))
 }
 
-/** The one line that an end of the bare round trip says. */
+/** Reads the single line that one of the two processes prints. */
 async function lineOf<T>(
   end: MemberProcess,
   name: string,
@@ -95,24 +95,24 @@ async function lineOf<T>(
   signal.addEventListener('abort', kill)
   if (signal.aborted) kill()
   try {
-    for await (const { text } of end.lines()) return answerIn(text, schema)
+    for await (const { text } of end.lines()) return parseAnswer(text, schema)
   } finally {
     signal.removeEventListener('abort', kill)
   }
-  throw deathOf(end, name, await end.exited)
+  throw exitError(end, name, await end.exited)
 }
 
-function deathOf(end: MemberProcess, name: string, { code, signal }: Exit): UserError {
+function exitError(end: MemberProcess, name: string, { code, signal }: Exit): UserError {
   const how = signal === undefined ? `exit code ${code}` : `killed by ${signal}`
-  const [words = ''] = end.stderrTail.trim().split('\n').slice(-1)
-  const said = words === '' ? '' : `: ${words}`
-  return new UserError(`the baseline RTT ${name} process exited unexpectedly (${how}${said})`)
+  const [lastLine = ''] = end.stderrTail.trim().split('\n').slice(-1)
+  const output = lastLine === '' ? '' : `: ${lastLine}`
+  return new UserError(`the baseline RTT ${name} process exited unexpectedly (${how}${output})`)
 }
 
-function answerIn<T>(line: string, schema: z.ZodType<T>): T {
-  const said: unknown = JSON.parse(line)
-  const refusal = unmeasurable.safeParse(said)
-  if (!refusal.success) return schema.parse(said)
+function parseAnswer<T>(line: string, schema: z.ZodType<T>): T {
+  const output: unknown = JSON.parse(line)
+  const refusal = unmeasurable.safeParse(output)
+  if (!refusal.success) return schema.parse(output)
   throw new UserError(`the baseline RTT cannot be measured here: ${refusal.data.reason}`, {
     suggestion:
       'It requires Linux 5.11 or later on x64 or arm64, and the koffi package with its native binary.',

@@ -1,7 +1,6 @@
 /**
- * The bare round trip of a run: a moment right before its agents start and one right after they are gone, so that a
- * machine that was slow, or that changed, shows in the record. A bare round trip that cannot be measured
- * is noted and left out; the run goes on.
+ * Measures a run's baseline RTT just before its members start and just after they have stopped, so that the record
+ * shows whether the machine was slow or its load changed. If that fails, a note says so and the run continues.
  */
 
 import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
@@ -37,7 +36,7 @@ export class RunBareRtt {
     this.#ends = ends
   }
 
-  /** What the record keeps; null when there is nothing to keep. */
+  /** The value for the record; null if nothing was measured. */
   get record(): RunRecord['bareRtt'] {
     if (this.#before === null) return null
     return { gapS: GAP_MS / 1000, before: this.#before, after: this.#after }
@@ -49,7 +48,7 @@ export class RunBareRtt {
     this.#options.signal.throwIfAborted()
   }
 
-  /** Nobody who has interrupted the run waits for this. */
+  /** Skipped after an interruption, so that the user does not have to wait for it. */
   async measureAfter(): Promise<void> {
     if (this.#before === null || this.#options.signal.aborted) return
     this.#after = await this.#measure()

@@ -1,6 +1,6 @@
 /**
- * A scenario that somebody makes while the cluster lives: each deed is a fault of the run like any other, can be undone,
- * and is written down, so that a module replays it. Deeds are done one after the other, however quickly they are asked for.
+ * Injects the faults that the user requests on the live page. Each is an ordinary fault of the run, can be undone, and
+ * is recorded as a step of a scenario module that replays it. Requests are performed one at a time, in order.
  */
 import { z } from 'zod'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
@@ -9,7 +9,7 @@ import { messageOf } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { End, Member, Stage } from '../scenarios/scenario.ts'
 
-const DEED = z.union([
+const ACTION = z.union([
   z.object({ kind: z.enum(['crash', 'leave', 'pause', 'starve', 'cut']), member: z.string() }),
   z.object({ kind: z.literal('loss'), amount: z.number().min(0).max(1) }),
   z.object({ kind: z.literal('delay'), amount: z.number().min(0).max(5000) }),
@@ -17,13 +17,13 @@ const DEED = z.union([
   z.object({ kind: z.literal('undo'), id: z.number() }),
 ])
 
-type Deed = z.infer<typeof DEED>
-type OnMember = Extract<Deed, { readonly member: string }>['kind']
-type Begun = LiveUpdate['underWay'][number] & { readonly ends: readonly End[] }
-type About = Omit<Begun, 'id' | 'ends'>
+type Action = z.infer<typeof ACTION>
+type MemberFault = Extract<Action, { readonly member: string }>['kind']
+type ActiveFault = LiveUpdate['underWay'][number] & { readonly ends: readonly End[] }
+type FaultDescription = Omit<ActiveFault, 'id' | 'ends'>
 
 const STARVED_MS = 1500
-const WORDS: Readonly<Record<OnMember, { readonly done: string; readonly undo: string }>> = {
+const LABELS: Readonly<Record<MemberFault, { readonly done: string; readonly undo: string }>> = {
   crash: { done: 'killed', undo: 'Restart' },
   leave: { done: 'has left', undo: 'Restart' },
   pause: { done: 'is paused', undo: 'Resume' },
@@ -31,16 +31,16 @@ const WORDS: Readonly<Record<OnMember, { readonly done: string; readonly undo: s
   cut: { done: 'is isolated', undo: 'Reconnect' },
 }
 
-export class ByHand {
+export class ManualFaults {
   readonly #stage: Stage
   readonly #nowMs: () => number
-  /** Those that there were at first: a replay knows them by their places. */
+  /** The initial members. The replay refers to them by their index in this list. */
   readonly #members: readonly Member[]
   readonly #steps: string[] = []
-  #underWay: readonly Begun[] = []
-  #newest: Promise<unknown> = Promise.resolve()
+  #underWay: readonly ActiveFault[] = []
+  #queue: Promise<unknown> = Promise.resolve()
   #lastMs: number
-  #deeds = 0
+  #faultCount = 0
 
   constructor(stage: Stage, nowMs: () => number) {
     this.#stage = stage
@@ -50,19 +50,19 @@ export class ByHand {
   }
 
   get underWay(): LiveUpdate['underWay'] {
-    return this.#underWay.map(({ ends, ...told }) => told)
+    return this.#underWay.map(({ ends, ...shown }) => shown)
   }
 
-  /** Why it cannot be done; undefined when it was. */
-  do(asked: unknown): Promise<string | undefined> {
-    const read = DEED.safeParse(asked)
+  /** Performs an action. Resolves to the reason if it was refused or failed, and to undefined otherwise. */
+  do(request: unknown): Promise<string | undefined> {
+    const read = ACTION.safeParse(request)
     if (!read.success) return Promise.resolve('unknown action, or a value out of range')
-    const done = this.#newest.then(() => this.#do(read.data)).catch(messageOf)
-    this.#newest = done
+    const done = this.#queue.then(() => this.#do(read.data)).catch(messageOf)
+    this.#queue = done
     return done
   }
 
-  /** A module that does the same again, as long after one another. */
+  /** The source of a scenario module that repeats the actions, with the same pauses between them. */
   get module(): string {
     return `import type { Scenario } from 'swimbench/scenario'
 
@@ -78,20 +78,20 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
 `
   }
 
-  async #do(deed: Deed): Promise<string | undefined> {
-    if (deed.kind === 'undo') {
-      const begun = this.#underWay.find(({ id }) => id === deed.id)
+  async #do(action: Action): Promise<string | undefined> {
+    if (action.kind === 'undo') {
+      const begun = this.#underWay.find(({ id }) => id === action.id)
       return begun === undefined ? 'this fault has already ended' : this.#end(begun)
     }
-    if (deed.kind === 'split') return this.#split()
-    if ('amount' in deed) return this.#setWeather(deed.kind, deed.amount)
-    const { kind, member } = deed
-    const is = (what: OnMember) => this.#underWay.some((one) => one.what === `${what} ${member}`)
+    if (action.kind === 'split') return this.#split()
+    if ('amount' in action) return this.#setCondition(action.kind, action.amount)
+    const { kind, member } = action
+    const is = (what: MemberFault) => this.#underWay.some((one) => one.what === `${what} ${member}`)
     if (member === '') return 'choose a member first'
     if (!this.#stage.members.includes(member)) return `${member} is not running`
     if (is('pause')) return `${member} is paused: resume it first`
-    if (is(kind)) return `${member} ${WORDS[kind].done} already`
-    const { done, undo } = WORDS[kind]
+    if (is(kind)) return `${member} ${LABELS[kind].done} already`
+    const { done, undo } = LABELS[kind]
     const about = { what: `${kind} ${member}`, text: `${member} ${done}`, undo }
     if (kind === 'starve') return this.#disturb(about, [{ to: member, starvedMs: STARVED_MS }])
     if (kind === 'cut') {
@@ -100,11 +100,11 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
         { from: member, cut: true },
       ])
     }
-    const call = `stage.${kind}(${this.#placeOf(member)})`
+    const call = `stage.${kind}(${this.#memberSource(member)})`
     return this.#begin(about, [call], [() => this.#stage[kind](member)])
   }
 
-  /** Those that were started first hear nothing of the others. */
+  /** Partitions the cluster into the half that started first and the rest. */
   async #split(): Promise<string | undefined> {
     if (this.#underWay.some(({ what }) => what === 'split'))
       return 'the network is already partitioned'
@@ -117,7 +117,7 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     ])
   }
 
-  async #setWeather(kind: 'loss' | 'delay', amount: number): Promise<undefined> {
+  async #setCondition(kind: 'loss' | 'delay', amount: number): Promise<undefined> {
     const before = this.#underWay.find(({ what }) => what === kind)
     if (before !== undefined) await this.#end(before)
     if (amount === 0) return
@@ -128,10 +128,10 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     await this.#disturb({ what: kind, amount, text, undo: 'Remove' }, [conditions])
   }
 
-  #disturb(about: About, all: readonly Conditions[]): Promise<undefined> {
+  #disturb(about: FaultDescription, all: readonly Conditions[]): Promise<undefined> {
     const calls = all.map((conditions) => {
       const parts = Object.entries(conditions).map(([name, value]) => {
-        return `${name}: ${this.#said(value)}`
+        return `${name}: ${this.#sourceOf(value)}`
       })
       return `stage.disturb({ ${parts.join(', ')} })`
     })
@@ -139,28 +139,28 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     return this.#begin(about, calls, begins)
   }
 
-  /** As a module writes it. */
-  #said(value: Conditions[keyof Conditions]): string {
-    if (typeof value === 'string') return this.#placeOf(value)
+  /** A value of a network condition, as source code. */
+  #sourceOf(value: Conditions[keyof Conditions]): string {
+    if (typeof value === 'string') return this.#memberSource(value)
     return typeof value === 'object'
-      ? `[${value.map((one) => this.#placeOf(one)).join(', ')}]`
+      ? `[${value.map((one) => this.#memberSource(one)).join(', ')}]`
       : `${value}`
   }
 
-  /** What a module calls it. */
-  #placeOf(member: Member): string {
+  /** The expression for a member in the scenario module. */
+  #memberSource(member: Member): string {
     return `members[${this.#members.indexOf(member)}] as string`
   }
 
-  /** `calls` is what a module says for `begins`. */
+  /** `calls` is the source code that corresponds to `begins`. */
   async #begin(
-    about: About,
+    about: FaultDescription,
     calls: readonly string[],
     begins: readonly (() => Promise<End>)[],
   ): Promise<undefined> {
-    const id = ++this.#deeds
+    const id = ++this.#faultCount
     const steps = calls.map((call, index) => `const end${id}_${index} = await ${call}`)
-    const ends = await this.#written(steps, async () => {
+    const ends = await this.#recordSteps(steps, async () => {
       const begun: End[] = []
       for (const begin of begins) begun.push(await begin())
       return begun
@@ -168,19 +168,21 @@ ${this.#steps.map((step) => `    ${step}\n`).join('')}    await stage.agreed()
     this.#underWay = [...this.#underWay, { id, ...about, ends }]
   }
 
-  async #end(begun: Begun): Promise<undefined> {
+  async #end(begun: ActiveFault): Promise<undefined> {
     const steps = begun.ends.map((_, index) => `await end${begun.id}_${index}()`)
-    await this.#written(steps, async () => {
+    await this.#recordSteps(steps, async () => {
       for (const end of begun.ends) await end()
     })
-    // What has failed can be tried again.
+    // The fault is removed only after success, so that a failed undo can be retried.
     this.#underWay = this.#underWay.filter((one) => one !== begun)
   }
 
-  /** Notes steps that were done, and how long nothing was done before. */
-  async #written<T>(steps: readonly string[], does: () => Promise<T>): Promise<T> {
+  /**
+   * Runs `perform` and, if it succeeds, appends its steps to the module, after a wait for the idle time before them.
+   */
+  async #recordSteps<T>(steps: readonly string[], perform: () => Promise<T>): Promise<T> {
     const idleMs = Math.round(this.#nowMs() - this.#lastMs)
-    const result = await does()
+    const result = await perform()
     if (idleMs > 0) this.#steps.push(`await stage.wait(${idleMs})`)
     this.#steps.push(...steps)
     this.#lastMs = this.#nowMs()

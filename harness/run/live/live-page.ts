@@ -1,4 +1,4 @@
-/** A page on which a cluster lives, and on which somebody may take part. It is served for as long as there is something to see. */
+/** Serves the live page, which shows a running cluster and can let the user inject faults. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { z } from 'zod'
@@ -14,24 +14,24 @@ import { messageOf } from '../../machine/errors.ts'
 import { type PageContent, PageServer, type ServerAddress } from '../../machine/page-server.ts'
 import { readLivePage } from '../../records/page-assets.ts'
 import type { Stage } from '../scenarios/scenario.ts'
-import { ByHand } from './by-hand.ts'
+import { ManualFaults } from './by-hand.ts'
 import type { LiveSource, Spectator } from './spectator.ts'
 
 const [UPDATE_MS_MIN, UPDATE_MS_MAX] = [1000, 30_000]
-/** The page is to take no more of the time, however large the cluster is. */
+/** The largest share of the harness's time that the page may take, however large the cluster is. */
 const SHARE_MAX = 0.02
-/** For browsers to ask for the report when all is over. */
+/** How long browsers get to fetch the report after the run. */
 const REPORT_MS = 5000
 const WITHOUT_FILES = '<style>#files, a[href="#files"] { display: none }</style>'
 const NOTES_MAX = 100
 const FINISH = z.object({ kind: z.literal('finish') })
 
 export type LivePageOptions = {
-  /** Which one has opened it. */
+  /** The command that opened the page. */
   readonly command: string
-  /** Whether whoever looks can do something to the cluster. */
+  /** Whether the user can inject faults from the page. */
   readonly hasHands: boolean
-  /** On loopback when left out. */
+  /** The address to listen on; loopback by default. */
   readonly at?: ServerAddress | undefined
 }
 
@@ -42,18 +42,18 @@ export class LivePage implements Spectator, AsyncDisposable {
   #notes: readonly LiveNote[] = []
   #server: PageServer | undefined
   #source: LiveSource | undefined
-  #hands: ByHand | undefined
+  #manualFaults: ManualFaults | undefined
   readonly #finish = new AbortController()
   #isOver = false
   #hasFailed = false
-  /** For what browsers have asked since the last update. */
-  #askedMs = 0
+  /** The time spent on browsers' requests since the last update. */
+  #requestTimeMs = 0
   #report = ''
-  /** Who has not asked for the report yet. */
-  #missing = 0
+  /** The number of browsers that have not fetched the report yet. */
+  #browsersWaiting = 0
   readonly #fetched = Promise.withResolvers<void>()
 
-  /** `warn` is told once when the page cannot be made: the cluster lives on without it. */
+  /** `warn` is called once if the page cannot be updated. The cluster keeps running without it. */
   static async open(options: LivePageOptions, warn: (text: string) => void): Promise<LivePage> {
     const page = new LivePage(options, warn)
     const content: PageContent = {
@@ -62,13 +62,13 @@ export class LivePage implements Spectator, AsyncDisposable {
         try {
           return page.#file(path)
         } finally {
-          page.#askedMs += performance.now() - beganMs
+          page.#requestTimeMs += performance.now() - beganMs
         }
       },
-      heard: async (deed) => {
-        if (page.#hands === undefined) return 'the cluster is still starting'
+      heard: async (action) => {
+        if (page.#manualFaults === undefined) return 'the cluster is still starting'
         if (page.#isOver) return 'the measurement has ended'
-        if (!FINISH.safeParse(deed).success) return page.#hands.do(deed)
+        if (!FINISH.safeParse(action).success) return page.#manualFaults.do(action)
         page.#finish.abort()
         return undefined
       },
@@ -91,32 +91,36 @@ export class LivePage implements Spectator, AsyncDisposable {
     return this.#server?.address ?? ''
   }
 
-  /** Shows it until the signal comes; what is shown stays. `stage`: to do something to it. */
+  /**
+   * Shows the cluster until `signal` is aborted; its last state stays on the page. Faults are injected through `stage`.
+   */
   enter(source: LiveSource, signal: AbortSignal, stage?: Stage): void {
     const { hasHands } = this.#options
-    const hands =
-      hasHands && stage !== undefined ? new ByHand(stage, () => source.nowS() * 1000) : undefined
-    this.#hands = hands
+    const manualFaults =
+      hasHands && stage !== undefined
+        ? new ManualFaults(stage, () => source.nowS() * 1000)
+        : undefined
+    this.#manualFaults = manualFaults
     this.#source = source
     this.#notes = []
     this.#isOver = false
     let pauseMs = UPDATE_MS_MIN
-    const tell = () => {
+    const refresh = () => {
       const beganMs = performance.now()
       try {
-        this.#update(source, hands)
+        this.#update(source, manualFaults)
       } catch (error) {
         if (!this.#hasFailed) this.#warn(`The live page could not be updated: ${messageOf(error)}`)
         this.#hasFailed = true
       }
-      const tookMs = performance.now() - beganMs + this.#askedMs
-      this.#askedMs = 0
-      // One that took long, as the first does, is no reason yet to be silent for long.
+      const tookMs = performance.now() - beganMs + this.#requestTimeMs
+      this.#requestTimeMs = 0
+      // The pause at most doubles, so that a single slow update, such as the first, does not cause a long gap.
       const longestMs = Math.min(UPDATE_MS_MAX, 2 * pauseMs)
       pauseMs = Math.min(longestMs, Math.max(UPDATE_MS_MIN, tookMs / SHARE_MAX))
-      timer = setTimeout(tell, pauseMs)
+      timer = setTimeout(refresh, pauseMs)
     }
-    let timer = setTimeout(tell, 0)
+    let timer = setTimeout(refresh, 0)
     signal.addEventListener('abort', () => {
       clearTimeout(timer)
       this.#isOver = true
@@ -129,11 +133,11 @@ export class LivePage implements Spectator, AsyncDisposable {
     this.#notes = [{ atS: this.#source.nowS(), text }, ...this.#notes].slice(0, NOTES_MAX)
   }
 
-  /** The page becomes the report that lies there. */
+  /** Replaces the live page with the report at `path`. */
   async end(path: string): Promise<void> {
     if (this.#server === undefined || this.#server.listening === 0) return
-    this.#missing = this.#server.listening
-    // Its files are out of reach for a page that was served.
+    this.#browsersWaiting = this.#server.listening
+    // The server does not serve the report's files, so the links to them are hidden.
     this.#report = readFileSync(path, 'utf8').replace('</head>', `${WITHOUT_FILES}</head>`)
     this.#server.send('end', {})
     await Promise.race([this.#fetched.promise, sleep(REPORT_MS)])
@@ -143,11 +147,11 @@ export class LivePage implements Spectator, AsyncDisposable {
     await this.#server?.[Symbol.asyncDispose]()
   }
 
-  #update(source: LiveSource, hands: ByHand | undefined): void {
+  #update(source: LiveSource, manualFaults: ManualFaults | undefined): void {
     if (this.#server === undefined || this.#server.listening === 0) return
     const state = source.look()
     const document = liveDocument(this.#options.command, state, this.#notes)
-    const underWay = hands?.underWay ?? []
+    const underWay = manualFaults?.underWay ?? []
     const update = liveUpdate(document, { members: state.members, underWay })
     this.#server.send('message', { ...update, remainingS: source.remainingS?.() })
   }
@@ -156,11 +160,11 @@ export class LivePage implements Spectator, AsyncDisposable {
     const html = (text: string) => ({ type: 'text/html', text })
     if (path === '') return html(this.#page)
     if (path === 'report' && this.#report !== '') {
-      if (--this.#missing === 0) this.#fetched.resolve()
+      if (--this.#browsersWaiting === 0) this.#fetched.resolve()
       return html(this.#report)
     }
-    if (path === 'scenario.ts' && this.#hands !== undefined) {
-      return { type: 'text/plain', text: this.#hands.module }
+    if (path === 'scenario.ts' && this.#manualFaults !== undefined) {
+      return { type: 'text/plain', text: this.#manualFaults.module }
     }
     const source = this.#source
     const state = source?.look()

@@ -1,13 +1,13 @@
-/** Who looks at a cluster while it lives, and has a stage of their own for that. */
+/** The interface between a running cluster and a live display of it. */
 import type { LiveDetails, LiveState } from '../../../analysis/reports/live/live-state.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 
-/** Of so many rows of probe cycles a picture is drawn in some 30 ms. */
+/** A chart of this many probe cycles takes about 30 ms to draw. */
 export const LIVE_PROBES_MAX = 2 ** 14
 
-/** A cluster that can be looked at. */
+/** Gives the current state of a running cluster. */
 export type LiveSource = {
-  /** Since it is looked at, by the cluster's own clock. */
+  /** The time since the display began, by the cluster's clock. */
   nowS(): number
   /** Until the planned end of the measurement; undefined if it has none. */
   remainingS?(): number | undefined
@@ -18,6 +18,6 @@ export type LiveSource = {
 export interface Spectator {
   /** Present in interactive runs, which the user may end at any time: aborted when they press Finish. */
   readonly finished?: AbortSignal | undefined
-  /** There is something to see until `signal`. `stage`: where something can be done to it. */
+  /** Displays `source` until `signal` is aborted. Faults can be injected through `stage`. */
   enter(source: LiveSource, signal: AbortSignal, stage?: Stage): void
 }

@@ -1,26 +1,26 @@
-/** A stage for somebody who watches: what fails there is told to them, and is no reason to end the run. */
+/** Creates the stage for the live page. Its errors go to the user who caused them, and do not end the run. */
 import { UserError } from '../../machine/errors.ts'
 import type { Act } from '../scenarios/perform.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 import { type StageParts, stageOn } from '../scenarios/stage.ts'
 
-/** `left` waits for what is under way: a member that is just being started has to be there before all of them are ended. */
+/** `left` waits for pending operations: a member that is being started must exist before all members are stopped. */
 export function visit(parts: StageParts): { readonly stage: Stage; left(): Promise<void> } {
-  const underWay = new Set<Promise<unknown>>()
-  const act: Act = async (what) => {
+  const pending = new Set<Promise<unknown>>()
+  const act: Act = async (operation) => {
     if (parts.signal.aborted) throw new UserError('the measurement has ended')
-    const acting = what()
-    underWay.add(acting)
+    const promise = operation()
+    pending.add(promise)
     try {
-      return await acting
+      return await promise
     } finally {
-      underWay.delete(acting)
+      pending.delete(promise)
     }
   }
   return {
     stage: stageOn(parts, act),
     async left() {
-      await Promise.allSettled(underWay)
+      await Promise.allSettled(pending)
     },
   }
 }

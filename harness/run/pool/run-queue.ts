@@ -77,7 +77,7 @@ export class RunQueue implements Disposable {
   }
 
   #hasRoomFor(next: Entry): boolean {
-    // Its partner waits for it.
+    // The other side of a duet is waiting for this run, so it always starts.
     if (next.options.partner !== undefined) return true
     const running = [...this.#running].map((entry) => {
       const { isStarting, isStrained } = entry.monitor

@@ -211,14 +211,14 @@ export function sumsOf(
 /** The settings that the implementation has. Values that its members report override the requested ones. */
 export function settingsInForce(
   { protocol: asked, nodes, program, simulator }: RunOptions,
-  told: Readonly<Record<string, number | boolean>> = {},
+  reported: Readonly<Record<string, number | boolean>> = {},
 ): Pick<RunRecord['implementation'], 'settings' | 'ownDefaults' | 'suspicion'> {
   const reportedNames = (Object.keys(asked) as Setting[]).filter(
-    (name) => typeof told[name] === typeof asked[name],
+    (name) => typeof reported[name] === typeof asked[name],
   )
   const protocol = {
     ...asked,
-    ...Object.fromEntries(reportedNames.map((name) => [name, told[name]])),
+    ...Object.fromEntries(reportedNames.map((name) => [name, reported[name]])),
   } as ProtocolConfig
   const given = (program ?? ownAgent()).settings
   const ownDefaults = reportedNames.filter((name) => !given.includes(name))

@@ -9,7 +9,7 @@ import type { Measurement } from './measurement.ts'
 export function leftOut({ cycles, views, agents }: Measurement, capturesShare: number): Warning[] {
   const { all, heard, isCutOff } = views.table.agents
   const rows = cycles.table.length
-  const what = [
+  const omissions = [
     rows === cycles.figures.count
       ? []
       : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, including each of the slowest`,
@@ -20,11 +20,11 @@ export function leftOut({ cycles, views, agents }: Measurement, capturesShare: n
       : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have per-agent metrics`,
     capturesShare === 0 ? [] : `${formatPercent(capturesShare)} of the raw captures were left out`,
   ].flat()
-  if (what.length === 0) return []
+  if (omissions.length === 0) return []
   return [
     {
       code: 'details-left-out',
-      message: `the metrics cover the whole run, but some details were sampled: ${what.join('; ')}`,
+      message: `the metrics cover the whole run, but some details were sampled: ${omissions.join('; ')}`,
       advice: capturesShare === 0 ? null : 'Raise --traces-max to keep more raw captures.',
     },
   ]

@@ -186,12 +186,12 @@ function lostSpans({ telemetry, outcome, detection }: RunRecord): Warning[] {
 /** Groups the processes that exited for the same reason. */
 function exitReasons(processes: readonly MeasuredProcess[]): Warning[] {
   const died = processes.filter(({ condition }) => condition === 'died')
-  return [...Map.groupBy(died, (process) => process.describeEnd())].map(([words, ended]) => {
+  return [...Map.groupBy(died, (process) => process.describeEnd())].map(([reason, ended]) => {
     const names =
       ended.length > NAMED_MAX
         ? plural(ended.length, 'process', 'processes')
         : ended.map(({ name }) => name).join(', ')
-    return { code: 'agent-last-words', message: `${names} ended with ${words}`, advice: null }
+    return { code: 'agent-last-words', message: `${names} ended with ${reason}`, advice: null }
   })
 }
 

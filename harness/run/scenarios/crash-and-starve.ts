@@ -1,6 +1,6 @@
 /**
- * Members crash while others are starved. It is the trial of a failure detector: who declares members dead soon also
- * does so to healthy ones, on the word of those who are slow.
+ * Members crash while others read their packets late. This tests both sides of a failure detector: one that declares
+ * crashed members dead quickly also believes the slow members' suspicions of healthy ones.
  */
 import { crash, crashInTurn } from './crash.ts'
 import type { Scenario } from './scenario.ts'
@@ -20,7 +20,7 @@ export const crashAndStarve: Scenario<'crashes' | 'starved' | 'late'> = {
   async run(stage, { crashes, starved, late }) {
     const slow = stage.pick(stage.members, starved)
     await stage.disturb({ to: slow, starvedMs: late })
-    // Those who are slow may never agree with the others.
+    // The cluster may never converge while members are slow, so the pause between crashes is fixed.
     await crashInTurn(stage, crashes, slow, () =>
       stage.wait(SETTLE_INTERVALS * stage.probeIntervalMs),
     )

@@ -4,7 +4,7 @@
  */
 import type { Member, Scenario, Stage } from './scenario.ts'
 
-/** What a new process takes until it is a member again. */
+/** The estimated time for a new process to rejoin the cluster. */
 const RESTART_MS = 1000
 /** The wait for agreement when no crash follows. A restarted member of a large foca cluster takes far longer. */
 const LAST_WAIT = { intervals: 120, minMs: 120_000 }
@@ -21,7 +21,7 @@ export const crash: Scenario<'crashes'> = {
     },
   },
   needs: ['processes'],
-  // With two there is one survivor, and nobody for it to agree with.
+  // With two members there would be a single survivor, and no dissemination to measure.
   membersMin: 3,
   crashMs: ({ probeIntervalMs, suspicionMs }) => 3 * probeIntervalMs + suspicionMs + RESTART_MS,
   run: (stage, { crashes }) =>
@@ -33,7 +33,7 @@ export const crash: Scenario<'crashes'> = {
     }),
 }
 
-/** Kills none of those who are `spared`. `settled` is what there is to wait for between a restart and the next crash. */
+/** Members in `spared` are never killed. `settled` is awaited between a restart and the next crash. */
 export async function crashInTurn(
   stage: Stage,
   crashes: number,

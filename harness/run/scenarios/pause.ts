@@ -1,4 +1,7 @@
-/** Stops members for a while, one at a time. Timers stop with them, as in a long garbage collection or a moved virtual machine. */
+/**
+ * Pauses one member at a time. Its timers stop too, as in a long garbage collection or the migration of a virtual
+ * machine.
+ */
 import type { Scenario } from './scenario.ts'
 
 const LENGTHS_MS = [100, 300, 1000, 3000, 10_000]

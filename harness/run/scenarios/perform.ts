@@ -1,13 +1,13 @@
 /**
- * Has a scenario done to a cluster. The scenario needs no code for interruptions and failures: either ends it from
- * here, and what it waits for at that moment never comes.
+ * Runs a scenario on a cluster. Scenarios need no code for interruptions and failures: after either, the stage's
+ * pending and later calls never resolve, so the scenario simply stops.
  */
 import type { Scenario, Stage } from './scenario.ts'
 
-/** Does a part of a scenario, unless it is over. */
-export type Act = <T>(what: () => Promise<T>) => Promise<T>
+/** Runs one operation of a scenario, unless the scenario has ended. */
+export type Act = <T>(operation: () => Promise<T>) => Promise<T>
 
-/** Resolves when the scenario is over or was interrupted; rejects when something that it did has failed. */
+/** Resolves when the scenario has finished or was interrupted. Rejects if one of its operations has failed. */
 export async function perform(
   scenario: Scenario,
   options: Readonly<Record<string, number>>,
@@ -19,22 +19,22 @@ export async function perform(
   const interrupt = () => interruption.resolve()
   signal.addEventListener('abort', interrupt)
   if (signal.aborted) interrupt()
-  const underWay = new Set<Promise<unknown>>()
+  const pending = new Set<Promise<unknown>>()
   const never = new Promise<never>(() => {})
-  // Whoever still waits when the scenario is over waits for nothing.
+  // Cancels the waits that are still pending when the scenario ends.
   const over = new AbortController()
-  const act: Act = async (what) => {
+  const act: Act = async (operation) => {
     if (over.signal.aborted || signal.aborted) return never
-    const acting = what()
-    underWay.add(acting)
+    const promise = operation()
+    pending.add(promise)
     try {
-      const result = await acting
+      const result = await promise
       return signal.aborted ? never : result
     } catch (error) {
       failure.reject(error)
       return never
     } finally {
-      underWay.delete(acting)
+      pending.delete(promise)
     }
   }
   try {
@@ -46,7 +46,7 @@ export async function perform(
   } finally {
     over.abort()
     signal.removeEventListener('abort', interrupt)
-    // A member that is just being started has to be there before all of them are ended.
-    await Promise.allSettled(underWay)
+    // A member that is being started must exist before all members are stopped.
+    await Promise.allSettled(pending)
   }
 }

@@ -1,4 +1,4 @@
-/** A scenario together with what this run asks of it, once it is certain that the cluster can have it done to it. */
+/** Resolves a run's scenario, its options and its backend, and refuses combinations that cannot work. */
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
@@ -13,12 +13,12 @@ import type { Need, Scenario } from './scenario.ts'
 export type PlannedScenario = {
   readonly name: string
   readonly scenario: Scenario
-  /** With defaults where nothing was asked for. */
+  /** Includes the defaults of options that were not given. */
   readonly options: Readonly<Record<string, number>>
-  /** The run ends with the scenario, however long it was meant to last. */
+  /** The run ends with the scenario, regardless of --duration. */
   readonly endsRun: boolean
   readonly world: RunRecord['world']
-  /** How long one crash takes until the next; undefined where nobody crashes. */
+  /** The expected time between two crashes; undefined if the scenario has none. */
   readonly crashMs: number | undefined
 }
 
@@ -35,10 +35,13 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
     name,
     scenario,
     options: Object.fromEntries(
-      known.map(([option, { default: usual }]) => [option, run.scenarioOptions[option] ?? usual]),
+      known.map(([option, { default: defaultValue }]) => [
+        option,
+        run.scenarioOptions[option] ?? defaultValue,
+      ]),
     ),
     endsRun: known.some(([option, { endsRun }]) => endsRun && option in run.scenarioOptions),
-    world: worldOf(scenario, run),
+    world: backendOf(scenario, run),
     crashMs: scenario.crashMs?.({
       nodes,
       probeIntervalMs: protocol.probeIntervalMs,
@@ -47,14 +50,14 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   }
 }
 
-function worldOf(scenario: Scenario, run: RunOptions): RunRecord['world'] {
+function backendOf(scenario: Scenario, run: RunOptions): RunRecord['world'] {
   if (run.isSimulated) return 'simulated'
-  if (isCarried(scenario, run)) return 'virtual-network'
+  if (usesVirtualNetwork(scenario, run)) return 'virtual-network'
   return run.hosts === undefined ? 'local' : 'hosts'
 }
 
-/** Whether members are in a virtual network, on this machine or across many hosts. */
-function isCarried(scenario: Scenario, run: RunOptions): boolean {
+/** Whether the members run in a virtual network, on this machine or across several hosts. */
+function usesVirtualNetwork(scenario: Scenario, run: RunOptions): boolean {
   return run.network === undefined
     ? needsHosts(run) || disturbsPackets(scenario, run)
     : run.network === 'virtual'
@@ -66,7 +69,7 @@ function disturbsPackets({ needs = [] }: Scenario, { weather, packets }: RunOpti
   )
 }
 
-/** Members of other implementations want a host of their own, with the ports that they are used to. */
+/** Members of other implementations each need a host of their own, because they may use fixed ports. */
 function needsHosts({ program }: RunOptions): boolean {
   return program?.isOurs === false
 }
@@ -141,13 +144,13 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
       'Leave out --network loopback.',
     )
   }
-  if (!isCarried(scenario, run) && disturbsPackets(scenario, run)) {
+  if (!usesVirtualNetwork(scenario, run) && disturbsPackets(scenario, run)) {
     refuse(
       `--network ${network} cannot inject network faults or capture packets`,
       `Remove it: scenario ${name} with these options needs the virtual network.`,
     )
   }
-  if (agentsPerProcess > 1 && isCarried(scenario, run)) {
+  if (agentsPerProcess > 1 && usesVirtualNetwork(scenario, run)) {
     refuse(
       'in a virtual network each agent needs a process of its own',
       'Leave out --agents-per-process, or set it to 1.',

@@ -1,6 +1,6 @@
 /**
- * Some members have too little CPU: they read packets late, while their timers run on time. It is the case that
- * Lifeguard was made for, because such a member accuses others of its own slowness.
+ * Some members act as if they were short of CPU: they read packets late, while their timers fire on time. Lifeguard was
+ * designed for this case, because such a member suspects healthy peers whose acks it has not read yet.
  */
 import type { Scenario } from './scenario.ts'
 

@@ -1,4 +1,4 @@
-/** Nothing happens: what the cluster costs and how fast it answers while all is well. */
+/** Injects no faults, to measure the latency and cost of a healthy cluster. */
 import type { Scenario } from './scenario.ts'
 
 export const steady: Scenario = {

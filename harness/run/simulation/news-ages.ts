@@ -1,32 +1,35 @@
 /**
- * How old news is when simulated members first hear it: counted from the first that came to think so, as a packet observer
- * counts it from packets.
+ * Measures the age of membership updates when simulated members first receive them. The age counts from the first
+ * member that held that state, as it does for the packet observer.
  */
 import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
 
-type Told = Extract<HeardEvent, { event: 'member' }>
+type MemberEvent = Extract<HeardEvent, { event: 'member' }>
 
-/** What a member finds out by itself. */
-const OWN: ReadonlySet<Told['why']> = new Set(['probe-failed', 'suspicion-expired'])
+/** The reasons for a state change that a member makes by itself, without having received an update. */
+const LOCAL_REASONS: ReadonlySet<MemberEvent['why']> = new Set([
+  'probe-failed',
+  'suspicion-expired',
+])
 
 export class NewsAges {
-  /** By status and member: the newest incarnation that anybody has spoken of, and since when. */
+  /** By state and member: the highest incarnation that any member has reported, and when it first did. */
   readonly #first = new Map<string, { readonly incarnation: number; readonly atNs: number }>()
-  /** Whoever joins is told of everybody, and that is no news. */
+  /** A joining member receives the whole member list, which does not count as dissemination. */
   readonly #joining = new Set<string>()
   readonly #ages = noAges()
 
-  /** `isMeasured`: whether it counts. */
+  /** Ages are recorded only if `isMeasured` is true. */
   take(event: HeardEvent, isMeasured: boolean): void {
     if (event.event === 'ready') this.#joining.add(event.agent)
     else if (event.event === 'joined') this.#joining.delete(event.agent)
-    else if (event.event === 'member') this.#hear(event, isMeasured)
+    else if (event.event === 'member') this.#takeChange(event, isMeasured)
   }
 
-  /** They answer in no time, and nothing that they send is unreadable. */
+  /** Simulated members answer instantly and send nothing undecodable, so only the update ages have values. */
   get witnessed(): Witnessed {
     const figures = {
       answerTime: summarizeSamples([]),
@@ -37,13 +40,16 @@ export class NewsAges {
     return { figures, unanswered: [], byMember: new Map() }
   }
 
-  #hear({ agent, peer, state, incarnation = 0, why, timeNs }: Told, isMeasured: boolean): void {
+  #takeChange(
+    { agent, peer, state, incarnation = 0, why, timeNs }: MemberEvent,
+    isMeasured: boolean,
+  ): void {
     if (state === 'reaped' || this.#joining.has(agent)) return
-    const news = `${state} ${peer}`
-    const first = this.#first.get(news)
+    const key = `${state} ${peer}`
+    const first = this.#first.get(key)
     if (first === undefined || first.incarnation < incarnation) {
-      this.#first.set(news, { incarnation, atNs: timeNs })
-    } else if (isMeasured && first.incarnation === incarnation && !OWN.has(why)) {
+      this.#first.set(key, { incarnation, atNs: timeNs })
+    } else if (isMeasured && first.incarnation === incarnation && !LOCAL_REASONS.has(why)) {
       this.#ages[state].take(Math.max(0, timeNs - first.atNs) / 1e9)
     }
   }

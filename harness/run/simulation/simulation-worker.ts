@@ -5,7 +5,7 @@ import { enterHostProcess } from '../../machine/host-process.ts'
 import type { RunObserver, RunOptions, RunProgress } from '../run-options.ts'
 import { type Surroundings, simulateRun } from './simulate-run.ts'
 
-/** Simulate a run, or end the one that is under way in order. */
+/** Either the options of a run to simulate, or `end` to stop the current run gracefully. */
 export type SimulationRequest =
   | (Omit<RunOptions, 'signal'> & { readonly name: string; readonly isWatched: boolean })
   | 'end'
@@ -18,8 +18,8 @@ const { surroundings, isHosted } = workerData as { surroundings: Surroundings; i
 // V8 flags set in a worker apply to the whole process.
 if (isHosted) enterHostProcess()
 const over = new AbortController()
-const tell = (answer: SimulationAnswer) => parentPort?.postMessage(answer)
-const watcher: RunObserver = { progress: (progress) => tell({ progress }), note() {} }
+const post = (answer: SimulationAnswer) => parentPort?.postMessage(answer)
+const watcher: RunObserver = { progress: (progress) => post({ progress }), note() {} }
 
 parentPort?.on('message', async (request: SimulationRequest) => {
   if (request === 'end') {
@@ -28,5 +28,5 @@ parentPort?.on('message', async (request: SimulationRequest) => {
   }
   const { isWatched, ...options } = request
   const run = { ...options, signal: over.signal }
-  tell({ record: await simulateRun(run, surroundings, isWatched ? watcher : undefined) })
+  post({ record: await simulateRun(run, surroundings, isWatched ? watcher : undefined) })
 })

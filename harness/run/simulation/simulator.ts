@@ -39,18 +39,21 @@ export class Simulator implements AsyncDisposable {
     this.#surroundings = surroundings
   }
 
-  /** An interrupted run that has an observer ends in order. Any other throws, and makes the simulator unusable. */
+  /**
+   * If a run with an observer is interrupted, it stops gracefully. Any other interrupted run throws, and leaves the
+   * simulator unusable.
+   */
   async run(
-    asked: RunOptions & { readonly name: string },
+    requested: RunOptions & { readonly name: string },
     observer?: RunObserver,
   ): Promise<RunRecord> {
-    const { simulator, scenario, nodes } = asked
+    const { simulator, scenario, nodes } = requested
     // The functions of a scenario object or a live page cannot leave this thread. A library has a process of its own.
     if (simulator || isScenarioObject(scenario) || observer?.spectator !== undefined) {
       using _reserved = simulator && (await memory.reserve(simulator.memoryBytes(nodes)))
-      return await simulateRun(asked, this.#surroundings, observer)
+      return await simulateRun(requested, this.#surroundings, observer)
     }
-    const { signal, ...options } = asked
+    const { signal, ...options } = requested
     const worker = this.#start()
     const post = (request: SimulationRequest): void => worker.postMessage(request)
     const end = (): void => post('end')

@@ -34,7 +34,7 @@ test('the histogram beside the record holds every RTT of it', async () => {
   assert.ok(Math.abs(histogram.getValueAtPercentile(50) - p50) < p50 * 0.002)
 })
 
-test('lines that cannot be read are told with the first of them', async () => {
+test('unreadable lines are counted, and the first is named', async () => {
   await using folder = await temporaryFolder()
   const { record, probes, changes } = sampleRun({ agents: 2, durationS: 5 })
   await writeSample(folder.path, { record, probes, changes })
@@ -45,7 +45,7 @@ test('lines that cannot be read are told with the first of them', async () => {
   assert.match(problems[0] ?? '', /views\.csv has 1 unreadable line/)
 })
 
-test('of a table that was cut, what came before is read, and told to be no more than that', async () => {
+test('a truncated table is read up to the damage, and reported as incomplete', async () => {
   await using folder = await temporaryFolder()
   const { record, probes, changes } = sampleRun({ agents: 3, durationS: 600 })
   await writeSample(folder.path, { record, probes, changes })

@@ -6,7 +6,7 @@ import { renderCapture } from '../../../harness/records/render-capture.ts'
 import { samplePerfStat } from '../../support/sample-perf-stat.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-test('what is made from the record is made again', async () => {
+test('the reports of a capture are rendered again from its record', async () => {
   await using folder = await temporaryFolder()
   const record = samplePerfStat()
   await renderCapture(record, folder.path)

@@ -26,7 +26,7 @@ test('a run is rendered from what is on disk, the same each time', async () => {
   assert.equal(charts.includes('rtt-over-time.png'), await hasFonts())
 })
 
-test('what is missing or broken is told, and the rest is rendered', async () => {
+test('missing or damaged files are reported, and the rest is rendered', async () => {
   await using base = await temporaryFolder()
   const id = await storeSampleRun(base.path)
   const run = await resolveRun(id, join(base.path, 'results'))

@@ -37,7 +37,7 @@ async function idsOf(name: string, resultsDir: string): Promise<string[]> {
   return runs.map(({ id }) => id)
 }
 
-test('a survey stands for its runs, which are not called as those of another', async () => {
+test('a sweep yields its runs, with ids that differ from those of other sweeps', async () => {
   await using results = await temporaryFolder()
   await writeSurvey(results.path, 'first')
   await writeSurvey(results.path, 'second')

@@ -6,8 +6,8 @@ import { visualizeFiles } from '../../../harness/records/visualize-files.ts'
 import { SWIM_RS_LOG, storeSampleRun } from '../../support/stored-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-describe('what visualize draws', () => {
-  test('is one page and a picture of every chart, for a run and for a log', async () => {
+describe('visualizeFiles', () => {
+  test('writes one page and an image of every chart, for a run and for a log', async () => {
     await using folder = await temporaryFolder()
     const id = await storeSampleRun(folder.path)
     const log = join(folder.path, 'node.log')

@@ -7,7 +7,7 @@ import { sampleRun } from '../../support/sample-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 describe('charts', () => {
-  test('become files of their own names, and nothing else', async () => {
+  test('are written to files named after them, and no other file is left', async () => {
     await using folder = await temporaryFolder()
     const { record, probes, changes } = sampleRun({ agents: 3, durationS: 10 })
     const charts = runCharts(record, probes, changes)

@@ -1,4 +1,4 @@
-/** Runs as tables: the questions and the columns that their page has. */
+/** Checks the exported tables against the queries and columns in the documentation. */
 import assert from 'node:assert/strict'
 import { mkdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ describe('a run as tables', () => {
     record = read.record
   })
 
-  /** As if its packets had been seen, among so many members. */
+  /** The run as if its packets had been observed, with this many members. */
   function seen(nodes: number): RunRecord {
     const { rtt, config } = record
     assert.ok(rtt !== null)
@@ -31,7 +31,7 @@ describe('a run as tables', () => {
     return { ...record, id: `${nodes}-members`, config: { ...config, nodes }, witnessed }
   }
 
-  test('answers the questions that its page asks with DuckDB', async () => {
+  test('answers the documented DuckDB queries', async () => {
     await using base = await temporaryFolder()
     for (const one of [record, seen(10), seen(50)]) {
       const to = join(base.path, one.id, 'tables')
@@ -97,7 +97,7 @@ describe('a run as tables', () => {
     }
   })
 
-  test('has the columns that its page names', () => {
+  test('has the documented columns', () => {
     const tables = runTables({ record, probes: undefined, views: [], unanswered: [] })
     for (const { name, about, columns } of tables) {
       const [, part = ''] = page.split(`### ${name}: ${about}\n`)
@@ -113,7 +113,7 @@ describe('a run as tables', () => {
     }
   })
 
-  test('says as metrics what thresholds are about', async () => {
+  test('exports the metrics that thresholds use as OpenMetrics', async () => {
     await using base = await temporaryFolder()
     await writeTables({ id: record.id, folder: FOLDER, record }, 'openmetrics', base.path)
     const text = await readFile(join(base.path, 'metrics.txt'), 'utf8')

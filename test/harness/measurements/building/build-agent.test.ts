@@ -76,7 +76,7 @@ describe('a build', () => {
     assert.match(log, /^\$ npm ci --include=dev.*^\$ npm run build/ms)
   })
 
-  test('is made once: after that it is there', async () => {
+  test('is reused once it has been built', async () => {
     await using shop = await workshop({})
     const first = await shop.build('main')
     shop.notes.length = 0
@@ -84,7 +84,7 @@ describe('a build', () => {
     assert.deepEqual(shop.notes, [])
   })
 
-  test('that was cut off is made again', async () => {
+  test('that was interrupted is built again', async () => {
     await using shop = await workshop({})
     const { tree } = await shop.build('main')
     await rm(join(tree, '..', 'build.json'))
@@ -104,7 +104,7 @@ describe('a build', () => {
     assert.match(shop.notes.join('\n'), /Building main.*Building main/s)
   })
 
-  test('whose folder somebody removed is made again', async () => {
+  test('whose folder was removed is built again', async () => {
     await using shop = await workshop({})
     const { tree } = await shop.build('main')
     await rm(shop.cache, { recursive: true })
@@ -112,7 +112,7 @@ describe('a build', () => {
     assert.ok(existsSync(join(tree, 'dist/agent/main.js')))
   })
 
-  test('of uncommitted changes has them', async () => {
+  test('of the working tree includes its uncommitted changes', async () => {
     await using shop = await workshop({ delayUs: 1 })
     shop.repository.change({ delayUs: 4 })
     const { tree, revision } = await shop.build(undefined)
@@ -121,7 +121,7 @@ describe('a build', () => {
     assert.equal(revision.commit?.dirty, true)
   })
 
-  test('is asked for by two at once, and made by one of them', async () => {
+  test('that two callers request at once is built only once', async () => {
     await using shop = await workshop({})
     const [one, other] = await Promise.all([shop.build('main'), shop.build('main')])
     assert.equal(one.tree, other.tree)
@@ -130,7 +130,7 @@ describe('a build', () => {
 })
 
 describe('a commit that cannot be built', () => {
-  test('is told with the last that was said and where the rest is, and leaves the log alone', async () => {
+  test('is reported with its last output and the path of the log, and only the log is kept', async () => {
     await using shop = await workshop({ failsToBuild: true })
     await assert.rejects(shop.build('main'), (error) => {
       assert.ok(error instanceof UnmeasurableError)
@@ -144,7 +144,7 @@ describe('a commit that cannot be built', () => {
     assert.equal(shop.repository.git('worktree', 'list').split('\n').length, 1)
   })
 
-  test('because its lockfile does not fit is told so', async () => {
+  test('because its lock file does not match is reported with that reason', async () => {
     await using shop = await workshop({})
     shop.repository.git('rm', '--quiet', 'package-lock.json')
     shop.repository.git('commit', '--quiet', '-m', 'no lockfile')
@@ -154,20 +154,20 @@ describe('a commit that cannot be built', () => {
     )
   })
 
-  test('because it is no package is told so', async () => {
+  test('because it has no package.json is reported with that reason', async () => {
     await using shop = await workshop({})
     shop.repository.git('rm', '--quiet', 'package.json')
     shop.repository.git('commit', '--quiet', '-m', 'no manifest')
     await assert.rejects(shop.build('main'), /main \(\w{8}\) has no package\.json/)
   })
 
-  test('because its build makes no agent is told so', async () => {
+  test('because its build produces no agent is reported with that reason', async () => {
     await using shop = await workshop({})
     shop.repository.write('build.js', '')
     await assert.rejects(shop.build(undefined), /did not produce dist\/agent\/main\.js/)
   })
 
-  test('because somebody pressed Ctrl-C leaves nothing behind', async () => {
+  test('because of Ctrl-C leaves nothing behind', async () => {
     await using shop = await workshop({})
     shop.repository.write('build.js', 'setInterval(() => {}, 1000)')
     const interruption = new AbortController()
@@ -189,7 +189,7 @@ test('packages that were installed for the same files are copied, unless their i
     return log.split('\n').filter((line) => line.startsWith('$ '))
   }
   const { tree } = await shop.build('HEAD~1')
-  // npm makes no folder where there is nothing to install.
+  // npm creates no node_modules folder if there is nothing to install.
   await mkdir(join(tree, 'node_modules'), { recursive: true })
   await writeFile(join(tree, 'node_modules', 'a-package.js'), '')
   const copied = (await shop.build('HEAD')).tree

@@ -28,14 +28,14 @@ const mark = (number: number) => ({
 })
 
 describe('the cache', () => {
-  test('lies where XDG says, or in the home', () => {
+  test('is under XDG_CACHE_HOME, or else in the home folder', () => {
     assert.equal(cacheFolder({ XDG_CACHE_HOME: '/caches' }), '/caches/swimbench/builds')
     for (const unfit of [{}, { XDG_CACHE_HOME: '' }, { XDG_CACHE_HOME: 'relative' }]) {
       assert.match(cacheFolder(unfit), /^\/.*\/\.cache\/swimbench\/builds$/)
     }
   })
 
-  test('knows its builds by their marks, the last used first, and takes nothing else for one', async () => {
+  test('lists only complete builds, the most recently used first', async () => {
     await using base = await temporaryFolder()
     for (const number of [2, 1, 3]) {
       await writeMark(foldersOfBuild(base.path, `commit-${number}`).folder, mark(number))
@@ -50,7 +50,7 @@ describe('the cache', () => {
     )
   })
 
-  test('keeps eight builds and drops those that were not used for longest', async () => {
+  test('keeps eight builds and evicts the least recently used', async () => {
     await using base = await temporaryFolder()
     for (let number = 1; number <= 10; number++) {
       await writeMark(foldersOfBuild(base.path, `commit-${number}`).folder, mark(number))
@@ -63,7 +63,7 @@ describe('the cache', () => {
     assert.ok(!existsSync(join(base.path, 'commit-1')))
   })
 
-  test('lets go of what nobody has used for two weeks, and says where the rest is', async () => {
+  test('evicts builds that were unused for two weeks, and reports its location', async () => {
     await using base = await temporaryFolder()
     const now = new Date('2026-11-23T00:00:00Z')
     for (const [number, usedAt] of [
@@ -84,7 +84,7 @@ describe('the cache', () => {
 })
 
 describe('the lock', { skip }, () => {
-  test('keeps a second one waiting until the first lets go', async () => {
+  test('blocks a second caller until the first releases it', async () => {
     await using base = await temporaryFolder()
     const events: string[] = []
     const { promise: isWaiting, resolve } = Promise.withResolvers<void>()
@@ -100,7 +100,7 @@ describe('the lock', { skip }, () => {
     assert.deepEqual(events, ['first lets go', 'second'])
   })
 
-  test('is not waited for any longer when somebody interrupts', async () => {
+  test('is no longer awaited after an interruption', async () => {
     await using base = await temporaryFolder()
     await using _first = await lockCache(base.path, NEVER, () => {})
     const interruption = new AbortController()

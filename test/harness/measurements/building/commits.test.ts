@@ -22,8 +22,8 @@ async function repositoryIn(base: string) {
   return { repository, between }
 }
 
-describe('the commits between two', () => {
-  test('go from the first behind GOOD to BAD', async () => {
+describe('the commits between two revisions', () => {
+  test('go from the first one after GOOD to BAD', async () => {
     await using base = await temporaryFolder()
     const { repository, between } = await repositoryIn(base.path)
     const [, second = '', third = ''] = repository.shas
@@ -33,7 +33,7 @@ describe('the commits between two', () => {
     ])
   })
 
-  test('have a merge as one step', async () => {
+  test('count a merge as one commit', async () => {
     await using base = await temporaryFolder()
     const { repository, between } = await repositoryIn(base.path)
     repository.git('checkout', '--quiet', '-b', 'side', 'HEAD~1')
@@ -46,7 +46,7 @@ describe('the commits between two', () => {
     assert.deepEqual(subjects, ['merge the side'])
   })
 
-  test('are none from a commit to itself, or against the flow of time', async () => {
+  test('are refused for the same commit twice, or in reverse order', async () => {
     await using base = await temporaryFolder()
     const { between } = await repositoryIn(base.path)
     await assert.rejects(between('HEAD', 'main'), /HEAD and main are the same commit/)
@@ -57,7 +57,7 @@ describe('the commits between two', () => {
     })
   })
 
-  test('are none where GOOD is on another branch', async () => {
+  test('are refused if GOOD is on another branch', async () => {
     await using base = await temporaryFolder()
     const { repository, between } = await repositoryIn(base.path)
     repository.git('checkout', '--quiet', '-b', 'side', 'HEAD~1')
@@ -66,7 +66,7 @@ describe('the commits between two', () => {
   })
 })
 
-describe('the line of commits', () => {
+describe('the commit history', () => {
   test('goes from the first commit to HEAD, by first parents only', async () => {
     await using folder = await temporaryFolder()
     const { shas } = makeRepository(folder.path, 3)
@@ -98,13 +98,13 @@ describe('the line of commits', () => {
     }
   })
 
-  test('is not there without a repository', async () => {
+  test('is undefined outside a repository', async () => {
     await using folder = await temporaryFolder()
     assert.equal(await readCommitLine(folder.path), undefined)
     assert.equal(await readCommitLine('/nowhere/at/all'), undefined)
   })
 
-  test('is not there in a repository without a commit', async () => {
+  test('is undefined in a repository without a commit', async () => {
     await using folder = await temporaryFolder()
     execFileSync('git', ['-C', folder.path, 'init', '--quiet'])
     assert.equal(await readCommitLine(folder.path), undefined)

@@ -8,14 +8,14 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
 
 describe('git', () => {
-  test('is found from any folder of a working tree', async () => {
+  test('finds the repository from any folder of a working tree', async () => {
     await using base = await temporaryFolder()
     const { path } = await TinyRepository.create(base.path)
     await mkdir(join(path, 'deep', 'down'), { recursive: true })
     assert.equal(await repositoryAt(join(path, 'deep', 'down')), await realpath(path))
   })
 
-  test('is asked for in vain where there is none, and what to do is said', async () => {
+  test('gives an error with advice outside a repository', async () => {
     await using base = await temporaryFolder()
     await assert.rejects(repositoryAt(base.path), (error) => {
       assert.ok(error instanceof UserError)
@@ -26,7 +26,7 @@ describe('git', () => {
     })
   })
 
-  test('may say no, which is an answer to some questions and a failure to others', async () => {
+  test('failing is a result for askGit and an error for git', async () => {
     await using base = await temporaryFolder()
     const { path } = await TinyRepository.create(base.path)
     const question = ['rev-parse', '--verify', 'nothing']

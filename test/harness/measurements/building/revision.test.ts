@@ -17,7 +17,7 @@ async function twoCommits(base: string): Promise<TinyRepository> {
 }
 
 describe('a ref', () => {
-  test('names a commit, and the branch where it is one', async () => {
+  test('resolves to a commit, and to a branch if it names one', async () => {
     await using base = await temporaryFolder()
     const repository = await twoCommits(base.path)
     const [first = '', second = ''] = repository.shas
@@ -54,7 +54,7 @@ describe('the working tree', () => {
     })
   })
 
-  test('with changes, new files among them, is a commit over HEAD that no branch knows', async () => {
+  test('with changes and new files is a commit on top of HEAD that is on no branch', async () => {
     await using base = await temporaryFolder()
     const repository = await twoCommits(base.path)
     repository.change({ delayUs: 7 })
@@ -73,7 +73,7 @@ describe('the working tree', () => {
     assert.equal(repository.git('status', '--porcelain'), before, 'its index was left alone')
   })
 
-  test('has the same name for the same content, and another for another', async () => {
+  test('gets the same hash for the same content, and another hash for other content', async () => {
     await using base = await temporaryFolder()
     const repository = await twoCommits(base.path)
     const checkout = async (delayUs: number) => {

@@ -31,7 +31,7 @@ describe('captures on disk', () => {
     assert.match(capture, /^20261123-021949-perf-stat-[0-9a-z]{4}$/)
   })
 
-  test('and runs are listed apart', async () => {
+  test('are listed separately from runs', async () => {
     await using base = await temporaryFolder()
     const { resultsDir, run, capture } = await storeBoth(base.path)
     const [runs, captures] = [await listRuns(resultsDir), await listCaptures(resultsDir)]
@@ -39,7 +39,7 @@ describe('captures on disk', () => {
     assert.deepEqual([captures.captures.map(({ id }) => id), captures.broken], [[capture], []])
   })
 
-  test('are found by id, its beginning, as the latest, and by path', async () => {
+  test('are found by id, by prefix, as latest, and by path', async () => {
     await using base = await temporaryFolder()
     const { resultsDir, capture } = await storeBoth(base.path)
     const folder = join(resultsDir, capture)
@@ -48,7 +48,7 @@ describe('captures on disk', () => {
     }
   })
 
-  test('and runs are found side by side where either will do', async () => {
+  test('and runs are both found when either kind is accepted', async () => {
     await using base = await temporaryFolder()
     const { resultsDir, run, capture } = await storeBoth(base.path)
     const idOf = async (name: string) => basename(await findResult(name, { resultsDir }))
@@ -59,7 +59,7 @@ describe('captures on disk', () => {
     assert.equal((await resolveRun('latest', resultsDir)).id, run)
   })
 
-  test('that are broken are told of and not thrown', async () => {
+  test('with an invalid record are listed as broken, without an exception', async () => {
     await using base = await temporaryFolder()
     const { resultsDir, capture } = await storeBoth(base.path)
     const path = join(resultsDir, capture, 'capture.json')
@@ -72,7 +72,7 @@ describe('captures on disk', () => {
     })
   })
 
-  test('that there are none of is an error that helps', async () => {
+  test('that do not exist give an error with advice', async () => {
     await using base = await temporaryFolder()
     await assert.rejects(resolveCapture('latest', base.path), /there are no captures in/)
     await assert.rejects(resolveCapture('x', base.path), { exitCode: 2 })

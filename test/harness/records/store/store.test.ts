@@ -27,7 +27,7 @@ async function withRuns(...runs: { id: string; startedAt: string }[]) {
 }
 
 describe('a run', () => {
-  test('whose folder lies in a file is one clear error', async () => {
+  test('whose path leads through a file gives a clear error', async () => {
     await using folder = await temporaryFolder()
     await writeFile(join(folder.path, 'results'), '')
     await assert.rejects(
@@ -37,7 +37,7 @@ describe('a run', () => {
   })
 })
 
-describe('a run that came to nothing', () => {
+describe('an abandoned run', () => {
   test('leaves no empty folders', async () => {
     await using folder = await temporaryFolder()
     const [results, traces] = [join(folder.path, 'results'), join(folder.path, 'traces')]
@@ -50,7 +50,7 @@ describe('a run that came to nothing', () => {
     assert.deepEqual([await readdir(results), await readdir(traces)], [[], []])
   })
 
-  test('leaves the captures that hold something', async () => {
+  test('keeps the captures that are not empty', async () => {
     await using folder = await temporaryFolder()
     const run = await createRun('id', join(folder.path, 'results'), join(folder.path, 'traces'))
     {
@@ -68,7 +68,7 @@ const EARLIER = { id: '20260101-000000-steady-4x-aaaa', startedAt: '2026-01-01T0
 const LATER = { id: '20260102-000000-steady-4x-bbbb', startedAt: '2026-01-02T00:00:00.000Z' }
 
 describe('the list of runs', () => {
-  test('is ordered by time, and tells which folders hold no record', async () => {
+  test('is ordered by time, and names the folders without a record', async () => {
     await using folder = await withRuns(LATER, EARLIER)
     await mkdir(join(folder.path, 'cut-off'))
     await writeWhole(join(folder.path, 'broken'), 'record.json', '{"schemaVersion":1,')
@@ -86,7 +86,7 @@ describe('the list of runs', () => {
     )
   })
 
-  test('is empty where there never was one', async () => {
+  test('is empty if the results folder does not exist', async () => {
     assert.deepEqual(await listRuns('/nowhere/at/all'), { runs: [], broken: [] })
   })
 })
@@ -112,7 +112,7 @@ describe('a run is found', () => {
     ['a name that no run has', 'nothing', /there is no run nothing/, 2],
   ]
   for (const [what, argument, message, exitCode] of mistakes) {
-    test(`${what} is an error that helps`, async () => {
+    test(`${what} gives an error with advice`, async () => {
       await using folder = await withRuns(EARLIER, LATER)
       await assert.rejects(resolveRun(argument, folder.path), (error) => {
         assert.ok(error instanceof UserError)
@@ -134,7 +134,7 @@ describe('a run is found', () => {
     )
   })
 
-  test('without any run the latest is an error that says how to make one', async () => {
+  test('latest without any run gives an error that says how to record one', async () => {
     await using folder = await temporaryFolder()
     await assert.rejects(resolveRun('latest', folder.path), /there are no runs in/)
   })

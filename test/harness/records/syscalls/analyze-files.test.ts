@@ -13,15 +13,15 @@ function datagram(message: Message): Uint8Array {
   return buffer.slice(0, encodeMessage(message, KEY, buffer, '127.0.0.1:9001'))
 }
 
-describe('who watches datagrams', () => {
-  test('reads them, and has nothing to say where all is well', () => {
+describe('DatagramWatch', () => {
+  test('decodes datagrams, and has no warning for a healthy member', () => {
     const watch = new DatagramWatch(WATCHED)
     const bytes = datagram({ kind: 'ping', sequence: 42, updates: [] })
     assert.equal(watch.decode(bytes, bytes.length)?.text, 'ping #42')
     assert.deepEqual(watch.warnings('strace'), [])
   })
 
-  test('tells when others doubt the member that is watched, and only that one', () => {
+  test('warns about suspicions of the traced member only', () => {
     const watch = new DatagramWatch(WATCHED)
     for (const [member, status] of [
       [WATCHED, 'suspect'],

@@ -36,7 +36,7 @@ describe('a capture is read', () => {
     await writeFile(`${name}.20260101`, 'another day')
     const { outcome, threads, startsNs } = await read([name])
     assert.deepEqual(threads, [7, 9, 12])
-    // From one second, the first of all of them.
+    // Times count from the earliest second in any of the files.
     assert.deepEqual([outcome.originS, startsNs], [1795398045, [0.25e9, 2.5e9, 1.5e9]])
     assert.deepEqual(outcome.unrecognized, [{ line: 2, text: 'trace.txt.7: nonsense' }])
     assert.deepEqual((await read([`${name}.12`, `${name}.7`])).threads, [12, 7])
@@ -50,7 +50,7 @@ describe('a capture is read', () => {
     assert.equal(await tool('  1.669 ( 0.005 ms): node/26968 close(fd: 27)      = 0\n'), 'perf')
   })
 
-  test('as far as it goes, when its archive was cut', async () => {
+  test('up to the damage, if its archive is truncated', async () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'cut.gz')
     await writeFile(path, gzipSync(LINES).subarray(0, -2000))
@@ -62,7 +62,7 @@ describe('a capture is read', () => {
     )
   })
 
-  test('with doubts when there is no call in it', async () => {
+  test('with a warning if it contains no system call', async () => {
     const { warnings } = await read(['-'], Readable.from(['Dear diary,\n']))
     assert.deepEqual(
       warnings.map(({ code }) => code),
@@ -79,8 +79,8 @@ describe('a capture is read', () => {
   })
 })
 
-describe('it says what to do', () => {
-  test('when there is nothing to read', async () => {
+describe('reading a capture', () => {
+  test('gives advice if there is nothing to read', async () => {
     await using folder = await temporaryFolder()
     const at = (name: string) => join(folder.path, name)
     await writeFile(at('empty'), '')
@@ -113,7 +113,7 @@ describe('it says what to do', () => {
     }
   })
 
-  test('and stops when it is asked to', async () => {
+  test('stops when it is aborted', async () => {
     const signal = AbortSignal.abort()
     const stdin = Readable.from([LINES])
     await assert.rejects(readCapture(['-'], { call() {} }, { stdin, signal }), {

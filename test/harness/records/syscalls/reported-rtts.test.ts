@@ -48,7 +48,7 @@ const EVENTS = JSON.stringify({
   },
 })
 
-describe('the RTTs that agents of a run told', () => {
+describe('the reported RTTs of a run', () => {
   test('come from its spans', async () => {
     await using folder = await temporaryFolder()
     await writeFile(join(folder.path, 'spans.jsonl'), `garbage swim.probe.sequence\n${SPANS}\n`)
@@ -59,7 +59,7 @@ describe('the RTTs that agents of a run told', () => {
     assert.equal(rtts.lookup('[::1]:9001', 8, '[::1]:9000'), undefined)
   })
 
-  test('or, where there are none, from what the agents wrote', async () => {
+  test('come from the output of its agents if there are no spans', async () => {
     await using folder = await temporaryFolder()
     await writeFile(join(folder.path, 'events.jsonl'), `"arrivals"\n${EVENTS}\n{"arrivals":`)
     const rtts = await readRunRtts(folder.path)
@@ -67,7 +67,7 @@ describe('the RTTs that agents of a run told', () => {
     assert.equal(rtts.lookup('127.0.0.1:9001', 42, '127.0.0.1:9000'), 2000)
   })
 
-  test('are none where nothing was kept', async () => {
+  test('are empty if no raw data was kept', async () => {
     await using folder = await temporaryFolder()
     assert.equal((await readRunRtts(folder.path)).size, 0)
   })

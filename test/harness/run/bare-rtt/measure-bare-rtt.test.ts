@@ -9,7 +9,7 @@ import { OTHER_PLATFORM } from '../../../support/other-platform.ts'
 
 const { signal } = new AbortController()
 
-/** Process ids of the ends of the bare round trip that this process has started, by their role. */
+/** The ids of the baseline RTT processes that this process has started, by role. */
 function ends(): Map<string, number> {
   const found = new Map<string, number>()
   for (const thread of readdirSync('/proc/self/task')) {
@@ -47,7 +47,7 @@ function saying(message: RegExp, exitCode = 1): (error: unknown) => boolean {
   }
 }
 
-describe('measuring the bare round trip', { skip: FFI_MISSING }, () => {
+describe('measuring the baseline RTT', { skip: FFI_MISSING }, () => {
   test('gives one RTT for each round trip, and leaves no process', async () => {
     const { rttS, lost } = await measureBareRtt({ gapMs: 5, count: 40, signal })
     assert.equal(rttS.length + lost, 40)
@@ -55,7 +55,7 @@ describe('measuring the bare round trip', { skip: FFI_MISSING }, () => {
     assert.deepEqual(ends(), new Map())
   })
 
-  test('ends at once when it is interrupted, wherever it is', async () => {
+  test('ends at once when it is interrupted, at any stage', async () => {
     const controller = new AbortController()
     const measuring = measureBareRtt({ gapMs: 60_000, count: 1, signal: controller.signal })
     await endOf('probe')
@@ -81,7 +81,7 @@ describe('measuring the bare round trip', { skip: FFI_MISSING }, () => {
   }
 })
 
-test('a machine that cannot measure the bare round trip is told so, with the reason', async () => {
+test('a machine that cannot measure the baseline RTT gives an error with the reason', async () => {
   process.env['NODE_OPTIONS'] = OTHER_PLATFORM
   try {
     const measuring = measureBareRtt({ gapMs: 1, count: 1, signal })

@@ -7,7 +7,7 @@ import { FFI_MISSING } from '../../../support/bare-echo.ts'
 import { OTHER_PLATFORM } from '../../../support/other-platform.ts'
 import { shortRun } from '../../../support/short-run.ts'
 
-/** A run's bare round trip under the test's hand, and what a person would see of it. */
+/** Creates a run's baseline RTT measurement, and collects the progress and notes that it shows. */
 function bareRttOf(some: Partial<RunOptions>) {
   const [seen, notes] = [new Set<RunProgress['phase']>(), [] as string[]]
   const state = { agentsRunning: 0, agents: 3, membersAlive: 0, probes: 0 }
@@ -23,7 +23,7 @@ function bareRttOf(some: Partial<RunOptions>) {
   return { bareRtt, seen, notes, [Symbol.dispose]: () => phases[Symbol.dispose]() }
 }
 
-describe('the bare round trip of a run', () => {
+describe('the baseline RTT of a run', () => {
   test('is measured before and after, and shown as a phase', { skip: FFI_MISSING }, async () => {
     using run = bareRttOf({})
     await run.bareRtt.measureBefore()
@@ -36,7 +36,7 @@ describe('the bare round trip of a run', () => {
     assert.deepEqual(run.notes, [])
   })
 
-  test('is not there when nobody wants it', async () => {
+  test('is absent if it is turned off', async () => {
     using run = bareRttOf({ bareRtt: false })
     await run.bareRtt.measureBefore()
     await run.bareRtt.measureAfter()
@@ -58,7 +58,7 @@ describe('the bare round trip of a run', () => {
     assert.match(run.notes[0] ?? '', /baseline RTT: .* sunos is not Linux$/)
   })
 
-  test('ends the run when it is interrupted before, and is left out after', {
+  test('ends the run if the first measurement is interrupted, and skips the second after an interruption', {
     skip: FFI_MISSING,
   }, async () => {
     const controller = new AbortController()

@@ -1,9 +1,9 @@
-/** What somebody does to a cluster by hand, on simulated members. */
+/** Faults that the user injects from the live page, on simulated members. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
 import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
-import { ByHand } from '../../../../harness/run/live/by-hand.ts'
+import { ManualFaults } from '../../../../harness/run/live/by-hand.ts'
 import { visit } from '../../../../harness/run/live/visit.ts'
 import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'
 
@@ -13,16 +13,16 @@ async function handsOn(signal: AbortSignal) {
   const faults = new FaultLog()
   const parts = { cluster, faults, signal, protocol: options.protocol, endsAtNs: Infinity }
   const { stage, left } = visit({ ...parts, random: Math.random, warn() {}, note() {} })
-  return { cluster, faults, left, hands: new ByHand(stage, () => cluster.nowNs() / 1e6) }
+  return { cluster, faults, left, hands: new ManualFaults(stage, () => cluster.nowNs() / 1e6) }
 }
 
-test('deeds are faults of the run, one of each at a time, and are written down as a scenario', async () => {
+test('actions become faults of the run, cannot be duplicated, and are recorded as a scenario', async () => {
   const over = new AbortController()
   const { signal } = over
   const { cluster, faults, left, hands } = await handsOn(signal)
   const [, second = '', third = ''] = cluster.addresses
 
-  // As quickly as somebody clicks twice.
+  // Two requests at once, as from a double click.
   const twice = [1, 2].map(() => hands.do({ kind: 'crash', member: second }))
   assert.deepEqual(await Promise.all(twice), [undefined, `${second} is not running`])
   await cluster.wait(1500, signal)
@@ -62,7 +62,7 @@ test('deeds are faults of the run, one of each at a time, and are written down a
   )
 })
 
-test('what could not be undone can be tried again, and lasts until then', async () => {
+test('a fault whose undo failed stays active, and the undo can be retried', async () => {
   const { cluster, faults, hands } = await handsOn(new AbortController().signal)
   const [, second = ''] = cluster.addresses
   assert.equal(await hands.do({ kind: 'crash', member: '' }), 'choose a member first')

@@ -1,4 +1,4 @@
-/** A page on which simulated members live, as a browser asks for it. */
+/** The live page of a simulated cluster, requested as a browser would. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,7 +10,7 @@ import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import { Parts } from '../../../../harness/run/recording/parts.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
 
-/** Updates as they come. */
+/** Yields the page's updates as they arrive. */
 async function* updatesOf(address: string): AsyncGenerator<LiveUpdate> {
   const { body } = await fetch(`${address}events`)
   let text = ''
@@ -24,7 +24,7 @@ async function* updatesOf(address: string): AsyncGenerator<LiveUpdate> {
   }
 }
 
-test('a member is killed by hand, the others find out, and the page says why', async () => {
+test('a member is killed from the page, its peers detect it, and the page gives the cause', async () => {
   await using page = await LivePage.open({ command: 'simulate', hasHands: true }, assert.fail)
   const { address } = page
   const over = new AbortController()
@@ -89,7 +89,7 @@ test('a member is killed by hand, the others find out, and the page says why', a
   )
 })
 
-test('a page that cannot be made is told of once, and nothing else fails', async () => {
+test('a page that cannot be updated warns once, and nothing else fails', async () => {
   const warnings: string[] = []
   const options = { command: 'watch', hasHands: false }
   await using page = await LivePage.open(options, (text) => warnings.push(text))

@@ -32,8 +32,8 @@ function measured() {
   return measurement
 }
 
-describe('how an accuser was doing', () => {
-  test('is told by its reports on both sides, and by what its process waited for', () => {
+describe('the health of a reporter', () => {
+  test('comes from its statistics before and after the suspicion, and from its CPU waits', () => {
     const log = new AccuserLog((pid) => (pid === one.pid ? CPU : undefined))
     for (const event of [report(11, 1, 0.5), suspects(A, 12, A), report(16, 3, 0.75)]) {
       log.take(one, event)
@@ -44,7 +44,7 @@ describe('how an accuser was doing', () => {
     ])
   })
 
-  test('is unknown where nobody tells it, also after a restart', () => {
+  test('is unknown without statistics, also after a restart', () => {
     const log = new AccuserLog()
     log.take(one, report(11, 4, 0.5))
     log.take(one, ready(A, 12))
@@ -53,7 +53,7 @@ describe('how an accuser was doing', () => {
     assert.deepEqual(log.states(measured()), [{ agent: A, atS: 3, ...unknown }])
   })
 
-  test('is noted once a second, in the measured part, and not of those who only repeat it', () => {
+  test('is recorded once a second within the measurement, and not for gossiped suspicions', () => {
     const log = new AccuserLog()
     for (const atS of [9, 12, 12.5, 13.5]) log.take(one, suspects(A, atS, A))
     log.take(one, suspects(B, 12, A))
@@ -66,7 +66,7 @@ describe('how an accuser was doing', () => {
     )
   })
 
-  test('is kept of the last ones where there are many', () => {
+  test('is kept for the most recent suspicions if there are many', () => {
     const log = new AccuserLog()
     for (let atS = 10; atS < 30_010; atS++) log.take(one, suspects(A, atS, A))
     const states = log.states(measured())

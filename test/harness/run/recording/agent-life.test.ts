@@ -21,7 +21,7 @@ describe('of the cycles that an agent has sent', () => {
     assert.equal(life.unaccounted, 2)
   })
 
-  test('nothing is unaccounted of an agent that is gone: it took its open cycles with it', () => {
+  test('none is unaccounted once it has exited, because its open cycles end with it', () => {
     const exit = { code: undefined, signal: 'SIGKILL', atNs: 1 } as const
     const life = new AgentLife(A, measuredProcess({ exit }))
     life.takeTotals(stats(A, 2, { probesSent: 3 }))
@@ -30,7 +30,7 @@ describe('of the cycles that an agent has sent', () => {
   })
 })
 
-test('counters that come after the measured part change nothing of it', () => {
+test('counters that arrive after the measurement are ignored', () => {
   const life = new AgentLife(A, measuredProcess())
   const last = stats(A, 2, { probesSent: 1 })
   life.takeTotals(last)
@@ -42,7 +42,7 @@ test('counters that come after the measured part change nothing of it', () => {
   assert.equal(life.localHealthMax, 0)
 })
 
-test('a life is measured between the counters at both borders', () => {
+test('a process is measured between its counters at the start and the end', () => {
   const life = new AgentLife(A, measuredProcess())
   assert.equal(life.measuredS, 0)
   life.takeTotals(stats(A, 2, {}))
@@ -51,7 +51,7 @@ test('a life is measured between the counters at both borders', () => {
   assert.equal(life.measuredS, 3)
 })
 
-test('one that began within the measured part is measured from when it was ready', () => {
+test('a process that started during the measurement is measured from when it was ready', () => {
   const life = new AgentLife(A, measuredProcess())
   const event = ready(A, 4)
   life.ready = event.event === 'ready' ? event : undefined
@@ -59,7 +59,7 @@ test('one that began within the measured part is measured from when it was ready
   assert.equal(life.measuredS, 1)
 })
 
-test('the worst local health is that of the measured part', () => {
+test('the worst local health counts only within the measurement', () => {
   const life = new AgentLife(A, measuredProcess())
   life.takeTotals(stats(A, 1, {}, { localHealth: 5 }))
   life.takeTotals(stats(A, 2, {}, { localHealth: 1 }))

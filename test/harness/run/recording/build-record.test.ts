@@ -101,7 +101,7 @@ const traffic = (count: number) => ({
 })
 
 describe('a record', () => {
-  test('is valid by its own reader, also of a run in which nothing happened', () => {
+  test('passes validation, also for a run without events', () => {
     const record = told(
       build(
         [],
@@ -118,7 +118,7 @@ describe('a record', () => {
     assert.equal(record.perAgent.length, 2)
   })
 
-  test('has what nobody tells as unknown, and not as zero', () => {
+  test('has null, not zero, for values that members do not report', () => {
     const record = build([[first, ready(A, 5)]], [])
     assert.deepEqual(parseRunRecord(JSON.stringify(record)), { ok: true, record })
     const { rtt, relayed, lag, messages, telemetry, runtime } = record
@@ -131,7 +131,7 @@ describe('a record', () => {
     assert.equal(record.perAgent[0]?.selfRefutations, null)
   })
 
-  test('knows the ends of cycles from members that tell them without any counters', () => {
+  test('has the outcomes of cycles from members that report no counters', () => {
     const record = build([], [[first, probes(A, 20, B, row(1, 11, 0.1), row(2, 12))]])
     const { intended, skipped, sent, acked, timedOut, late } = record.probes
     assert.deepEqual([intended, skipped, late], [null, null, null])
@@ -140,21 +140,21 @@ describe('a record', () => {
     assert.equal(record.messages, null)
   })
 
-  test('has answers through relays apart from round trips', () => {
+  test('keeps indirect acks apart from RTTs', () => {
     const rows = [row(1, 11, 0.1), row(2, 12, 0.7, 'acked-indirect')]
     const { rtt, relayed } = build([], [[first, probes(A, 20, B, ...rows)]])
     assert.deepEqual([rtt?.count, relayed?.count], [1, 1])
     assert.ok((rtt?.max ?? 1) < 0.2 && (relayed?.max ?? 0) > 0.6)
   })
 
-  test('does not know how strangers are, and so accuses nobody falsely who accuses them', () => {
+  test('counts no false positive for an address that the run did not start', () => {
     const dead = { ...aliveLine, timeNs: ns(12), state: 'dead', why: 'gossip' } as const
     const of = (peer: string) => build([], [[first, { ...dead, agent: A, peer }]])
     assert.deepEqual(of('stranger:1').falsePositives, { suspicions: 0, deaths: 0 })
     assert.deepEqual(of(B).falsePositives, { suspicions: 1, deaths: 1 })
   })
 
-  test('has every knob in base units', () => {
+  test('has every setting in base units', () => {
     const { settings } = build([], []).implementation
     assert.equal(settings['probeIntervalS'], 1)
     assert.equal(settings['datagramBytesMax'], 1400)
@@ -162,7 +162,7 @@ describe('a record', () => {
     assert.equal(Object.keys(settings).length, Object.keys(options.protocol).length)
   })
 
-  test('counts messages between the borders of the measured part', () => {
+  test('counts messages between the start and the end of the measurement', () => {
     const record = build(
       [[first, stats(A, 10, {}, { messages: traffic(100) })]],
       [[first, stats(A, 20, {}, { messages: traffic(150) })]],
@@ -173,7 +173,7 @@ describe('a record', () => {
     assert.deepEqual(record.messages?.malformed, { 'too-short': 50 })
   })
 
-  test('adds the lives of an agent up, and says how it was killed', () => {
+  test('adds up the processes of a restarted agent, and records how it was killed', () => {
     const exit = { code: undefined, signal: 'SIGKILL', atNs: ns(13) } as const
     const killed = measuredProcess({ condition: 'killed', exit })
     const again = measuredProcess({ pid: 102, condition: 'stopped' })
@@ -202,7 +202,7 @@ describe('a record', () => {
     assert.equal(record.detection[0]?.backAtS, 4)
   })
 
-  test('says where round trips went, what the runtime did, and whom a slow cycle blames', () => {
+  test('has the RTT breakdown, the runtime pauses and the cause of a slow cycle', () => {
     const cycles = Array.from({ length: 20 }, (_, n) => {
       const sentNs = ns(10.501 + n / 10)
       const extraNs = n === 13 ? 5e6 : 0
@@ -256,7 +256,7 @@ describe('a record', () => {
     assert.deepEqual(parseRunRecord(JSON.stringify(facts)), { ok: true, record: facts })
   })
 
-  test('takes telemetry once for agents that share a process, at its newest', () => {
+  test('counts the latest telemetry once for agents that share a process', () => {
     const shared = measuredProcess({ addresses: [A, B] })
     const telemetry = (spansStarted: number) => ({
       telemetry: { spansStarted, spansExported: spansStarted, spansDropped: 0, eventsDropped: 0 },

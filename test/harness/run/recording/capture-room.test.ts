@@ -7,7 +7,7 @@ const LINE = 'x'.repeat(999)
 const PLANNED_MS = 1_000_000
 
 describe('raw captures', () => {
-  test('never take more than they may, and are of all of the run alike', () => {
+  test('stay within their budget, and are sampled evenly over the run', () => {
     const room = new CaptureRoom(1_000_000, PLANNED_MS)
     const taken: number[] = []
     for (let atMs = 0; atMs < PLANNED_MS; atMs += 100) {
@@ -21,13 +21,13 @@ describe('raw captures', () => {
     assert.ok(Math.abs(room.leftOutShare - 0.91) < 0.01)
   })
 
-  test('have room for what is said rarely when probe cycles have used up theirs', () => {
+  test('keep a reserve for rare events when probe cycles have used up their share', () => {
     const room = new CaptureRoom(1_000_000, PLANNED_MS)
     while (room.take(LINE, true, 0));
     assert.equal(room.take(LINE, false, 0), true)
   })
 
-  test('of a run that nobody knows the end of may take all of their room at once', () => {
+  test('may use the whole budget at once if the duration is unknown', () => {
     const room = new CaptureRoom(10_000, undefined)
     let lines = 0
     while (room.take(LINE, false, 0)) lines += 1
@@ -35,7 +35,7 @@ describe('raw captures', () => {
   })
 })
 
-test('a run that will make more than it may keep says so beforehand, and no other', () => {
+test('only a run that will exceed its budget gets an advance notice', () => {
   const options = shortRun('out', { spans: true })
   assert.equal(roomNote(options), undefined)
   const day = { ...options, nodes: 4, durationMs: 24 * 3600e3 }

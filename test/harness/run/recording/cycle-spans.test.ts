@@ -12,7 +12,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const A = '127.0.0.1:9000'
 const BEGAN_NS = 6_123_456_789_012
-/** What spans and traces are called that we speak of. */
+/** The ids of the spans and traces in these tests. */
 const [ROOT, PING] = ['a'.repeat(16), 'b'.repeat(16)]
 const [FIRST, SECOND, THIRD] = ['1', '2', '3'].map((digit) => digit.repeat(32)) as [
   string,
@@ -62,7 +62,7 @@ async function joined(spans: readonly OtlpSpan[][], cycles: readonly SlowCycle[]
   return await withSpans(cycles, path, (atS) => Math.round(atS * 1e9) + BEGAN_NS)
 }
 
-test('cycles get the spans of their agent and their nanosecond, in order of time', async () => {
+test('cycles get the spans that match their agent and timestamp, in time order', async () => {
   const atNs = 1_234_567_891
   const [found, other] = await joined(
     [
@@ -89,7 +89,7 @@ test('without cycles no capture is read', async () => {
   assert.deepEqual(await withSpans([], '/there/is/no/such/file', () => 0), [])
 })
 
-test('a time of the record leads back to the very nanosecond', () => {
+test('a time in the record converts back to the exact nanosecond', () => {
   const measurement = newMeasurement()
   measurement.begin(BEGAN_NS)
   fc.assert(

@@ -11,7 +11,7 @@ import {
   row,
 } from '../../../support/measured-agents.ts'
 
-test('a run tells of what it has no details, and only then', () => {
+test('a run warns about sampled details only if there are any', () => {
   const measurement = newMeasurement()
   measurement.begin(0)
   const process = measuredProcess()

@@ -16,7 +16,7 @@ import {
   stats,
 } from '../../../support/measured-agents.ts'
 
-/** Measured from 10 s to 20 s; before the end `during` is heard, after it `after`. */
+/** Measures from 10 s to 20 s. The events in `during` arrive before the end, and those in `after` later. */
 function measure(
   during: (take: (event: Parameters<Measurement['take']>[1]) => void) => void,
   after: typeof during = () => {},
@@ -34,7 +34,7 @@ function measure(
 }
 
 describe('a probe cycle counts', () => {
-  test('when it was intended within the measured part', () => {
+  test('when it was scheduled within the measurement', () => {
     const measurement = measure((take) => {
       take(probes(A, 20, B, row(1, 9.9995, 0.1), row(2, 10, 0.1), row(3, 19.9, 0.01)))
       take(stats(A, 20, { probesSent: 3 }))
@@ -57,7 +57,7 @@ describe('a probe cycle counts', () => {
     assert.equal(measurement.cycles.table.length, 1)
   })
 
-  test('as in flight when it timed out after everybody had reported', () => {
+  test('as in flight when it timed out after the final counters', () => {
     const measurement = measure(
       (take) => take(stats(A, 20, { probesSent: 1 }, { probesInFlight: 1 })),
       (take) => take(probes(A, 20.5, B, row(1, 19.6))),
@@ -72,7 +72,7 @@ describe('a probe cycle counts', () => {
     assert.deepEqual({ sent, timedOut, inFlight }, { sent: 1, timedOut: 0, inFlight: 1 })
   })
 
-  test('as in flight when its agent died with it', () => {
+  test('as in flight when its agent exited before it ended', () => {
     const measurement = measure((take) => {
       take(probes(A, 15, B, row(1, 12, 0.1)))
       take(stats(A, 15, { probesSent: 2 }, { probesInFlight: 1 }))
@@ -102,7 +102,7 @@ describe('a probe cycle counts', () => {
   })
 })
 
-test('skipped cycles are those between the counters at both borders, of every life', () => {
+test('skipped cycles are counted between the first and last counters of every process', () => {
   const measurement = newMeasurement()
   const first = measuredProcess()
   measurement.take(first, stats(A, 10, { probesSkipped: 5 }))
@@ -114,7 +114,7 @@ test('skipped cycles are those between the counters at both borders, of every li
   assert.equal(measurement.countsOf(A).skipped, 6)
 })
 
-test('views count from the start of the measured part and end with it', () => {
+test('state changes count only within the measurement', () => {
   const member = (atS: number, state: 'alive' | 'dead') =>
     ({
       event: 'member',
@@ -143,7 +143,7 @@ test('views count from the start of the measured part and end with it', () => {
 })
 
 describe('the two ends of a cycle', () => {
-  /** One that was sent at `intendedS` + 1 ms and took 100 ms, as its prober and as its peer tell it. */
+  /** A cycle that was sent at `intendedS` + 1 ms and took 100 ms, as reported by its prober and its target. */
   const told = (sequence: number, intendedS: number, outcome?: 'acked-indirect') => {
     const sentNs = ns(intendedS + 0.001)
     return {
@@ -161,7 +161,7 @@ describe('the two ends of a cycle', () => {
     }
   }
 
-  test('are joined in whatever order they are told', () => {
+  test('are joined in whatever order they are reported', () => {
     const measurement = measure(
       (take) => {
         take(probes(A, 12, B, row(1, 11)))
@@ -181,7 +181,7 @@ describe('the two ends of a cycle', () => {
     )
   })
 
-  test('count only of cycles of the measured part that were acked directly', () => {
+  test('count only for directly acked cycles within the measurement', () => {
     const cycles = [told(1, 9), told(2, 12, 'acked-indirect'), told(3, 19.95), told(4, 21)]
     const measurement = measure(
       (take) => {
@@ -197,7 +197,7 @@ describe('the two ends of a cycle', () => {
   })
 })
 
-test('what agents could live with is kept, the first message of each kind, but not how they ended', () => {
+test('the first message of each non-fatal error is kept, and fatal errors are not', () => {
   const error = (code: string, message: string, fatal = false) =>
     ({ event: 'error', agent: A, timeNs: 1, code, message, fatal }) as const
   const measurement = measure((take) => {
@@ -211,7 +211,7 @@ test('what agents could live with is kept, the first message of each kind, but n
   assert.equal(measurement.agentErrors.size, 100)
 })
 
-test('live percentiles are of the measured part, and shown when there are samples enough', () => {
+test('live percentiles cover the measurement, and are shown once there are enough samples', () => {
   const measurement = measure((take) => take(probes(A, 9, B, row(1, 9, 5))))
   assert.equal(measurement.cycles.liveRttMs(50), undefined)
   const answered = (count: number) =>
@@ -225,7 +225,7 @@ test('live percentiles are of the measured part, and shown when there are sample
   assert.ok(Math.abs((answered(400).cycles.liveRttMs(99) ?? 0) - 99) < 0.2)
 })
 
-test('the counts balance, whatever the cycles were like and whenever they were told', () => {
+test('the counts balance for any cycles and any order of reports', () => {
   const cycle = fc.record({
     intendedS: fc.double({ min: 5, max: 25, noNaN: true }),
     rttS: fc.option(fc.double({ min: 0.0001, max: 3, noNaN: true }), { nil: undefined }),

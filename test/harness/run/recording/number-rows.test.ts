@@ -14,7 +14,7 @@ test('rows keep their numbers, however many there are', () => {
   }
 })
 
-test('beyond the last row there is nothing', () => {
+test('reading beyond the last row gives no value', () => {
   const rows = new NumberRows(2)
   assert.equal(rows.length, 0)
   assert.ok(Number.isNaN(rows.at(0, 0)))

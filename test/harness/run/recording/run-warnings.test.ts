@@ -32,27 +32,27 @@ async function codes(
   return warnings.map(({ code }) => code).filter((code) => code !== 'no-fonts')
 }
 
-describe('a run is doubted', () => {
-  test('not at all when all went well', async () => {
+describe('a run gets', () => {
+  test('no warning when all went well', async () => {
     assert.deepEqual(await codes({ condition: 'stopped' }), [])
   })
 
-  test('for an agent that died, with its last words', async () => {
+  test('a warning with the last output of an agent that exited', async () => {
     const exit = { code: 1, signal: undefined, atNs: ns(2) }
     assert.deepEqual(await codes({ condition: 'died', exit }), ['agent-last-words'])
   })
 
-  test('for lines that were no events', async () => {
+  test('a warning for lines that are not valid events', async () => {
     assert.deepEqual(await codes({ problemCount: 3, problems: ['not JSON: "x"'] }), [
       'unreadable-events',
     ])
   })
 
-  test('for cycles of which nobody told the end', async () => {
+  test('a warning for cycles without a reported outcome', async () => {
     assert.deepEqual(await codes({}, 2), ['cycles-unaccounted'])
   })
 
-  test('once when agents fell back to a slow transport, in their words', async () => {
+  test('one warning, with their message, when agents fell back to a slow transport', async () => {
     const measurement = newMeasurement()
     const message = 'the fast transport does not work here (no koffi)'
     const error = { event: 'error', timeNs: 1, code: 'transport-fallback', fatal: false } as const
@@ -67,7 +67,7 @@ describe('a run is doubted', () => {
     )
   })
 
-  test('for strangers, of whom the first are named', () => {
+  test('a warning that names the first addresses which it did not start', () => {
     assert.deepEqual(metStrangers([]), [])
     const [few] = metStrangers(['x:1'])
     assert.match(few?.message ?? '', /^agents listed 1 address as .*: x:1$/)
@@ -78,19 +78,19 @@ describe('a run is doubted', () => {
     )
   })
 
-  test('for telemetry that somebody else wanted to store', () => {
+  test('a warning for telemetry from other processes', () => {
     assert.deepEqual(refusedReports(0), [])
     assert.match(refusedReports(2)[0]?.message ?? '', /^2 requests .* were refused$/)
   })
 
-  test('for spans that went with agents that died, unless they were meant to', async () => {
+  test('a warning for spans lost with exited agents, unless the scenario killed them', async () => {
     const telemetry = { ...whole.telemetry, exported: 4 }
     assert.deepEqual(await codes({}, 0, { ...whole, telemetry }), ['spans-lost'])
     const { detection } = sampleRun({ agents: 4, durationS: 30, crashes: 1 }).record
     assert.deepEqual(await codes({}, 0, { ...whole, telemetry, detection }), [])
   })
 
-  test('for spans that were dropped, by the collector where that is to blame, else by the queue', async () => {
+  test('a warning for dropped spans, which names the collector or else the queue', async () => {
     const telemetry = { ...whole.telemetry, exported: 5, dropped: 5 }
     const warned = async (measurement: Measurement) => {
       const warnings = await runWarnings({ ...whole, telemetry }, measurement, 0)

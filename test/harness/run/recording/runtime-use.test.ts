@@ -20,7 +20,7 @@ const pauses = (count: number, totalMs: number, maxMs: number) => ({
 })
 const NONE = pauses(0, 0, 0)
 
-/** Pauses of the protocol thread; the others were none. */
+/** Runtime statistics in which only the protocol thread has pauses. */
 function told(agent: string, atS: number, protocol: ReturnType<typeof pauses>) {
   const runtime = { telemetryDelay: NONE, gc: { protocol, telemetry: NONE } }
   return stats(agent, atS, {}, { runtime })
@@ -37,11 +37,11 @@ function use(before: readonly Taken[], during: readonly Taken[], after: readonly
   return runtimeUseOf(measurement.lives)
 }
 
-describe('what the runtime did', () => {
+describe('runtime use', () => {
   const first = measuredProcess()
   const second = measuredProcess({ pid: 101, name: B, addresses: [B] })
 
-  test('counts between the borders of the measured part, over all processes', () => {
+  test('is summed over all processes within the measurement', () => {
     const found = use(
       [
         [first, told(A, 9, pauses(10, 50, 9))],
@@ -67,7 +67,7 @@ describe('what the runtime did', () => {
     })
   })
 
-  test('counts once for agents that share a process, at their newest', () => {
+  test('counts once for agents that share a process, with the latest values', () => {
     const shared = measuredProcess({ addresses: [A, B] })
     const found = use(
       [
@@ -87,7 +87,7 @@ describe('what the runtime did', () => {
     })
   })
 
-  test('counts from its start for a process that began meanwhile, whose longest pause is of its start', () => {
+  test('of a process that started during the measurement counts from its start, except for its longest pause', () => {
     const again = measuredProcess({ pid: 102 })
     const found = use(
       [[first, told(A, 9, pauses(4, 4, 2))]],
@@ -104,7 +104,7 @@ describe('what the runtime did', () => {
     })
   })
 
-  test('is null when no agent says it', () => {
+  test('is null if no agent reports it', () => {
     assert.equal(use([[first, stats(A, 9, {})]], [[first, stats(A, 20, {})]]), null)
     assert.equal(use([], []), null)
   })

@@ -6,7 +6,7 @@ import { SegmentJoin } from '../../../../harness/run/recording/segment-join.ts'
 import { A, B } from '../../../support/measured-agents.ts'
 
 type Answers = Extract<AgentEvent, { event: 'answers' }>
-/** A cycle as both of its ends tell it; it takes 100 µs. */
+/** A cycle of 100 µs, as reported by its prober and its target. */
 type Cycle = {
   readonly prober: string
   readonly target: string
@@ -63,7 +63,7 @@ const all = () => true
 const one: Cycle = { prober: A, target: B, sequence: 7, sentNs: 1_000_000 }
 
 describe('the two ends of a cycle', () => {
-  test('are joined whichever is told first', () => {
+  test('are joined whichever is reported first', () => {
     for (const isAnswerFirst of [true, false]) {
       const join = new Joined()
       if (isAnswerFirst) join.takeAnswers(answers(one), all)
@@ -74,7 +74,7 @@ describe('the two ends of a cycle', () => {
     }
   })
 
-  test('are not joined with an answer to somebody else, by somebody else, or to another ping', () => {
+  test('are not joined if the prober, the target or the sequence number differs', () => {
     const others = [
       { ...one, prober: C },
       { ...one, target: C },
@@ -95,7 +95,7 @@ describe('the two ends of a cycle', () => {
     for (const life of lives.toReversed()) join.takeAnswers(answers(life), all)
     ack(join, 3, lives[1] as Cycle)
     assert.deepEqual(join.cycles, [3])
-    // Of a life whose answers are not known, those of the others are no substitute.
+    // If the answers of one process are missing, those of its other processes must not be used instead.
     ack(join, 4, { ...one, sentNs: one.sentNs + 60e9 })
     assert.deepEqual(join.cycles, [3])
   })
@@ -120,7 +120,7 @@ describe('the two ends of a cycle', () => {
   })
 })
 
-test('ends that are told far apart are joined, and nothing is kept for those whose other end never comes', () => {
+test('halves that arrive far apart are joined, and unmatched ones are eventually dropped', () => {
   const join = new Joined()
   const many = 300_000
   for (let sequence = 0; sequence < many; sequence += 1) {
@@ -135,7 +135,7 @@ test('ends that are told far apart are joined, and nothing is kept for those who
   assert.equal(join.cycles.length, (many - 50_000) / 2)
 })
 
-test('every cycle whose answer was told is split, in the order in which they came, and no other', () => {
+test('exactly the cycles with a reported answer are split, in order of arrival', () => {
   const cycle = fc.record({
     prober: fc.constantFrom(A, B, C),
     target: fc.constantFrom(A, B, C),

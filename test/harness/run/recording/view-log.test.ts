@@ -12,7 +12,7 @@ const AGENTS = ['a', 'b', 'c', 'd']
 const OTHERS = ['b', 'c', 'd']
 const BEGAN_S = 10
 
-/** Seconds of the measured part. */
+/** Times are in seconds since the start of the measurement. */
 function says(
   agent: string,
   peer: string,
@@ -24,7 +24,7 @@ function says(
   return { event: 'member', agent, peer, timeNs, state, incarnation, why: 'gossip' } as const
 }
 
-/** Two members suspect each other and refute it, again and again; so much is said of them that it is not kept. */
+/** Two members suspect each other and refute it so often that the events overflow the buffer. */
 function* restless(fromS: number, toS: number, changes: number): Generator<MemberEvent> {
   const stepS = (toS - fromS) / changes
   for (let change = 0; change < changes; change += 1) {
@@ -43,8 +43,8 @@ function logOf(faults: Parameters<typeof outagesOf>[0] = []) {
   return log
 }
 
-describe('what agents thought of each other', () => {
-  test('is judged in the order of time, whatever came first', () => {
+describe('membership state changes', () => {
+  test('are evaluated in time order, whatever their order of arrival', () => {
     const log = logOf()
     log.take(says('b', 'a', 'alive', 4, 1))
     log.take(says('b', 'a', 'suspect', 3))
@@ -56,21 +56,21 @@ describe('what agents thought of each other', () => {
     assert.deepEqual(falsePositives, { suspicions: 1, deaths: 0 })
   })
 
-  test('of strangers is neither right nor wrong, and they are known afterwards', () => {
+  test('about addresses outside the run are not evaluated, and those addresses are listed', () => {
     const log = logOf()
     for (const stranger of ['x', 'y', 'x']) log.take(says('a', stranger, 'dead', 3))
     assert.deepEqual(log.conclude(ns(BEGAN_S + 60)).falsePositives, { suspicions: 0, deaths: 0 })
     assert.deepEqual(log.strangers, ['x', 'y'])
   })
 
-  test('counts up to the end of the measured part', () => {
+  test('count up to the end of the measurement', () => {
     const log = logOf()
     log.take(says('b', 'a', 'suspect', 60))
     log.take(says('b', 'a', 'dead', 61))
     assert.deepEqual(log.conclude(ns(BEGAN_S + 60)).accusations, [])
   })
 
-  test('is judged the same when there is too much of it to be kept', () => {
+  test('give the same result when they overflow the buffer', () => {
     const faults = [faultOf('crash', 'a', 100, 300)]
     const log = logOf(faults)
     const changes = 600_000
@@ -104,7 +104,7 @@ describe('what agents thought of each other', () => {
     assert.ok(log.table.rows.length <= 2 ** 17)
   })
 
-  test('before the measured part is known as it was when that began', () => {
+  test('before the measurement give the state at its start', () => {
     const truth = { outages: () => [], agents: () => AGENTS, oldNewsS: 5 }
     const log = new ViewLog(truth)
     for (const event of restless(-9, -1, 200_000)) log.take(event)

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { ViewTable } from '../../../../harness/run/recording/view-table.ts'
 import { says } from '../../../support/view-script.ts'
 
-test('too many changes of mind are those of fewer agents, each with all that it thought', () => {
+test('with too many state changes, fewer observers are kept, each with all its changes', () => {
   const table = new ViewTable()
   const agents = Array.from({ length: 100 }, (_, index) => `a${index}`)
   const each = 10_000
@@ -18,7 +18,7 @@ test('too many changes of mind are those of fewer agents, each with all that it 
   for (const rows of byAgent.values()) assert.equal(rows.length, each)
 })
 
-test('of a single agent that changes its mind all the time, the beginning is kept', () => {
+test('if a single observer has too many state changes, the earliest are kept', () => {
   const table = new ViewTable()
   const changes = Array.from({ length: 300_000 }, (_, atS) => says('a', 'b', 'alive', atS))
   table.take(changes)

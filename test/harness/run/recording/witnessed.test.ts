@@ -5,7 +5,7 @@ import { witnessedBy } from '../../../../harness/run/recording/witnessed.ts'
 
 const MEMBER = '10.77.0.1:7946'
 
-test('what packets told is in a record, by member and of all', () => {
+test('packet statistics are recorded by member and in total', () => {
   const packetStatistics = new PacketStatistics()
   packetStatistics.answers.take(0.002)
   packetStatistics.updateAges.dead.take(0.1)

@@ -7,8 +7,8 @@ import { shortRun } from '../../../support/short-run.ts'
 
 const planned = (some: Partial<RunOptions>) => plannedScenario(shortRun('.', some))
 
-describe('a scenario that is planned', () => {
-  test('has what was asked of it, and defaults for the rest', async () => {
+describe('a planned scenario', () => {
+  test('has the given options, and defaults for the rest', async () => {
     const { options, endsRun } = await planned({
       scenario: 'churn',
       scenarioOptions: { every: 500 },
@@ -17,7 +17,7 @@ describe('a scenario that is planned', () => {
     assert.equal(endsRun, false)
   })
 
-  test('ends the run where it was told how much to do', async () => {
+  test('ends the run if it was given a count', async () => {
     assert.equal((await planned({ scenario: 'crash' })).endsRun, false)
     const told = await planned({ scenario: 'crash', scenarioOptions: { crashes: 2 } })
     assert.equal(told.endsRun, true)

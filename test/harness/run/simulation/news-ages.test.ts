@@ -14,12 +14,12 @@ const told = (
   return { event: 'member', agent, timeNs: atS * 1e9, peer: 'x', state, incarnation: 1, why }
 }
 
-test('news is as old as the word of the first, and whoever joins hears none', () => {
+test('an update ages from its first report, and joining members are left out', () => {
   const ages = new NewsAges()
   ages.take(told('a', 10, 'dead', 'suspicion-expired'), true)
   ages.take(told('b', 10.5, 'dead', 'gossip'), true)
   ages.take(told('c', 11.5, 'dead', 'exchange'), true)
-  // It found out by itself.
+  // This member detected the failure itself.
   ages.take(told('d', 12, 'dead', 'suspicion-expired'), true)
   ages.take(told('e', 13, 'dead', 'gossip'), false)
   const joins = { agent: 'f', timeNs: 14e9 }
