@@ -14,7 +14,7 @@ import { messageOf } from '../../machine/errors.ts'
 import { type PageContent, PageServer, type ServerAddress } from '../../machine/page-server.ts'
 import { readLivePage } from '../../records/page-assets.ts'
 import type { Stage } from '../scenarios/scenario.ts'
-import { ManualFaults } from './by-hand.ts'
+import { ManualFaults } from './manual-faults.ts'
 import type { LiveSource, Spectator } from './spectator.ts'
 
 const [UPDATE_MS_MIN, UPDATE_MS_MAX] = [1000, 30_000]

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
 import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
-import { ManualFaults } from '../../../../harness/run/live/by-hand.ts'
+import { ManualFaults } from '../../../../harness/run/live/manual-faults.ts'
 import { visit } from '../../../../harness/run/live/visit.ts'
 import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'
 
