@@ -5,6 +5,7 @@ import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { ProbeLog, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
+import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { monotonicEpochNs } from '../../machine/now-ns.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
@@ -49,7 +50,11 @@ export async function recordTrace(
   return recordCapture('syscalls', options, observer, async (capture) => {
     const traced = await trace(options, observer, first, capture)
     const { used, control, probes, known, warnings, seen: problems, ...facts } = traced
-    const analyzed = await analyzeFiles([pathOf(used, capture)], known)
+    const path = pathOf(used, capture)
+    const analyzed = await analyzeFiles([path], known).catch(async (error: unknown) => {
+      await refuseFullDisk(path)
+      throw error
+    })
     const cycles = probes?.count(tracedWindow(capture.window, analyzed), known.address)
     const report = cycles === undefined ? analyzed.report : withProbeCycles(analyzed.report, cycles)
     const { tool, version } = used
