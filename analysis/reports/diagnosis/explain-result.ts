@@ -1,7 +1,8 @@
 /** A diagnosis as the plain data that `explain --json` prints. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
+import { spanOf } from '../../diagnosis/history/events.ts'
 import type { SourceCoverage } from '../../diagnosis/model/coverage.ts'
-import type { Cause } from '../../diagnosis/model/finding.ts'
+import type { Cause, Finding } from '../../diagnosis/model/finding.ts'
 import type { Incident, Place } from '../../diagnosis/model/incident.ts'
 import type { Fault } from '../../records/fault.ts'
 import type { Doubt } from '../document.ts'
@@ -24,6 +25,8 @@ export type ExplainFinding = {
   readonly aliases: readonly string[]
   /** All members on the same side of a partition, or in the group that a finding without a member is about. */
   readonly group?: readonly string[]
+  /** Present if this entry repeats a group's finding for one of its members: the index of that finding. */
+  readonly groupFinding?: number
   /** Seconds since 1970, or since the start of a run. Null if unknown. */
   readonly startedAtS: number | null
   readonly endedAtS: number | null
@@ -77,31 +80,26 @@ export type ExplainResult = {
 const REFERENCES_MAX = 5
 
 export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): ExplainResult {
-  const { status, suspicions, members, findings, clock } = diagnosis
+  const { status, suspicions, members } = diagnosis
+  const findings: ExplainFinding[] = []
+  const incidents = diagnosis.incidents.map((incident) => {
+    const first = findings.length
+    for (const finding of incident.findings) {
+      const groupFinding = findings.length
+      findings.push(findingOf(finding, diagnosis))
+      for (const own of memberFindings(finding, diagnosis))
+        findings.push({ ...findingOf(own, diagnosis), groupFinding })
+    }
+    const indexes = Array.from({ length: findings.length - first }, (_, index) => first + index)
+    return incidentOf(incident, indexes, diagnosis)
+  })
   return {
     status,
     reasons: status === 'inconclusive' ? describeGaps(diagnosis) : [],
     accusations: suspicions.length,
     members: members.length,
-    incidents: incidentsOf(diagnosis),
-    findings: findings.map((finding): ExplainFinding => {
-      const { member, isCertain, cause, aliases, group, fromS, endedAtS = null } = finding
-      const { text, confirm, fix } = describeFinding(finding, diagnosis)
-      return {
-        ...(member !== undefined && { member }),
-        ...(finding.isUnattributed && { isUnattributed: true }),
-        ...(finding.otherEnd !== undefined && { otherEnd: finding.otherEnd }),
-        isCertain,
-        text,
-        cause,
-        aliases,
-        ...(group && { group }),
-        startedAtS: clock === 'none' ? null : fromS,
-        endedAtS: clock === 'none' ? null : endedAtS,
-        evidence: referencesTo(finding.evidence, REFERENCES_MAX, diagnosis),
-        advice: { confirm, fix },
-      }
-    }),
+    incidents,
+    findings,
     warnings: describeWarnings(diagnosis),
     harmless: describeHarmless(diagnosis),
     coverage: totalCoverage(diagnosis),
@@ -109,22 +107,67 @@ export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): 
   }
 }
 
-function incidentsOf(diagnosis: Diagnosis): ExplainIncident[] {
-  const indexes = new Map(diagnosis.findings.map((finding, index) => [finding, index]))
+function findingOf(finding: Finding, diagnosis: Diagnosis): ExplainFinding {
+  const { member, isCertain, cause, aliases, group, fromS, endedAtS = null } = finding
+  const { text, confirm, fix } = describeFinding(finding, diagnosis)
   const isTimed = diagnosis.clock !== 'none'
-  return diagnosis.incidents.map((incident) => {
-    const { cause, isCertain, members, fromS, endedAtS = null, findings } = incident
+  return {
+    ...(member !== undefined && { member }),
+    ...(finding.isUnattributed && { isUnattributed: true }),
+    ...(finding.otherEnd !== undefined && { otherEnd: finding.otherEnd }),
+    isCertain,
+    text,
+    cause,
+    aliases,
+    ...(group && { group }),
+    startedAtS: isTimed ? fromS : null,
+    endedAtS: isTimed ? endedAtS : null,
+    evidence: referencesTo(finding.evidence, REFERENCES_MAX, diagnosis),
+    advice: { confirm, fix },
+  }
+}
+
+/**
+ * A group's finding, once for each member, so that scripts can look members up. A member that no failure mentions
+ * is affected only by inference, and so is unconfirmed.
+ */
+function memberFindings(finding: Finding, { history }: Diagnosis): Finding[] {
+  if (finding.member !== undefined || finding.group === undefined) return []
+  const bySubject = Map.groupBy(finding.evidence, ({ subject }) => subject)
+  const byObserver = Map.groupBy(finding.evidence, ({ observer }) => observer)
+  return finding.group.map((member) => {
+    const own = bySubject.get(member) ?? byObserver.get(member)
+    const evidence = own ?? finding.evidence.slice(0, REFERENCES_MAX)
     return {
-      cause,
-      text: describeIncident(incident, diagnosis).text,
-      isCertain,
-      scope: scopeOf(incident),
-      members,
-      startedAtS: isTimed ? fromS : null,
-      endedAtS: isTimed ? endedAtS : null,
-      findings: findings.flatMap((finding) => indexes.get(finding) ?? []),
+      ...finding,
+      ...(own && spanOf(own)),
+      member,
+      group: undefined,
+      aliases: history.identities.aliasesOf(member),
+      isCertain: finding.isCertain && own !== undefined,
+      evidence,
+      symptoms: evidence,
     }
   })
+}
+
+function incidentOf(
+  incident: Incident,
+  findings: readonly number[],
+  diagnosis: Diagnosis,
+): ExplainIncident {
+  const { cause, isCertain, members, fromS, endedAtS = null } = incident
+  const isTimed = diagnosis.clock !== 'none'
+  return {
+    cause,
+    text: describeIncident(incident, diagnosis).text,
+    isCertain,
+    scope: scopeOf(incident),
+    members,
+    startedAtS: isTimed ? fromS : null,
+    endedAtS: isTimed ? endedAtS : null,
+    findings,
+  }
 }
 
 function scopeOf({ scope, fromS }: Incident): ExplainIncident['scope'] {

@@ -11,7 +11,7 @@ import {
   REFUTE,
   SUSPECT,
 } from '../../support/planted-observations.ts'
-import { threshold, times } from '../../support/thresholds.ts'
+import { stream, threshold, times } from '../../support/thresholds.ts'
 import {
   byAll,
   causes,
@@ -125,15 +125,50 @@ describe('groups', () => {
     [(index: number) => `10.0.${16 * (index % 3) + (index % 16)}.9${index % 10}`, '10.0.32.0/20'],
     [(index: number) => `fd00:42:0:${index % 3}::${index + 1}`, 'fd00:42:0:2::/64'],
   ] as const) {
-    test(`loss towards ${subnet} is one incident without a member`, () => {
+    test(`loss towards ${subnet} is one incident, with a finding for the group and for each member`, () => {
       const { incidents, findings } = explain(roster(OBSERVERS, addressOf), lossTo(zone(2)))
       assert.deepEqual(
         incidents.map(({ cause, scope, members }) => [cause, scope, members]),
         [['packet-loss', { kind: 'group', shares: { subnet } }, zone(2).sort()]],
       )
       assert.deepEqual(
-        findings.map(({ member }) => member),
-        [undefined],
+        findings.map(({ member, groupFinding }) => [member, groupFinding]),
+        [[undefined, undefined], ...findings[0].group.map((member) => [member, 0])],
+      )
+      assert.deepEqual(findings[0].group.toSorted(), zone(2).sort())
+      assert.deepEqual(incidents[0].findings, [...findings.keys()])
+    })
+  }
+
+  for (const [cause, fact] of [
+    ['udp-blocked', TCP_ONLY],
+    ['tcp-blocked', stream('connect-timeout', 'push-pull')],
+    ['mtu', stream('stalled', 'push-pull')],
+  ] as const) {
+    test(`each member of a group with ${cause} has an entry with its own evidence`, () => {
+      const [spared, ...hit] = zone(2)
+      const failures = times(180, (index) =>
+        logged(100 + index / 3, OBSERVERS[index % 3], fact, hit[Math.floor(index / 3) % 9]),
+      )
+      const { incidents, findings } = explain(roster(), failures, kill(2000, node(4)))
+      const own = incidents.find((one) => one.cause === cause).findings
+      const [group, ...members] = own.map((index) => findings[index])
+      assert.deepEqual([group.member, group.isCertain], [undefined, true])
+      assert.deepEqual(members.map(({ member }) => member).sort(), zone(2).sort())
+      for (const one of members) {
+        const { member, aliases, evidence } = one
+        assert.deepEqual(
+          [one.cause, one.groupFinding, one.group, one.isCertain],
+          [cause, own[0], undefined, member !== spared],
+        )
+        assert.deepEqual(aliases, [`10.0.2.${NAMES.indexOf(member) + 1}`])
+        assert.ok(one.text.startsWith(`${member} (`))
+        if (member !== spared) assert.ok(evidence.every(({ text }) => text.endsWith(member)))
+      }
+      const death = incidents.find((one) => one.cause === 'down')
+      assert.deepEqual(
+        death.findings.map((index) => findings[index].member),
+        [node(4)],
       )
     })
   }
