@@ -20,13 +20,34 @@ export function kubernetesOf(
   coverage: readonly SourceCoverage[],
   names: readonly string[],
 ): KubernetesOrigin | undefined {
+  const { pods, unknown } = indexOf(coverage)
+  const [first] = names
+    .flatMap((name) => [name, withoutRandomSuffix(name)])
+    .flatMap((name) => pods.get(name) ?? [])
+    .sort((a, b) => a.rank - b.rank)
+  return first?.origin ?? unknown
+}
+
+type PodIndex = {
+  readonly pods: ReadonlyMap<string, { readonly origin: KubernetesOrigin; readonly rank: number }>
+  readonly unknown: KubernetesOrigin | undefined
+}
+
+const INDEXES = new WeakMap<readonly SourceCoverage[], PodIndex>()
+
+/** Inputs that name their namespace rank first. Cached, because a large cluster can have a finding for every pod. */
+function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
+  const known = INDEXES.get(coverage)
+  if (known !== undefined) return known
   const origins = coverage
     .flatMap(({ kubernetes }) => kubernetes ?? [])
     .sort((a, b) => Number(a.namespace === undefined) - Number(b.namespace === undefined))
-  const wanted = new Set(names.flatMap((name) => [name, withoutRandomSuffix(name)]))
-  for (const { namespace, pods } of origins) {
-    const pod = pods.find((one) => wanted.has(one))
-    if (pod !== undefined) return { namespace, pod }
+  const pods = new Map<string, { origin: KubernetesOrigin; rank: number }>()
+  for (const { namespace, pods: names } of origins) {
+    for (const pod of names)
+      if (!pods.has(pod)) pods.set(pod, { origin: { namespace, pod }, rank: pods.size })
   }
-  return origins[0] && { namespace: origins[0].namespace, pod: undefined }
+  const index = { pods, unknown: origins[0] && { namespace: origins[0].namespace, pod: undefined } }
+  INDEXES.set(coverage, index)
+  return index
 }

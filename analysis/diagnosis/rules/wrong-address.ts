@@ -283,10 +283,12 @@ function pingsItself(investigation: Investigation): Detection[] {
 
 /** It alone has a loopback address, or one of a network that exists only within its host. */
 export function hasLocalAddress(member: string, history: History): boolean {
-  const others = [...history.members].flatMap((one) =>
-    one === member ? [] : hostsOf(one, history),
-  )
-  return (
-    hostsOf(member, history).some(isLocalHost) && others.length > 0 && !others.some(isLocalHost)
-  )
+  if (!hostsOf(member, history).some(isLocalHost)) return false
+  let hasOthers = false
+  for (const other of history.members) {
+    const hosts = other === member ? [] : hostsOf(other, history)
+    if (hosts.some(isLocalHost)) return false
+    hasOthers ||= hosts.length > 0
+  }
+  return hasOthers
 }

@@ -136,9 +136,22 @@ function placeOf(finding: Finding, diagnosis: Diagnosis): string {
   const { member, aliases, isUnattributed } = finding
   if (isUnattributed || diagnosis.history.namesakeFile(member)) return 'the host that logged this'
   if (member === undefined) return finding.group?.[0] ?? 'any member'
+  const name = readableName([member, ...aliases])
+  if (name !== undefined) return name
   const host = hostOf(member)
-  const isShared = diagnosis.members.some((other) => other !== member && hostOf(other) === host)
-  return readableName([member, ...aliases]) ?? (isShared ? member : host)
+  const isShared = membersByHost(diagnosis)
+    .get(host)
+    ?.some((other) => other !== member)
+  return isShared ? member : host
+}
+
+const MEMBERS_BY_HOST = new WeakMap<Diagnosis, ReadonlyMap<string, readonly string[]>>()
+
+/** Cached, because a large cluster can have a finding for every member. */
+function membersByHost(diagnosis: Diagnosis): ReadonlyMap<string, readonly string[]> {
+  const byHost = MEMBERS_BY_HOST.get(diagnosis) ?? Map.groupBy(diagnosis.members, hostOf)
+  MEMBERS_BY_HOST.set(diagnosis, byHost)
+  return byHost
 }
 
 /** The port in the evidence, else the member's, else the one that the pool is seen to use, else the default. */

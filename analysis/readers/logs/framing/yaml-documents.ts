@@ -17,6 +17,8 @@ export function yamlDocuments(head: string, sink: EntrySink): Framer | undefined
   if (!START.test(head)) return undefined
   let text = ''
   let firstLine = 1
+  // Inspecting `text` for this would copy it once per line.
+  let isListItem = false
   const flush = (): void => {
     if (text.length > DOCUMENT_CHARS_MAX) sink.skip('too-long')
     else if (text.trim() !== '') {
@@ -29,11 +31,15 @@ export function yamlDocuments(head: string, sink: EntrySink): Framer | undefined
       }
     }
     text = ''
+    isListItem = false
   }
   return byLine((line, number) => {
     const isBreak = /^(?:---|\.\.\.|[$\x60].*)\s*$/.test(line)
-    if (isBreak || line.startsWith('- ') || (text.startsWith('- ') && /^\S/.test(line))) flush()
-    if (text === '') firstLine = number
+    if (isBreak || line.startsWith('- ') || (isListItem && /^\S/.test(line))) flush()
+    if (text === '') {
+      firstLine = number
+      isListItem = line.startsWith('- ')
+    }
     if (!isBreak && text.length <= DOCUMENT_CHARS_MAX) text += `${line}\n`
   }, flush)
 }
