@@ -40,6 +40,22 @@ export function foldedStacks(profile: Profile): string {
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`
 }
 
+/** About how many characters `foldedStacks` would return. It grows with the square of a stack tree's depth. */
+export function foldedLength({ frames, threads }: Profile): number {
+  let total = 0
+  for (const { name, tree } of threads) {
+    const lengths: number[] = []
+    tree.frames.forEach((id, node) => {
+      const frame = frames[id]
+      const own = frame === undefined ? name.length : frame.name.length + frame.file.length + 1
+      const length = (lengths[tree.parents[node] ?? -1] ?? 0) + own
+      lengths.push(length)
+      if ((tree.samples[node] ?? 0) > 0) total += length
+    })
+  }
+  return total
+}
+
 export function parseFolded(text: string, options: FoldedOptions): Profile {
   const { title, kind, counts, frequencyHz, hasThreads } = options
   const builder = new ProfileBuilder(kind)
@@ -56,6 +72,7 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
       continue
     }
     const texts = (hasThreads ? stack : stack.trim()).split(';')
+    if (!builder.admits(texts.length)) break
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
     let node = 0
     for (const frameText of texts) {

@@ -8,7 +8,7 @@ import { OffCpuClock, type Wait } from './off-cpu.ts'
 import { nameStack } from './perf-frames.ts'
 import { type PerfFrame, type PerfHead, perfFrame, perfHead } from './perf-line.ts'
 import { countSamples, type Profile } from './profile.ts'
-import { ProfileBuilder } from './profile-builder.ts'
+import { ProfileBuilder, TOO_LARGE } from './profile-builder.ts'
 import { locateSymbol, type SourceLocator } from './source-position.ts'
 
 export type PerfScriptOptions = {
@@ -38,6 +38,9 @@ type EventSamples = {
   isTimed: boolean
 }
 
+/** perf records 127 frames by default. */
+const DEPTH_MAX = 65_536
+
 export class PerfScriptParser {
   readonly #options: PerfScriptOptions
   readonly #lines = new TextLines()
@@ -53,6 +56,7 @@ export class PerfScriptParser {
   #firstS = Number.POSITIVE_INFINITY
   #lastS = Number.NEGATIVE_INFINITY
   #gaps = 0
+  #isTooDeep = false
   #unrecognized = 0
 
   constructor(options: PerfScriptOptions) {
@@ -85,9 +89,10 @@ export class PerfScriptParser {
     this.#waits.clear()
     const { title } = this.#options
     const durationS = this.#lastS > this.#firstS ? this.#lastS - this.#firstS : undefined
-    const off = this.#offCpu.build({ title, unit: 'seconds', durationS })
     builder.problem('gaps where perf lost samples', this.#gaps)
     builder.problem('unrecognized lines', this.#unrecognized)
+    if (this.#isTooDeep) for (const one of [builder, this.#offCpu]) one.problem(TOO_LARGE)
+    const off = this.#offCpu.build({ title, unit: 'seconds', durationS })
     const on = builder.build({ title, unit: 'seconds', durationS })
     const hasOff = off.threads.length > 0
     const onCpu = on.threads.length === 0 && hasOff ? [] : [isTimed ? on : countSamples(on)]
@@ -121,6 +126,10 @@ export class PerfScriptParser {
 
   /** Whether the text was a frame. */
   #addFrame(text: string): boolean {
+    if (this.#frames.length >= DEPTH_MAX) {
+      this.#isTooDeep = true
+      return true
+    }
     let known = this.#knownFrames.get(text)
     if (known === undefined) {
       // The copy keeps the map from holding on to the whole chunk that the text was cut from.

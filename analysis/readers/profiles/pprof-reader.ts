@@ -6,11 +6,11 @@ import { Profile as PprofProfile } from 'pprof-format'
 import { goPackage, type Origin, originOf } from './code-origin.ts'
 import { nativeName, objectName, shortFile } from './frame-name.ts'
 import type { Profile, ProfileKind } from './profile.ts'
-import { type FrameInput, ProfileBuilder } from './profile-builder.ts'
+import { type FrameInput, ProfileBuilder, TOO_LARGE } from './profile-builder.ts'
 
 export type ParsedPprof =
   | { readonly ok: true; readonly profiles: readonly Profile[] }
-  | { readonly ok: false; readonly problem: string }
+  | { readonly ok: false; readonly problem: string; readonly isOversized?: true }
 
 type Text = (index: number | bigint) => string
 
@@ -43,6 +43,10 @@ const SAMPLE_TYPES: ReadonlyMap<string, readonly [ProfileKind, string]> = new Ma
   ['alloc_space', ['allocations', 'alloc_objects']],
 ])
 const DAMAGED = { ok: false, problem: 'is a damaged or truncated pprof file' } as const
+/** Samples refer to locations, and those to functions and strings, so a small file can expand without bound. */
+const FRAMES_MAX = 20_000_000
+const NAME_CHARS_MAX = 2 ** 27
+const OVERSIZED = { ok: false, problem: 'is too large', isOversized: true } as const
 
 /** `bytes` are not compressed. `problem` continues a sentence that starts with the file's name. */
 export function parsePprof(bytes: Uint8Array, title: string): ParsedPprof {
@@ -55,7 +59,13 @@ export function parsePprof(bytes: Uint8Array, title: string): ParsedPprof {
     return strings[Number(index)] ?? ''
   }
   const measures = measuresOf(pprof, text)
+  if (nameChars(pprof, text) > NAME_CHARS_MAX) return OVERSIZED
   const locations = locationsOf(pprof, text)
+  const frames = pprof.sample.reduce(
+    (sum, { locationId }) => sum + depthOf(locationId, locations),
+    0,
+  )
+  if (frames > FRAMES_MAX) return OVERSIZED
   isDamaged ||= pprof.sample.some(
     ({ value, locationId }) =>
       value.length !== pprof.sampleType.length || locationId.some((id) => !locations.has(id)),
@@ -63,6 +73,8 @@ export function parsePprof(bytes: Uint8Array, title: string): ParsedPprof {
   const types = pprof.sampleType.map(({ type, unit }) => `${text(type)}/${text(unit)}`)
   const profiles = measures.map((measure) => profileOf(pprof, measure, { title, text, locations }))
   if (isDamaged) return DAMAGED
+  if (profiles.some(({ problems }) => problems.some(({ what }) => what === TOO_LARGE)))
+    return OVERSIZED
   if (profiles.length === 0)
     return { ok: false, problem: `measures ${types.join(', ')}, which is neither time nor memory` }
   const sampled = profiles.filter(({ threads }) => threads.length > 0)
@@ -138,9 +150,25 @@ function measuresOf({ sampleType, periodType, ...pprof }: PprofProfile, text: Te
 
 type Locations = ReadonlyMap<number | bigint, readonly FrameInput[]>
 
+/** The length of all names, counted once for every reference to them. */
+function nameChars(pprof: PprofProfile, text: Text): number {
+  let chars = 0
+  for (const { filename } of pprof.mapping) chars += text(filename).length
+  for (const { name, systemName, filename } of pprof.function)
+    chars += (text(name) || text(systemName)).length + text(filename).length
+  for (const { label } of pprof.sample) for (const { str } of label) chars += text(str).length
+  return chars
+}
+
+function depthOf(ids: readonly (number | bigint)[], locations: Locations): number {
+  return ids.reduce<number>((depth, id) => depth + (locations.get(id)?.length ?? 0), 0)
+}
+
 /** The frames of each location, outermost first. It has several if functions were inlined. */
 function locationsOf(pprof: PprofProfile, text: Text): Locations {
   const objects = new Map(pprof.mapping.map(({ id, filename }) => [id, objectName(text(filename))]))
+  const unknownIn = (file: string): FrameInput => ({ name: UNKNOWN, file, line: 0 })
+  const unnamed = new Map([...objects].map(([id, file]) => [id, unknownIn(file)]))
   const executable = [...objects.values()][0] ?? ''
   const functions = new Map(
     pprof.function.map(({ id, name, systemName, filename, startLine }) => {
@@ -151,8 +179,7 @@ function locationsOf(pprof: PprofProfile, text: Text): Locations {
   return new Map(
     pprof.location.map(({ id, mappingId, line }) => {
       const frames = line.flatMap(({ functionId }) => functions.get(functionId) ?? []).reverse()
-      const unnamed = { name: UNKNOWN, file: objects.get(mappingId) ?? '', line: 0 }
-      return [id, frames.length > 0 ? frames : [unnamed]]
+      return [id, frames.length > 0 ? frames : [unnamed.get(mappingId) ?? unknownIn('')]]
     }),
   )
 }
@@ -178,8 +205,9 @@ function profileOf(
   { title, text, locations }: { title: string; text: Text; locations: Locations },
 ): Profile {
   const builder = new ProfileBuilder(kind)
-  const ids = new Map<number | bigint, number[]>()
+  const ids = new Map<FrameInput, number>()
   for (const { locationId, value, label } of pprof.sample) {
+    if (!builder.admits(depthOf(locationId, locations))) break
     // Negative numbers are decoded as very large ones.
     if (value.some((one) => one >= 2 ** 63)) {
       builder.problem('stacks with negative values skipped; use flamegraph diff on the originals')
@@ -194,11 +222,13 @@ function profileOf(
       text(labelled('thread')?.str ?? 0),
       tid === undefined || tid >= 2 ** 32 ? undefined : Number(tid),
     )
-    const stack = locationId.toReversed().flatMap((id) => {
-      const known = ids.get(id) ?? (locations.get(id) ?? []).map((frame) => builder.frame(frame))
-      ids.set(id, known)
-      return known
-    })
+    const stack: number[] = []
+    for (const location of locationId.toReversed()) {
+      for (const frame of locations.get(location) ?? []) {
+        if (!ids.has(frame)) ids.set(frame, builder.frame(frame))
+        stack.push(ids.get(frame) as number)
+      }
+    }
     if (locations.get(locationId[0] ?? 0)?.[0]?.name === UNKNOWN)
       builder.problem('stacks end in a function without a name')
     if (stack.length === 0) stack.push(builder.frame({ name: UNKNOWN, file: '', line: 0 }))

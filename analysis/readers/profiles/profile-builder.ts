@@ -22,12 +22,17 @@ export type FrameInput = Pick<Frame, 'name' | 'file' | 'line'> & {
   readonly layer?: Frame['layer'] | undefined
 }
 
+/** Each distinct call path takes more than a kilobyte by the time it is drawn. */
+const CALL_PATHS_MAX = 1_000_000
+export const TOO_LARGE = 'profiles read only in part, because their stacks are too large'
+
 export class ProfileBuilder {
   readonly #kind: ProfileKind
   readonly #frames: FrameDraft[] = []
   readonly #frameIds = new Map<string, number>()
   readonly #threads = new Map<string, ThreadBuilder>()
   readonly #problems = new Map<string, number>()
+  readonly #size = { nodes: 0 }
 
   constructor(kind: ProfileKind) {
     this.#kind = kind
@@ -57,10 +62,20 @@ export class ProfileBuilder {
     const key = `${tid ?? ''} ${name}`
     let thread = this.#threads.get(key)
     if (thread === undefined) {
-      thread = new ThreadBuilder(name, tid)
+      thread = new ThreadBuilder(name, tid, this.#size)
       this.#threads.set(key, thread)
     }
     return thread
+  }
+
+  /**
+   * Whether a stack of this depth is certain to fit. Readers of formats in which a few bytes can stand for many frames
+   * ask before they expand a stack, and stop if it does not.
+   */
+  admits(depth: number): boolean {
+    if (this.#size.nodes + depth <= CALL_PATHS_MAX) return true
+    this.problem(TOO_LARGE)
+    return false
   }
 
   problem(what: string, count = 1): void {
@@ -92,8 +107,12 @@ export class ThreadBuilder {
   readonly #self: number[] = [0]
   readonly #samples: number[] = [0]
   readonly #children: Map<number, number>[] = []
+  /** Shared by the threads of a profile. */
+  readonly #size: { nodes: number }
 
-  constructor(name: string, tid: number | undefined) {
+  constructor(name: string, tid: number | undefined, size = { nodes: 0 }) {
+    this.#size = size
+    size.nodes += 1
     this.name = name
     this.#tid = tid
   }
@@ -106,6 +125,7 @@ export class ThreadBuilder {
     if (node === undefined) {
       node = this.#frames.length
       children.set(frame, node)
+      this.#size.nodes += 1
       this.#frames.push(frame)
       this.#parents.push(parent)
       this.#self.push(0)

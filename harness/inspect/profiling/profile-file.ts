@@ -3,9 +3,10 @@ import { existsSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { parseCpuProfile } from '../../../analysis/readers/profiles/cpu-profile.ts'
-import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
+import { foldedLength, parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { isPprof, parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import { TOO_LARGE } from '../../../analysis/readers/profiles/profile-builder.ts'
 import { detectProfileFormat } from '../../../analysis/readers/profiles/profile-format.ts'
 import { decodeChunks } from '../../../analysis/records/text-decoding.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -20,16 +21,31 @@ const HEAD_BYTES = 256 * 1024
 const PPROF_BYTES_MAX = 32 * 1024 ** 2
 /** For formats that are parsed in memory; perf output is streamed. */
 const SIZE_MAX = 256 * 1024 ** 2
+/** How often a character may occur. Each starts a value, which takes up to a hundred times its size in memory. */
+const JSON_LIMITS = { '{': 4_000_000, '[': 4_000_000, ',': 30_000_000 }
+const FOLDED_LIMITS = { '\n': 8_000_000 }
 
 const PPROF_AS_TEXT = /^(?:heap profile: \d|\w+ profile: total \d|--- (?:contention|mutex):)/
 
 export async function readProfileFile(path: string): Promise<Profile[]> {
   const bytes = inputBytes(path)
   const profiles = await parseFile(path, bytes).finally(() => bytes.return())
+  if (profiles.some(isTooLarge)) throw tooLarge(inputName(path))
   if (hasSamples(profiles)) return Promise.all(profiles.map(demangled))
   throw new UserError(`${inputName(path)} contains no readable stack samples`, {
     suggestion:
       'Pass pprof, a complete perf.data, perf script output with its default fields, folded stacks or a .cpuprofile.',
+  })
+}
+
+function isTooLarge(profile: Profile): boolean {
+  return profile.problems.some(({ what }) => what === TOO_LARGE) || foldedLength(profile) > SIZE_MAX
+}
+
+function tooLarge(title: string): UserError {
+  return new UserError(`${title} has too many or too deep stacks to be read`, {
+    suggestion: 'Record for a shorter time, or with a lower limit on the depth of stacks.',
+    exitCode: 2,
   })
 }
 
@@ -66,13 +82,29 @@ async function parseFile(path: string, rest: AsyncGenerator<Buffer, void>): Prom
       return await readPerfScript(chunks, { title, locate })
     case 'cpuprofile': {
       const thread = title.replace(/\.cpuprofile(?:\.gz)?$/, '')
-      return [parseCpuProfile(await collectText(path, chunks, SIZE_MAX), { thread, title, locate })]
+      return [
+        parseCpuProfile(await wholeText(path, chunks, JSON_LIMITS), { thread, title, locate }),
+      ]
     }
     case 'folded':
-      return [foldedProfile(await collectText(path, chunks, SIZE_MAX), title)]
+      return [foldedProfile(await wholeText(path, chunks, FOLDED_LIMITS), title)]
     case undefined:
       return []
   }
+}
+
+async function wholeText(
+  path: string,
+  chunks: Parameters<typeof collectText>[1],
+  limits: Readonly<Record<string, number>>,
+): Promise<string> {
+  const text = await collectText(path, chunks, SIZE_MAX)
+  for (const [character, limit] of Object.entries(limits)) {
+    let count = 0
+    for (let at = text.indexOf(character); at >= 0; at = text.indexOf(character, at + 1))
+      if (++count > limit) throw tooLarge(inputName(path))
+  }
+  return text
 }
 
 /** A thread with V8's idle frame, which only a wall-clock profile has. */
@@ -129,6 +161,7 @@ function readPprof(title: string, bytes: Buffer): Profile[] {
   }
   const parsed = parsePprof(bytes, title)
   if (parsed.ok && parsed.profiles.length > 0) return [...parsed.profiles]
+  if (!parsed.ok && parsed.isOversized) throw tooLarge(title)
   throw new UserError(
     `${title} ${parsed.ok ? 'is a pprof file without samples' : parsed.problem}`,
     {

@@ -109,3 +109,33 @@ test('a function matches across pprof and perf, which name its file differently'
     1,
   )
 })
+
+/** Every sample has its own root, and then `depth` times a location with `inlined` functions. */
+function inlinedPprof({ samples = 1, depth = 1, inlined = 1, functions = 1, name = 'main.f' }) {
+  const stringTable = new StringTable()
+  const ids = (count: number) => Array.from({ length: count }, (_, index) => index + 2)
+  const nameId = stringTable.dedup(name)
+  return new PprofProfile({
+    stringTable,
+    sampleType: [{ type: stringTable.dedup('samples'), unit: stringTable.dedup('count') }],
+    function: ids(Math.max(samples, functions)).map((id) => ({ id, name: nameId, startLine: id })),
+    location: [
+      { id: 1, line: Array(inlined).fill({ functionId: 2 }) },
+      ...ids(samples).map((id) => ({ id, line: [{ functionId: id }] })),
+    ],
+    sample: ids(samples).map((id) => ({ locationId: [...Array(depth).fill(1), id], value: [1] })),
+  }).encode()
+}
+
+test('a small file that expands to too many frames, call paths or characters is refused', () => {
+  for (const shape of [
+    { depth: 10_000, inlined: 10_000 },
+    { samples: 3000, inlined: 10_000 },
+    { depth: 1000, inlined: 2000 },
+    { functions: 2000, name: 'f'.repeat(100_000) },
+  ]) {
+    assert.equal(parsePprof(inlinedPprof(shape), '').isOversized, true, Object.keys(shape).join())
+  }
+  const [profile] = read(inlinedPprof({ samples: 3, depth: 50, inlined: 20 }))
+  assert.equal(profile.threads[0].tree.frames.length, 1 + 3 * 1001)
+})

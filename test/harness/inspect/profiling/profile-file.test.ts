@@ -130,3 +130,21 @@ test('demangles Rust and C++ names that the profiler left mangled', {
     'swim::Queue<int>::pop',
   ])
 })
+
+test('a profile of any format that would take gigabytes is refused', async () => {
+  const chain = Array.from({ length: 20_000 }, (_, id) => ({
+    id,
+    callFrame: { functionName: `function${id}` },
+    hitCount: 1,
+    children: [id + 1],
+  }))
+  for (const content of [
+    JSON.stringify({ nodes: chain }),
+    `{"nodes": [{"id": 1}], "samples": [${'{},'.repeat(4_000_000)}1]}`,
+    `a;b 1${'\n'.repeat(8_000_001)}`,
+    `a;b 1\n${`${';'.repeat(1_000_000)}a 1\n`}`,
+    `node 1 1.000: 1 cpu-clock:\n${'\t1 f+0x1 (/a)\n'.repeat(70_000)}`,
+  ]) {
+    await assert.rejects(draw(content), { exitCode: 2, message: /too many or too deep stacks/ })
+  }
+})
