@@ -68,7 +68,7 @@ export function perfRows(report: CounterReport): PerfRow[] {
 }
 
 /** Only ratios whose counters both have values. */
-export function perfRatios({ counters }: CounterReport): PerfRatio[] {
+export function perfRatios({ counters }: Pick<CounterReport, 'counters'>): PerfRatio[] {
   const value = (event: string) => counters.find((one) => one.event === event)?.value ?? null
   const ratio = (one: string, other: string) => {
     const [above, below] = [value(one), value(other)]

@@ -3,7 +3,7 @@
 import type { PerfCounter, PerfStatReport, PerfThread } from '../../records/perf-stat-report.ts'
 import { addCounters } from './add-counters.ts'
 import type { CounterLine } from './counter-line.ts'
-import { splitRuns } from './perf-stat-runs.ts'
+import { type Run, splitRuns } from './perf-stat-runs.ts'
 
 const THREAD = /^(.*)-(\d{1,10})$/s
 const ALIASES = new Map([
@@ -30,18 +30,26 @@ type Row = { readonly thread: { readonly tid: number; readonly name: string } | 
 }
 
 export function parsePerfStat(text: string): ParsedPerfStat {
-  const { wallS: _, ...parsed } = parseSavedPerfStat(text)
+  const { wallS: _, runs: __, ...parsed } = parseSavedPerfStat(text)
   return parsed
 }
 
-/** Also returns the elapsed time, or null if the output does not state it. */
+/** One run in the output. `command` and `wallS` are null if the output does not state them. */
+export type PerfStatRun = Pick<Run, 'command' | 'wallS'> & Pick<PerfStatReport, 'counters'>
+
+/** Also returns the runs that were added up, and the elapsed time, or null if the output does not state it. */
 export function parseSavedPerfStat(
   text: string,
-): ParsedPerfStat & { readonly wallS: number | null } {
+): ParsedPerfStat & { readonly wallS: number | null; readonly runs: readonly PerfStatRun[] } {
   const { runs, skipped } = splitRuns(text)
   const lines = runs.flatMap((run) => [...run.lines.values()])
   const events = eventsOf(lines)
-  const rows = lines.map((line) => rowOf(line, events.get(line.event) ?? eventOf(line.event)))
+  const rowsByRun = runs.map((run) =>
+    [...run.lines.values()].map((line) =>
+      rowOf(line, events.get(line.event) ?? eventOf(line.event)),
+    ),
+  )
+  const rows = rowsByRun.flat()
   const first = skipped
     .slice(0, UNRECOGNIZED_KEPT_MAX)
     .map((line) => line.slice(0, LINE_CHARS_KEPT))
@@ -54,6 +62,11 @@ export function parseSavedPerfStat(
     threadsIdle: all.length - threads.length,
     unrecognized: { count: skipped.length, first },
     wallS: wallS > 0 ? wallS : null,
+    runs: runs.map(({ command, wallS }, index) => ({
+      command,
+      wallS,
+      counters: addCounters((rowsByRun[index] ?? []).map(({ counter }) => counter)),
+    })),
   }
 }
 

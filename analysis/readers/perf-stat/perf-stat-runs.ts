@@ -9,12 +9,16 @@ import {
 } from './counter-line.ts'
 
 const RUN_START = /^(?:# started on |Performance counter stats for )/
+const COMMAND = /^Performance counter stats for (.*?)(?: \(\d+ runs\))?:$/
 const TABLE_START = /^(?:Performance counter stats for |#\s+time\s)/
 /** Identifies a table that was copied without its heading. */
 const COMMON_EVENT = /^(?:(?:task|cpu)-clock|context-switches|page-faults|cycles|instructions)\b/
+const COMMAND_CHARS_MAX = 4096
 const TIME = /^(\d{1,10}(?:[.,]\d+)?)\s+(?:\+-\s+\S+\s+)?seconds (time elapsed|user|sys)/
 
-class Run {
+export class Run {
+  /** What was measured, as the heading of a table quotes it. CSV and JSON have no heading. */
+  command: string | null = null
   readonly lines = new Map<string, CounterLine>()
   /** Null if the output does not state it. */
   wallS: number | null = null
@@ -53,9 +57,11 @@ export function splitRuns(text: string): {
     isInTable ||= TABLE_START.test(trimmed)
     if (RUN_START.test(trimmed)) {
       const isSummary = run.hasIntervals && !trimmed.startsWith('#')
-      if (isSummary) continue
-      run = new Run()
-      runs.push(run)
+      if (!isSummary) {
+        run = new Run()
+        runs.push(run)
+      }
+      run.command ??= COMMAND.exec(trimmed)?.[1]?.slice(0, COMMAND_CHARS_MAX) ?? null
     } else if (seconds !== undefined) {
       if (clock === 'time elapsed') run.wallS = parseDecimal(seconds)
       isInTable = false

@@ -1,6 +1,8 @@
 /** What perf counted: totals, rates, and who did it. */
+
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
+import type { PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
 import type { Warning } from '../../records/run-record.ts'
 import {
@@ -27,14 +29,28 @@ export function perfStatFileDocument(
   name: string,
   report: CounterReport,
   warnings: readonly Warning[],
+  runs: readonly PerfStatRun[] = [],
 ): Document {
   const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`
+  const source = runs.length > 1 ? `${name}, sum of ${runs.length} runs` : name
   return {
     command: 'perf-stat',
-    title: `Counters in ${name}${elapsed}`,
+    title: `Counters in ${source}${elapsed}`,
     about: [],
-    blocks: presentOf([...perfStatBlocks(report), warningsOf(warnings)]),
+    blocks: presentOf([...perfStatBlocks(report), runTable(runs), warningsOf(warnings)]),
   }
+}
+
+function runTable(runs: readonly PerfStatRun[]): Block | undefined {
+  if (runs.length < 2) return undefined
+  const rows = runs.map(({ command, wallS, counters }, index) => [
+    `${index + 1} ${command ?? ''}`.trim(),
+    formatDuration(wallS),
+    perfRatios({ counters })
+      .map(({ label, value }) => `${label}: ${value}`)
+      .join(', '),
+  ])
+  return tableOf('Runs', { columns: ['run', 'elapsed', 'ratios'], rows }, { texts: [0, 2] })
 }
 
 export function perfStatBlocks(report: CounterReport): Block[] {

@@ -70,7 +70,7 @@ export default class PerfStat extends CaptureCommand {
       '../../../analysis/reports/captures/perf-stat-blocks.ts'
     )
     const file = await readPerfStatFile(path)
-    await this.show(perfStatFileDocument(file.name, file.perfStat, file.warnings))
+    await this.show(perfStatFileDocument(file.name, file.perfStat, file.warnings, file.runs))
     return file
   }
 }

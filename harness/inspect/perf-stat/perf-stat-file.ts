@@ -1,5 +1,8 @@
 /** `swimbench perf-stat FILE`: reports saved `perf stat` output. */
-import { parseSavedPerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
+import {
+  type PerfStatRun,
+  parseSavedPerfStat,
+} from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CounterReport } from '../../../analysis/records/perf-stat-report.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -8,7 +11,9 @@ import { counterWarnings } from './counter-warnings.ts'
 
 export type PerfStatFile = {
   readonly name: string
+  /** The sum of all runs. */
   readonly perfStat: CounterReport
+  readonly runs: readonly PerfStatRun[]
   readonly warnings: readonly Warning[]
 }
 
@@ -21,7 +26,9 @@ const NO_DURATION: Warning = {
 
 export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
   const name = inputName(path)
-  const parsed = parseSavedPerfStat(await collectText(path, inputChunks(path), SIZE_MAX))
+  const { runs, ...parsed } = parseSavedPerfStat(
+    await collectText(path, inputChunks(path), SIZE_MAX),
+  )
   if (parsed.counters.length === 0) {
     throw new UserError(`${name} contains no perf stat counters`, {
       suggestion:
@@ -29,6 +36,29 @@ export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
       exitCode: 2,
     })
   }
-  const warnings = [...counterWarnings(parsed), ...(parsed.wallS === null ? [NO_DURATION] : [])]
-  return { name, perfStat: { ...parsed, cycles: null }, warnings }
+  const warnings = [
+    ...mixedRunWarnings(runs),
+    ...counterWarnings(parsed),
+    ...(parsed.wallS === null ? [NO_DURATION] : []),
+  ]
+  return { name, perfStat: { ...parsed, cycles: null }, runs, warnings }
+}
+
+/** A sum is meaningful only for repetitions of one command with the same events. */
+function mixedRunWarnings(runs: readonly PerfStatRun[]): Warning[] {
+  if (runs.length < 2) return []
+  const commands = new Set(runs.map(({ command }) => command))
+  const eventSets = new Set(
+    runs.map(({ counters }) => `${counters.map(({ event }) => event).sort()}`),
+  )
+  const differences = [
+    commands.has(null)
+      ? 'may be of different commands, which this format does not name'
+      : commands.size > 1 && `measured ${commands.size} different commands`,
+    eventSets.size > 1 && 'counted different events',
+  ].filter((text) => text !== false)
+  if (differences.length === 0) return []
+  const message = `the totals and ratios add up ${runs.length} runs that ${differences.join(', and ')}`
+  const advice = 'Use the values of each run, or save each one to its own file, without --append.'
+  return [{ code: 'mixed-runs', message, advice }]
 }
