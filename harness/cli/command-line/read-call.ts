@@ -53,7 +53,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   // What these commands were called before.
   'analyze-trace': ['trace-syscalls'],
   floor: ['bare-rtt'],
-  runs: ['report'],
+  runs: ['report', '--runs-and-captures'],
   visualize: ['report', '--charts'],
   // What newcomers try.
   bench: ['run'],

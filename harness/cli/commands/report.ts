@@ -2,8 +2,6 @@
 
 import { basename, dirname, join } from 'node:path'
 import { Args, Flags, type Interfaces } from '@oclif/core'
-import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Visualization } from '../../../analysis/reports/visualization.ts'
 import { refuse } from '../../machine/option.ts'
 import { foldersOf, type OutFolders } from '../../records/store/out-folders.ts'
@@ -13,7 +11,6 @@ import type { WrittenTable } from '../../records/write-tables.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
 
-type Recorded = RunRecord | CaptureRecord
 type Drawn = {
   readonly page: string
   readonly pictures: readonly string[]
@@ -29,7 +26,7 @@ type Asked = Interfaces.InferredFlags<typeof Report.flags>
 export default class Report extends ReportCommand {
   static override summary = 'List saved results, or show their reports.'
   static override description =
-    'Without arguments, lists saved results of every kind. A run that was killed is recovered from its raw data and marked as incomplete. With one id, prints that report. Several runs or swim-rs logs are combined on one page: percentiles, RTT over time, RTT distribution, rolling jitter and membership views. Logs in the same folder are treated as one cluster.'
+    'Without arguments, lists saved results of every kind; in the JSON, all but runs have a kind. A run that was killed is recovered from its raw data and marked as incomplete. With one id, prints that report. Several runs or swim-rs logs are combined on one page: percentiles, RTT over time, RTT distribution, rolling jitter and membership views. Logs in the same folder are treated as one cluster.'
   static override usage = 'report [RUN...] [FLAGS]'
   static override examples = [
     '<%= config.bin %> report',
@@ -54,7 +51,7 @@ export default class Report extends ReportCommand {
       command: '<%= config.bin %> report logs/node*.log',
     },
     {
-      description: 'List the ids of complete runs, excluding captures',
+      description: 'List the ids of complete runs',
       command:
         '<%= config.bin %> report --json | jq -r \'.[] | select(.kind == null and .outcome == "complete") | .id\'',
     },
@@ -88,6 +85,8 @@ export default class Report extends ReportCommand {
     }),
     // What `visualize` made of a single run.
     charts: Flags.boolean({ hidden: true }),
+    // The JSON of `runs` has only runs and captures.
+    'runs-and-captures': Flags.boolean({ hidden: true }),
     out: outFlag,
   }
 
@@ -121,9 +120,10 @@ export default class Report extends ReportCommand {
     return summary
   }
 
-  async #list(folders: OutFolders, { html, open }: Asked): Promise<Recorded[]> {
+  async #list(folders: OutFolders, flags: Asked): Promise<object[]> {
+    const { html, open } = flags
     const { recordedDocument } = await import('../../../analysis/reports/recorded-document.ts')
-    const { listRecorded } = await import('../stored/result-kinds.ts')
+    const { listEntries, listRecorded } = await import('../stored/result-kinds.ts')
     const { writePage } = await import('../../records/write-report.ts')
     const page = html ?? (open ? join(folders.resultsDir, 'index.html') : undefined)
     const { recorded, broken } = await listRecorded(folders, dirname(page ?? '.'))
@@ -132,9 +132,8 @@ export default class Report extends ReportCommand {
     if (page !== undefined) await writePage(page, document)
     await this.show(document, page === undefined ? [] : [{ label: 'report', path: page }])
     if (open && page !== undefined) await this.openPage(page)
-    return [...recorded.runs, ...recorded.captures]
-      .map(({ record }) => record)
-      .sort((a, b) => (a.startedAt < b.startedAt ? -1 : 1))
+    const { runs, captures } = recorded
+    return listEntries(flags['runs-and-captures'] ? { runs, captures } : recorded)
   }
 
   /** Several runs, or logs, on one page. */

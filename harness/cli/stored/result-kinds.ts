@@ -221,6 +221,28 @@ export async function listRecorded(folders: OutFolders, from: string) {
   return { recorded: Object.fromEntries(sections) as unknown as Required<Recorded>, broken }
 }
 
+/** The `kind` of each section's entries in `report --json`. A run has none, and a capture has its own. */
+const ENTRY_KINDS: Readonly<Record<keyof Recorded, string | undefined>> = {
+  runs: undefined,
+  captures: undefined,
+  comparisons: 'comparison',
+  unfinished: 'unfinished-comparison',
+  surveys: 'sweep',
+  bisections: 'bisection',
+  checks: 'check',
+  fields: 'field',
+}
+
+/** The list as `report --json` prints it, oldest first. Every entry has `id` and `startedAt`. */
+export function listEntries(recorded: Partial<Recorded>): object[] {
+  type Row = { readonly record?: object; readonly page?: string | undefined }
+  const entries = Object.entries(ENTRY_KINDS).flatMap(([section, kind]) => {
+    const rows: readonly Row[] = recorded[section as keyof Recorded] ?? []
+    return rows.map(({ record, page: _, ...row }) => ({ ...(kind && { kind }), ...record, ...row }))
+  })
+  return (entries as { startedAt: string }[]).sort((a, b) => a.startedAt.localeCompare(b.startedAt))
+}
+
 /** `name` is a path, an id, a unique prefix, or `latest`: the last run or capture, or else the last other result. */
 export async function findResult(name: string, { resultsDir }: OutFolders): Promise<string> {
   const all = await resultFolders(resultsDir)

@@ -3,9 +3,15 @@ import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { recordedDocument } from '../../../../analysis/reports/recorded-document.ts'
-import { findResult, kindOf, listRecorded } from '../../../../harness/cli/stored/result-kinds.ts'
+import {
+  findResult,
+  kindOf,
+  listEntries,
+  listRecorded,
+} from '../../../../harness/cli/stored/result-kinds.ts'
 import { renderRun } from '../../../../harness/records/render-run.ts'
 import { resolveRun } from '../../../../harness/records/store/store.ts'
+import { unpackStored } from '../../../compatibility/releases.ts'
 import { sampleBisection } from '../../../support/sample-bisection.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 import { detections, sampleField } from '../../../support/sample-field.ts'
@@ -84,4 +90,25 @@ test('a field result is listed with its progress, and opens by prefix, file or a
     [name.leadsTo, progress.text, entries.text],
     ['field-two/report.html', '3 of 8', 'a, b'],
   )
+})
+
+test('the JSON list has every result of the text list, oldest first', async () => {
+  await using base = await temporaryFolder()
+  unpackStored('a3ca451', base.path)
+  const folders = { resultsDir: join(base.path, 'results'), tracesDir: join(base.path, 'traces') }
+  const { recorded } = await listRecorded(folders, base.path)
+  const entries = listEntries(recorded)
+  assert.equal(entries.length, Object.values(recorded).flat().length)
+  const dates = entries.map(({ startedAt }) => Date.parse(startedAt))
+  assert.ok(dates.every((date, index) => date >= (dates[index - 1] ?? 0)))
+  assert.partialDeepStrictEqual(Object.fromEntries(entries.map(({ id, kind }) => [id, kind])), {
+    steady: undefined,
+    field: 'field',
+    '20261226-171747-compare-5ork': 'comparison',
+    '20261226-171945-compare-w2yd': 'unfinished-comparison',
+    '20261226-171844-simulate-5g2n': 'sweep',
+    '20261226-172543-bisect-xozj': 'bisection',
+    '20261226-171850-check-jj8h': 'check',
+    '20261226-172625-syscalls-ow2p': 'syscalls',
+  })
 })
