@@ -52,6 +52,12 @@ const TABLES: readonly (readonly Metric['key'][])[] = [
   ['bytesPerS', 'packetsPerS', 'cpuCores', 'rssBytes'],
 ]
 
+const OTHER_ESTIMATORS: Doubt = {
+  message:
+    'this file has format 1, and its first report used other estimators: times were means and are now medians, and intervals are computed differently, so values and ranks can differ from that report',
+  advice: 'The measurements are unchanged. Do not compare values between the two reports.',
+}
+
 export function fieldDocument(field: Field): Document {
   const { machine, entries } = field
   const sizes = groupsOf(field, ['defaults']).map(({ nodes }) => nodes)
@@ -132,6 +138,7 @@ function gaps(field: Field): Doubt[] {
     advice: null,
   }))
   const isResumable = field.schemaVersion !== 1
+  if (field.schemaVersion === 1) warnings.push(OTHER_ESTIMATORS)
   if (runs.length < plannedRuns) {
     const counted = wholeRounds
       ? `; the results use the ${countedRuns(field).length} of ${plural(wholeRounds, 'whole round')}`

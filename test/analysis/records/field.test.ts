@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { gunzipSync } from 'node:zlib'
 import { estimateOf, FIELD_METRICS } from '../../../analysis/metrics/field/standings.ts'
 import { fieldJson, parseField } from '../../../analysis/records/field.ts'
-import { fieldDocument } from '../../../analysis/reports/field-document.ts'
+import { fieldDocument, fieldSummary } from '../../../analysis/reports/field-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { unpackStored } from '../../compatibility/releases.ts'
 import { detections, sampleField } from '../../support/sample-field.ts'
@@ -56,4 +56,13 @@ test('the published page is the one that its data generates', () => {
     page.endsWith(renderMarkdown(fieldDocument(field))),
     'Run: swimbench field --from docs/field.json --publish docs',
   )
+})
+
+test('only the reports of format 1 say that their estimators have changed', () => {
+  const { value: field } = parseField(PUBLISHED_FORMAT_1)
+  for (const document of [fieldDocument, fieldSummary]) {
+    const isSaid = (schemaVersion) =>
+      /other estimators/.test(renderMarkdown(document({ ...field, schemaVersion })))
+    assert.deepEqual([isSaid(1), isSaid(2)], [true, false])
+  }
 })
