@@ -28,6 +28,10 @@ const cost = z.object({
   rttSource: z.string().nullable(),
 })
 
+/** Programs for 37d17c4 read this as a required number, and those for a3ca451 may omit it. Only `any` accepts both. */
+// biome-ignore lint/suspicious/noExplicitAny: see above
+const probeInterval: z.ZodType<any> = z.number().positive()
+
 const common = z.object({
   schemaVersion: z.literal(CAPTURE_SCHEMA_VERSION),
   id: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]*$/),
@@ -45,8 +49,8 @@ const common = z.object({
     cluster: z
       .object({
         nodes: count,
-        /** Omitted if the subject has no such setting. */
-        probeIntervalMs: z.number().positive().optional(),
+        /** A number. Omitted if the subject has no such setting. */
+        probeIntervalMs: probeInterval.optional(),
         /** The implementation's name. Captures without it are of the built-in agent. */
         subject: z.string().optional(),
         version: z.string().optional(),
