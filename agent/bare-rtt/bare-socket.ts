@@ -1,6 +1,6 @@
 /**
- * One end of the bare round trip: a UDP socket that waits, receives and sends with the system
- * calls of the fast transport, without any protocol.
+ * One endpoint of the baseline RTT measurement: a UDP socket that waits, receives and sends with the fast transport's
+ * system calls, without any protocol.
  */
 
 import { bindUdp, type UdpSocket } from '../transport/linux/bind-udp.ts'
@@ -14,24 +14,24 @@ import {
   type SocketAddress,
   SocketAddresses,
 } from '../transport/linux/socket-address.ts'
-import { askForPriority } from '../transport/linux/thread-priority.ts'
+import { requestPriority } from '../transport/linux/thread-priority.ts'
 import { HEADER_BYTES } from '../wire/codec.ts'
 
-/** As long as a ping without extras. */
+/** The size of a ping without updates or trace context. */
 export const BARE_DATAGRAM_BYTES = HEADER_BYTES
 
 export type Opened<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly reason: string }
 
-/** `isRealtime`: with real-time priority (SCHED_FIFO). Where it cannot be opened, `reason` says what is missing. */
+/** `isRealtime` requests real-time priority (SCHED_FIFO). On failure, `reason` says what is missing. */
 export function openBareSocket(host: string, isRealtime = false): Opened<BareSocket> {
   const loaded = loadLibc()
   if (!loaded.ok) return loaded
   try {
     const socket = new BareSocket(host, loaded.libc, loaded.addressOf)
     const priority = { backgroundThread: undefined, isRealtime }
-    const refusal = askForPriority(loaded.libc, loaded.addressOf, priority)
+    const refusal = requestPriority(loaded.libc, loaded.addressOf, priority)
     if (refusal === undefined) return { ok: true, value: socket }
     socket.close()
     return { ok: false, reason: refusal }
@@ -63,25 +63,22 @@ export class BareSocket {
     return this.#socket.port
   }
 
-  /** Of `host:port`, as system calls want it. */
+  /** Converts `host:port` to the socket address that system calls take. */
   address(text: string): SocketAddress {
     return this.#addresses.of(text) as SocketAddress
   }
 
-  /**
-   * Sets when `wait` ends at the latest. Call it before
-   * `send`, so that nothing comes between sending and waiting.
-   */
+  /** Sets the deadline of `wait`. Call it before `send`, so that nothing runs between sending and waiting. */
   waitUntil(untilMs: number): void {
     this.#epoll.arm(untilMs, this.nowMs())
   }
 
-  /** Blocks until there is something to receive. Returns false when time was up first. */
+  /** Blocks until a datagram arrives. Returns false if the deadline came first. */
   wait(): boolean {
     return this.#epoll.wait() > 0
   }
 
-  /** Returns how many datagrams there were. Read them with `datagram`, then `release` them. */
+  /** Returns the number of datagrams received. Read them with `datagram`, then `release` them. */
   receive(): number {
     return Math.max(0, this.#receiving.receive(this.#socket.fd))
   }
@@ -98,7 +95,7 @@ export class BareSocket {
     this.#sendTo(bytes, to.memory.address, to.sizeBytes)
   }
 
-  /** Sends to where the datagram in a slot came from; before it is released. */
+  /** Replies to the sender of the datagram in `slot`. Call it before releasing that slot. */
   answer(slot: number, bytes: Uint8Array): void {
     const { names } = this.#receiving
     this.#sendTo(bytes, names.address + this.#receiving.nameOffset(slot), IPV4_ADDRESS_BYTES)
@@ -116,7 +113,7 @@ export class BareSocket {
   }
 }
 
-/** Sending fails only when something is wrong with the machine or the way: then nothing can be measured. */
+/** A send fails only if the machine or the route is broken, and then nothing can be measured. */
 function failed(code: string): void {
   throw new Error(`sendto failed (${code})`)
 }

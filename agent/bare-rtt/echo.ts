@@ -15,7 +15,7 @@ export function openBareEcho(host: string, isRealtime = false): Opened<BareEcho>
   let untilMs = 0
   const serve = (timeoutMs: number): void => {
     const nowMs = socket.nowMs()
-    // Not set anew for each datagram, which would be a system call more. An agent does not do that either.
+    // Rearming the timer for each datagram would cost an extra system call, which an agent does not make either.
     if (untilMs <= nowMs) untilMs = nowMs + timeoutMs
     socket.waitUntil(untilMs)
     if (!socket.wait()) return

@@ -14,9 +14,9 @@ export type BareProbes = {
 }
 
 const WARM_UP_ROUNDS = 3000
-/** Between distant hosts they are fewer. */
+/** Limits the warm-up between distant hosts, where all its rounds would take too long. */
 const WARM_UP_MS_MAX = 1000
-/** A fraction, as pauses are later: code that V8 has compiled for whole numbers only would be thrown away then. */
+/** Fractional, like the real gaps: V8 would discard code that it had compiled for integers only. */
 const WARM_UP_GAP_MS = 0.01
 const ANSWER_MS_MAX = 1000
 
@@ -39,7 +39,7 @@ export function probeBareRtt(
   }
 }
 
-/** Returns the times of those round trips that were answered. */
+/** Returns the RTTs of the pings that were answered. */
 function probe(prober: Prober, gapMs: number, count: number): number[] {
   const warmMs = prober.nowMs() + WARM_UP_MS_MAX
   for (let round = 0; round < WARM_UP_ROUNDS && prober.nowMs() < warmMs; round++) {
@@ -72,8 +72,8 @@ class Prober {
     const untilMs = this.nowMs() + gapMs
     while (this.nowMs() < untilMs) {
       this.#socket.waitUntil(untilMs)
-      // Something came: an answer that was given up.
-      if (this.#socket.wait()) this.#take()
+      // Discard a late reply to a ping that has timed out.
+      if (this.#socket.wait()) this.#receive()
     }
   }
 
@@ -84,16 +84,16 @@ class Prober {
     const sentMs = this.nowMs()
     this.#socket.send(this.#ping, this.#to)
     while (this.#socket.wait()) {
-      const receivedMs = this.#take()
+      const receivedMs = this.#receive()
       if (!Number.isNaN(receivedMs)) return receivedMs - sentMs
-      // What came was another answer, and the timer that ends the wait may have run out with it.
+      // This was a reply to an earlier ping. The timer may have expired at the same time, so arm it again.
       this.#socket.waitUntil(sentMs + ANSWER_MS_MAX)
     }
     return Number.NaN
   }
 
-  /** Receives what has come. Returns when that was if the answer to the last ping is among it, and else NaN. */
-  #take(): number {
+  /** Reads the waiting datagrams. Returns the receive time if one of them answers the last ping, and otherwise NaN. */
+  #receive(): number {
     const count = this.#socket.receive()
     const nowMs = this.nowMs()
     let receivedMs = Number.NaN

@@ -1,4 +1,4 @@
-/** Parses the command line of an agent process. What is wrong with it comes back as a sentence. */
+/** Parses the command line of an agent process. Invalid arguments are returned as an error message. */
 import { parseArgs } from 'node:util'
 import type { ProtocolConfig } from '../protocol/config.ts'
 import { METADATA_BYTES_MAX } from '../protocol/message.ts'
@@ -6,7 +6,7 @@ import { metadataBytes } from '../protocol/metadata.ts'
 import { EVERY_SETTING, PRESETS } from '../protocol/presets.ts'
 import { configProblems } from '../protocol/validate-config.ts'
 import { isExposed } from '../runtime/exposure.ts'
-import type { AgentPlace } from '../runtime/thread-messages.ts'
+import type { AgentBinding } from '../runtime/thread-messages.ts'
 import type { Environment } from '../telemetry/environment.ts'
 import { TRANSPORTS, type TransportChoice } from '../transport/transport.ts'
 import { formatAddress, parseAddress } from '../wire/address.ts'
@@ -15,9 +15,9 @@ import type { ProcessOptions } from './telemetry-thread.ts'
 
 const DEFAULT_CLUSTER = 'swimbench'
 /**
- * How often agents report probe cycles and counters. Each report wakes the telemetry thread from a cold
- * sleep; once a second, that cost more than the protocol itself. In return, an agent that is killed takes up
- * to five seconds of probe cycles with it, so whoever kills one on purpose asks for a `report` first.
+ * How often agents report probe cycles and counters. Each report wakes the telemetry thread with cold caches; at one
+ * per second, that cost more than the protocol itself. The price is that a killed agent loses up to five seconds of
+ * probe cycles, so a caller that kills one on purpose requests a `report` first.
  * To check: set both REPORT_INTERVAL constants of harness/run/measured-run.ts to 1000, then
  * `npm run bench:rtt -- --part idle` ("CPU per cycle").
  */
@@ -25,14 +25,11 @@ const REPORT_MS = 5000
 const REPORT_MS_MIN = 100
 const REPORT_MS_MAX = 60_000
 /**
- * Says that an agent may listen without a key where others reach it, as `swimbench agent --without-key` does. No flag of
- * the process: builds of older commits, which know no key, would refuse it.
+ * Allows an agent without a key to listen on a reachable address, as `swimbench agent --without-key` does. This is a
+ * variable and not a flag, because builds of older commits have no keys and would reject the flag.
  */
-const OPEN_VARIABLE = 'SWIMBENCH_WITHOUT_KEY'
-/**
- * Says that agents are to start without their warm-up: of use where round trips are not what is looked at. A variable for
- * the same reason.
- */
+const WITHOUT_KEY_VARIABLE = 'SWIMBENCH_WITHOUT_KEY'
+/** Skips the warm-up, for runs in which RTT does not matter. It is a variable for the same reason. */
 const COLD_VARIABLE = 'SWIMBENCH_COLD'
 const WILDCARDS = new Set(['0.0.0.0', '::'])
 
@@ -91,9 +88,9 @@ function read(args: readonly string[], environment: Environment): CommandLine {
     throw new UsageProblem('--realtime cannot be combined with --transport dgram or --one-thread')
   }
   const secret = values['key-file'] === undefined ? undefined : secretIn(values['key-file'])
-  const agents = places(values.bind, values.advertise)
+  const agents = bindingsOf(values.bind, values.advertise)
   const open = agents.find(({ host }) => isExposed(host))
-  if (open !== undefined && secret === undefined && environment[OPEN_VARIABLE] !== '1') {
+  if (open !== undefined && secret === undefined && environment[WITHOUT_KEY_VARIABLE] !== '1') {
     const where = formatAddress(open.host, open.port)
     const danger = 'without a key anyone can join and have members declared dead'
     throw new UsageProblem(
@@ -139,7 +136,7 @@ function transportOf(text: string): TransportChoice {
   throw new UsageProblem(`--transport ${text} is not one of ${TRANSPORTS.join(', ')}`)
 }
 
-function places(binds: readonly string[], advertised: string | undefined): AgentPlace[] {
+function bindingsOf(binds: readonly string[], advertised: string | undefined): AgentBinding[] {
   const advertise = advertised === undefined ? undefined : address('--advertise', advertised, 1)
   if (advertise !== undefined && binds.length > 1) {
     throw new UsageProblem('--advertise requires a single --bind')
@@ -185,13 +182,13 @@ function parseConfig(text: string): ProtocolConfig {
     throw new UsageProblem(`--config is not valid JSON: ${(error as Error).message}`)
   }
   const given = Object(value) as Record<string, unknown>
-  for (const [knob, sample] of Object.entries(EVERY_SETTING)) {
-    if (!Object.hasOwn(PRESETS.default, knob) && !Object.hasOwn(given, knob)) continue
-    if (typeof given[knob] !== typeof sample) {
-      throw new UsageProblem(`--config needs ${knob}, a ${typeof sample}`)
+  for (const [name, sample] of Object.entries(EVERY_SETTING)) {
+    if (!Object.hasOwn(PRESETS.default, name) && !Object.hasOwn(given, name)) continue
+    if (typeof given[name] !== typeof sample) {
+      throw new UsageProblem(`--config needs ${name}, a ${typeof sample}`)
     }
   }
-  const unknown = Object.keys(given).filter((knob) => !Object.hasOwn(EVERY_SETTING, knob))
+  const unknown = Object.keys(given).filter((name) => !Object.hasOwn(EVERY_SETTING, name))
   if (unknown.length > 0)
     throw new UsageProblem(`--config has unknown settings: ${unknown.join(', ')}`)
   const config = given as ProtocolConfig

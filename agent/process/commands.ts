@@ -1,4 +1,4 @@
-/** Parses commands, which are lines of stdin. What is wrong with one comes back as a sentence. */
+/** Parses the commands that arrive as lines on stdin. An invalid line is returned as an error message. */
 
 import type { AgentCommand } from '../contract.ts'
 import { METADATA_BYTES_MAX } from '../protocol/message.ts'

@@ -1,11 +1,11 @@
 /**
- * Writes lines to a stream whose reader may be slow. Lines of one turn of the
- * event loop are written with one system call. What the reader has not taken yet
- * waits here: a stream of Node gives up when half a gigabyte is written at once.
+ * Writes lines to a stream whose reader may be slow. The lines of one event-loop turn are written with one system
+ * call. Lines that the reader has not taken are buffered here, because a Node stream fails when half a gigabyte is
+ * written at once.
  */
 import type { Writable } from 'node:stream'
 
-/** Written at a time: more than a pipe takes. */
+/** The size of one write, which exceeds a pipe's capacity. */
 const CHUNK_CHARS_MAX = 256 * 1024
 
 export class LineWriter {
@@ -22,18 +22,18 @@ export class LineWriter {
     this.#lines.push(line)
     if (this.#isBusy) return
     this.#isBusy = true
-    queueMicrotask(this.#pass)
+    queueMicrotask(this.#flush)
   }
 
-  /** Resolves when the stream has taken everything. Never, if nobody reads it any more. */
+  /** Resolves when the stream has accepted all lines. Never resolves if the stream is no longer being read. */
   async empty(): Promise<void> {
     if (this.#isBusy) await new Promise<void>((resolve) => this.#emptied.push(resolve))
   }
 
-  readonly #pass = (): void => {
+  readonly #flush = (): void => {
     while (this.#lines.length > 0) {
       if (this.#stream.write(this.#chunk())) continue
-      this.#stream.once('drain', this.#pass)
+      this.#stream.once('drain', this.#flush)
       return
     }
     this.#isBusy = false

@@ -12,14 +12,14 @@ const NOTICES: Readonly<Record<string, string>> = {
 }
 
 export class Notices {
-  readonly #told = new Set<string>()
+  readonly #reported = new Set<string>()
 
-  /** The sentences that are due now. `refused` are counts by reason. */
+  /** Returns the warnings that have not been reported yet. `refused` holds counts by reason. */
   take(refused: Readonly<Record<string, number>>): string[] {
     return Object.keys(refused).flatMap((reason) => {
       const text = NOTICES[reason]
-      if (text === undefined || this.#told.has(reason)) return []
-      this.#told.add(reason)
+      if (text === undefined || this.#reported.has(reason)) return []
+      this.#reported.add(reason)
       return text
     })
   }

@@ -1,7 +1,6 @@
 /**
- * The main thread of an agent process, called the telemetry thread. It starts
- * the protocol thread, writes what that reports to stdout and to OpenTelemetry,
- * obeys commands, and brings everything to an end, whoever asks for it.
+ * The main thread of an agent process, called the telemetry thread. It starts the protocol thread, writes that thread's
+ * events to stdout and OpenTelemetry, executes commands, and coordinates every kind of shutdown.
  */
 
 import { randomUUID } from 'node:crypto'
@@ -40,7 +39,7 @@ import { Notices } from './notices.ts'
 const FLUSH_MS = 3000
 /** The same when the parent is gone: an orphaned agent must exit within two seconds. */
 const FLUSH_QUICK_MS = 1000
-/** How long the protocol thread may take to stop, after `leave` in addition to the time it spends saying goodbye. */
+/** How long the protocol thread may take to stop. After `leave`, this is added to `leaveMs`. */
 const STOP_MS = 1000
 const STOP_QUICK_MS = 700
 const JOIN_ADVICE =
@@ -52,7 +51,7 @@ export type ProcessOptions = Omit<ThreadOptions, 'taken'> & {
   readonly isOneThread: boolean
 }
 
-export type Surroundings = {
+export type ProcessContext = {
   readonly environment: Environment
   readonly processId: number
   /** Writes one line to stdout. */
@@ -68,7 +67,7 @@ type Agent = {
 
 export class TelemetryThread {
   readonly #options: ProcessOptions
-  readonly #surroundings: Surroundings
+  readonly #context: ProcessContext
   readonly #clock = monotonicClock()
   readonly #taken = new Int32Array(new SharedArrayBuffer(4))
   readonly #protocol: RunningProtocol
@@ -83,14 +82,14 @@ export class TelemetryThread {
   #ending: 'no' | 'gracefully' | 'quickly' | 'now' = 'no'
   #deadline: NodeJS.Timeout | undefined
 
-  constructor(options: ProcessOptions, surroundings: Surroundings) {
+  constructor(options: ProcessOptions, context: ProcessContext) {
     this.#options = options
-    this.#surroundings = surroundings
+    this.#context = context
     const { isTelemetryOn: _, isOneThread, ...shared } = options
     const startProtocol = isOneThread ? startInThisThread : startInWorker
     this.#protocol = startProtocol(
       { ...shared, taken: this.#taken.buffer },
-      { hear: (message) => this.#hear(message), crashed: (error) => this.#crashed(error) },
+      { onMessage: (message) => this.#receive(message), onCrash: (error) => this.#crashed(error) },
     )
     observeGarbageCollection((pause) => this.#paused('telemetry', pause))
   }
@@ -100,11 +99,11 @@ export class TelemetryThread {
     return this.#finished.promise
   }
 
-  /** Leaves the cluster and ends; others see this agent as left. */
+  /** Leaves the cluster gracefully, then exits. Other members see this agent as left. */
   leave(): void {
     if (this.#ending !== 'no') return
     this.#ending = 'gracefully'
-    this.#tell({ kind: 'leave', agent: undefined })
+    this.#send({ kind: 'leave', agent: undefined })
     this.#endWithin(this.#options.config.leaveMs + STOP_MS)
   }
 
@@ -113,34 +112,34 @@ export class TelemetryThread {
     if (this.#ending === 'quickly' || this.#ending === 'now') return
     this.#ending = 'quickly'
     this.#flushMs = flushMs
-    this.#tell({ kind: 'shutdown' })
+    this.#send({ kind: 'shutdown' })
     this.#endWithin(STOP_QUICK_MS)
   }
 
-  /** One line of stdin. */
+  /** Handles one line of stdin. */
   command(line: string): void {
     if (line.trim() === '') return
     const parsed = parseCommand(line)
-    if (parsed.ok) this.#obey(parsed.command)
+    if (parsed.ok) this.#execute(parsed.command)
     else this.#problem('bad-command', parsed.problem)
   }
 
-  #obey(command: AgentCommand): void {
+  #execute(command: AgentCommand): void {
     switch (command.command) {
       case 'shutdown':
         this.shutdown(FLUSH_MS)
         return
       case 'report':
-        this.#tell({ kind: 'report' })
+        this.#send({ kind: 'report' })
         return
       case 'leave':
         if (command.agent === undefined) this.leave()
-        else this.#withAgent(command.agent, (agent) => this.#tell({ kind: 'leave', agent }))
+        else this.#withAgent(command.agent, (agent) => this.#send({ kind: 'leave', agent }))
         return
       case 'set-metadata': {
         const { metadata } = command
         this.#withAgent(command.agent, (agent) =>
-          this.#tell({ kind: 'set-metadata', agent, metadata }),
+          this.#send({ kind: 'set-metadata', agent, metadata }),
         )
         return
       }
@@ -155,7 +154,7 @@ export class TelemetryThread {
     else this.#problem('bad-command', `set "agent" to one of: ${addresses.join(', ')}`)
   }
 
-  #hear(message: FromProtocolThread): void {
+  #receive(message: FromProtocolThread): void {
     switch (message.kind) {
       case 'ready':
         this.#ready(message)
@@ -185,7 +184,7 @@ export class TelemetryThread {
         agent,
         timeNs: nanoseconds(message.atMs),
         contract: CONTRACT_VERSION,
-        pid: this.#surroundings.processId,
+        pid: this.#context.processId,
         implementation: version,
         transport: message.transport,
         rttMethod: RTT_METHOD,
@@ -194,12 +193,12 @@ export class TelemetryThread {
     if (message.fallback !== undefined) {
       this.#problem('transport-fallback', fallbackAdvice(message.fallback))
     }
-    if (this.#options.isTelemetryOn && isTelemetryWanted(this.#surroundings.environment)) {
+    if (this.#options.isTelemetryOn && isTelemetryWanted(this.#context.environment)) {
       this.#telemetry = openTelemetry({
-        environment: this.#surroundings.environment,
+        environment: this.#context.environment,
         clock: this.#clock,
         version: version.version,
-        processId: this.#surroundings.processId,
+        processId: this.#context.processId,
         instanceId: randomUUID(),
         problem: (text) => this.#problem('telemetry', text),
       })
@@ -231,7 +230,7 @@ export class TelemetryThread {
       if (agent === undefined) continue
       this.#telemetry.observe(agent.lines.agent, totals)
       this.#writeProbes(agent, batch.atMs)
-      this.#write(agent.lines.stats(batch.atMs, totals, this.#ofProcess()))
+      this.#write(agent.lines.stats(batch.atMs, totals, this.#processTotals()))
       for (const text of this.#notices.take(totals.messages.malformed)) {
         this.#problem('refused', text, agent)
       }
@@ -269,7 +268,7 @@ export class TelemetryThread {
     if (this.#agents.every(({ stopped }) => stopped !== undefined)) void this.#end()
   }
 
-  /** Writes what is still to be written, then ends. */
+  /** Flushes telemetry, writes the summaries, and resolves `finished`. */
   async #end(): Promise<void> {
     if (this.#ending === 'now') return
     this.#ending = 'now'
@@ -280,7 +279,7 @@ export class TelemetryThread {
       const { event: _, ...totals } = lines.stats(
         this.#clock.nowMs(),
         stopped.totals,
-        this.#ofProcess(),
+        this.#processTotals(),
       )
       this.#write({ event: 'summary', ...totals })
     }
@@ -289,7 +288,7 @@ export class TelemetryThread {
   }
 
   /** Totals that all agents of a process share. */
-  #ofProcess() {
+  #processTotals() {
     return {
       telemetry: this.#telemetry.totals(),
       runtime: {
@@ -321,9 +320,9 @@ export class TelemetryThread {
   }
 
   #problem(code: string, message: string, agent = this.#agents[0], fatal = false): void {
-    const [place] = this.#options.agents
+    const [binding] = this.#options.agents
     const planned =
-      place === undefined ? '' : (place.advertise ?? formatAddress(place.host, place.port))
+      binding === undefined ? '' : (binding.advertise ?? formatAddress(binding.host, binding.port))
     const timeNs = nanoseconds(this.#clock.nowMs())
     this.#write({
       event: 'error',
@@ -335,12 +334,12 @@ export class TelemetryThread {
     })
   }
 
-  #tell(command: ToProtocolThread): void {
-    this.#protocol.tell(command)
+  #send(command: ToProtocolThread): void {
+    this.#protocol.send(command)
   }
 
   #write(event: AgentEvent): void {
-    this.#surroundings.write(JSON.stringify(event))
+    this.#context.write(JSON.stringify(event))
   }
 }
 

@@ -1,4 +1,4 @@
-/** Addresses in the order of their first mention. Long lists of rows then name an address by its index here. */
+/** Numbers addresses in order of first use, so that long lists of rows can refer to an address by its index. */
 import type { Address } from '../protocol/message.ts'
 
 export class AddressList {

@@ -1,6 +1,6 @@
 /**
- * The agents of one thread: any number, each with its own socket and state. What they report goes to the
- * telemetry thread through one outbox they share.
+ * The agents of one thread, each with its own socket and state. Their events go to the telemetry thread through a
+ * shared outbox.
  */
 import type { Address } from '../protocol/message.ts'
 import { AgentHost, type StopReason } from './agent-host.ts'
@@ -31,11 +31,11 @@ export class AgentGroup {
   readonly #parts: GroupParts
   readonly #outbox: EventOutbox
   readonly #joinQueue: JoinQueue
-  /** In the order of `options.agents`; those that stopped are undefined. */
+  /** In the order of `options.agents`. An agent that has stopped is undefined. */
   readonly #hosts: (AgentHost | undefined)[] = []
   readonly #ended = Promise.withResolvers<void>()
 
-  /** Binds all sockets; rejects with a `BindError`, and then nothing stays open. */
+  /** Binds all sockets. On failure, closes them all and rejects with a `BindError`. */
   static async open(options: GroupOptions, parts: GroupParts): Promise<AgentGroup> {
     const group = new AgentGroup(options, parts)
     try {
@@ -82,13 +82,13 @@ export class AgentGroup {
     return this.#ended.promise
   }
 
-  /** The agents join the cluster, a few at a time. Without seeds the first founds it and the others join that one. */
+  /** Joins the agents a few at a time. Without seeds, the first starts a new cluster and the others join it. */
   start(): void {
     this.#joinQueue.proceed()
     this.#parts.driver.start()
   }
 
-  obey(command: ToProtocolThread): void {
+  execute(command: ToProtocolThread): void {
     switch (command.kind) {
       case 'leave':
         for (const [index, host] of this.#hosts.entries()) {
@@ -108,7 +108,7 @@ export class AgentGroup {
     }
   }
 
-  /** Stops all agents at once, without a goodbye. */
+  /** Stops all agents at once, without a graceful leave. */
   async close(): Promise<void> {
     this.#joinQueue.close()
     await Promise.all([...this.#hosts].map((host) => host?.close()))
@@ -116,14 +116,13 @@ export class AgentGroup {
 
   async #openAll(): Promise<void> {
     const { cluster, secret, config, metadata, seed } = this.#options
-    for (const [index, place] of this.#options.agents.entries()) {
-      // Field by field and with a copy of the configuration, so that V8 gives
-      // the options of all agents the same hidden class. The code that was
-      // compiled while warming up is only valid for that one (see warm-up.ts).
+    for (const [index, binding] of this.#options.agents.entries()) {
+      // Built field by field, with a copy of the configuration, so that V8 gives every agent's options the same hidden
+      // class. The code compiled during the warm-up is valid only for that class (see warm-up.ts).
       const host = await AgentHost.open({
-        host: place.host,
-        port: place.port,
-        advertise: place.advertise,
+        host: binding.host,
+        port: binding.port,
+        advertise: binding.advertise,
         cluster,
         secret,
         config: { ...config },
@@ -143,7 +142,7 @@ export class AgentGroup {
   #stopped(index: number, host: AgentHost, why: StopReason): void {
     const { driver, post } = this.#parts
     const totals = host.totals()
-    this.#outbox.handOver()
+    this.#outbox.postWaiting()
     this.#hosts[index] = undefined
     this.#joinQueue.stopped(index)
     post({ kind: 'stopped', agent: index, atMs: driver.clock.nowMs(), why, totals })
@@ -159,10 +158,10 @@ export class AgentGroup {
     return [first.address]
   }
 
-  #collect<T>(ask: (host: AgentHost) => T | undefined): (readonly [agent: number, of: T])[] {
+  #collect<T>(read: (host: AgentHost) => T | undefined): (readonly [agent: number, value: T])[] {
     return this.#hosts.flatMap((host, agent) => {
-      const of = host === undefined ? undefined : ask(host)
-      return of === undefined ? [] : [[agent, of] as const]
+      const value = host === undefined ? undefined : read(host)
+      return value === undefined ? [] : [[agent, value] as const]
     })
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Runs one agent in real time: datagrams, streams and timers become inputs of its state machine
- * (`protocol/swim.ts`), whose effects are carried out in order. Whatever arrives, this does not throw.
+ * Runs one agent in real time. Datagrams, streams and timers become inputs of its state machine (`protocol/swim.ts`),
+ * and the resulting effects are executed in order. No network input makes it throw.
  */
 import { randomInt } from 'node:crypto'
 import type { AgentTotals } from '../contract.ts'
@@ -28,7 +28,7 @@ export type HostOptions = {
   /** The address peers reach this agent at, when it is not the one it binds to. */
   readonly advertise: Address | undefined
   readonly cluster: string
-  /** What only members know; undefined where the cluster's name is enough. */
+  /** The cluster's shared secret. If undefined, the keys are derived from the cluster name alone. */
   readonly secret: string | undefined
   readonly config: ProtocolConfig
   readonly metadata: string | undefined
@@ -42,9 +42,9 @@ export type HostOptions = {
 }
 
 export type StopReason = (Effect & { readonly kind: 'stop' })['why'] | 'closed'
-/** The agent's totals but for telemetry, which the other thread counts. */
+/** The agent's totals, except those of telemetry, which the other thread counts. */
 export type HostTotals = Omit<AgentTotals, 'telemetry'> & {
-  /** Pieces of membership news that wait to be sent along with a message. */
+  /** Membership updates waiting to be piggybacked. */
   readonly newsQueued: number
 }
 
@@ -68,9 +68,9 @@ export class AgentHost {
   readonly #traffic = new TrafficCounters()
   readonly #transport: Transport
   #swim: Swim | undefined
-  /** What the state machine said last: the ack to any ping without extras would be one without extras, too. */
+  /** The latest value of `Swim.answersPlainly`: a ping without updates or trace context would get such an ack. */
   #answersPlainly = false
-  /** Messages on their way whose time of sending the state machine wants to know, by its numbers for them. */
+  /** The `sendId` of each queued message whose send time the state machine has requested. */
   #timedSends: number[] = []
   #stopped = false
 
@@ -102,7 +102,7 @@ export class AgentHost {
     })
   }
 
-  /** Joins through `seeds`, or founds a cluster when there are none. */
+  /** Joins through `seeds`, or starts a new cluster if there are none. */
   start(seeds: readonly Address[]): void {
     const { config, metadata, random } = this.#options
     this.#swim = new Swim({
@@ -117,7 +117,7 @@ export class AgentHost {
     this.#feed({ kind: 'start' })
   }
 
-  /** Says goodbye; `stopped` is called when that is done. */
+  /** Starts a graceful leave. `stopped` is called when it is complete. */
   leave(): void {
     if (this.#swim === undefined) void this.close()
     else this.#feed({ kind: 'leave' })
@@ -127,7 +127,7 @@ export class AgentHost {
     this.#feed({ kind: 'set-metadata', metadata })
   }
 
-  /** Stops at once, whatever is under way. */
+  /** Stops at once, abandoning any work in progress. */
   async close(): Promise<void> {
     this.#stop('closed')
     await this.#transport.close()
@@ -147,7 +147,7 @@ export class AgentHost {
     }
   }
 
-  /** Pings answered since the last call, where the transport tells when they came in. */
+  /** The pings answered since the last call, if the transport measures arrival times. */
   takeAnswers(): Answers | undefined {
     return this.#answers.take()
   }
@@ -155,13 +155,13 @@ export class AgentHost {
   #feed(input: Input, nowMs = this.#options.driver.clock.nowMs()): void {
     const swim = this.#swim
     if (swim === undefined || this.#stopped) return
-    this.#carryOut(swim.handle(input, nowMs))
+    this.#execute(swim.handle(input, nowMs))
     this.#transport.flush()
     this.#answersPlainly = !this.#stopped && swim.answersPlainly
     if (!this.#stopped) this.#alarm.set(swim.deadlineMs())
   }
 
-  #carryOut(effects: readonly Effect[]): void {
+  #execute(effects: readonly Effect[]): void {
     for (const effect of effects) {
       if (this.#stopped) return
       switch (effect.kind) {
@@ -224,7 +224,7 @@ export class AgentHost {
     this.#timedSends = []
     for (const sendId of sendIds) {
       if (this.#swim !== undefined)
-        this.#carryOut(this.#swim.handle({ kind: 'sent', sendId, atMs }, atMs))
+        this.#execute(this.#swim.handle({ kind: 'sent', sendId, atMs }, atMs))
     }
   }
 
@@ -250,7 +250,7 @@ export class AgentHost {
     if (message.kind === 'ping' && isTimed) {
       this.#answers.pinged({ peer: from, sequence: message.sequence, kernelMs, awakeMs }, early)
     }
-    // Only these are in reports of the state machine: acks in probe cycles, messages with trace context in spans.
+    // The state machine reports arrival times only for acks (in probe cycles) and traced messages (in spans).
     const isReported = message.kind === 'ack' || message.context !== undefined
     const arrival = isTimed && isReported ? { kernelMs, awakeMs } : undefined
     const isAnswered = early !== 'none'
@@ -260,9 +260,9 @@ export class AgentHost {
   }
 
   /**
-   * Answers first, thinks afterwards: after a second of sleep, code runs ten to twenty times slower than when
-   * it is in the CPU's caches, and all that ran before the ack would be part of the prober's round trip. The
-   * state machine still decides: it said beforehand what the answer is, and gets the ping right after this.
+   * Acks a plain ping before the state machine processes it. After a second of sleep, code runs ten to twenty times
+   * slower than from the CPU's caches, and everything that runs before the ack adds to the prober's RTT. The state
+   * machine still decides: it has determined the reply in advance, and receives the ping right afterwards.
    * To check: put `return 0` first here, then `swimbench compare HEAD --probe-interval 1s` ("the peer's handling").
    */
   #answerEarly(bytes: Uint8Array, host: number, port: number, into: Uint8Array): number {

@@ -1,38 +1,37 @@
 /**
- * The one timer of an agent on the portable transport. It rings once, never early, and up to about a
- * millisecond late.
+ * An agent's single timer on the portable transport. It fires once, never early, and up to about a millisecond late.
  *
- * setTimeout counts in whole milliseconds. The fraction that is left is waited out with setImmediate, turn by
- * turn: that lets datagrams in, but keeps a core busy. Doing so for whole milliseconds, too, would make less
- * lag and many more missed acks, because agents share their machine with the ones they measure.
+ * setTimeout has a resolution of one millisecond, so the remaining fraction is waited out with repeated setImmediate
+ * calls. That still reads datagrams, but keeps a core busy. Spinning for whole milliseconds too would reduce lag but
+ * cause many more missed acks, because agents share their machine with the peers that they measure.
  *
- * After a stall, datagrams that have arrived are read before the timer rings. Otherwise an agent that was
- * stopped for seconds would declare acks missing that lie in its socket, and accuse healthy members.
+ * After a stall, waiting datagrams are read before the timer fires. Otherwise an agent that was paused for seconds
+ * would treat acks in its socket buffer as missing, and suspect healthy members.
  */
 import type { Clock } from './clock.ts'
 
-/** What is left is waited out turn by turn if it is at most this long, and else with one more setTimeout. */
+/** A remainder up to this long is waited out with setImmediate, and a longer one with another setTimeout. */
 const SPIN_MS_MAX = 0.2
-/** If the timer rings later than this, the process was stalled. */
+/** A timer that fires later than this indicates that the process was stalled. */
 const STALL_MS = 10
-/** How many turns of the event loop there are then for reading datagrams first. */
+/** The event-loop turns granted for reading datagrams after a stall. */
 const STALL_TURNS = 64
 const TIMEOUT_MS_MAX = 2 ** 31 - 1
 
 export class Alarm {
   readonly #clock: Clock
-  readonly #ring: () => void
+  readonly #fire: () => void
   #dueMs = Number.POSITIVE_INFINITY
   #timeout: NodeJS.Timeout | undefined
   #immediate: NodeJS.Immediate | undefined
   #stallTurns = 0
 
-  constructor(clock: Clock, ring: () => void) {
+  constructor(clock: Clock, fire: () => void) {
     this.#clock = clock
-    this.#ring = ring
+    this.#fire = fire
   }
 
-  /** Sets the alarm to another time, or off with Infinity. */
+  /** Reschedules the alarm. Infinity cancels it. */
   set(dueMs: number): void {
     if (dueMs === this.#dueMs) return
     this.#dueMs = dueMs
@@ -70,6 +69,6 @@ export class Alarm {
     }
     this.#stallTurns = 0
     this.#dueMs = Number.POSITIVE_INFINITY
-    this.#ring()
+    this.#fire()
   }
 }

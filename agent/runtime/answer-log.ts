@@ -1,6 +1,6 @@
 /**
- * When each ping came in and its ack left: the answering half of a round trip, which the harness joins with
- * the prober's half. Keeps a bounded number until they are taken, and of a flood no more than that.
+ * Records when each ping arrived and when its ack was sent. This is the responder's half of a round trip, which the
+ * harness joins with the prober's half. The log is bounded, so a flood of pings cannot grow it.
  */
 import type { AnswerRow } from '../contract.ts'
 import type { Address } from '../protocol/message.ts'
@@ -26,15 +26,15 @@ export class AnswerLog {
   /** The ping that was received last, until the state machine has answered it. */
   #ping: Ping | undefined
   /** Pings whose acks were given to the transport and have not left yet. */
-  #leaving: Ping[] = []
+  #unsent: Ping[] = []
   #answers: (Ping & { readonly sentMs: number })[] = []
   /** When the last send call began. */
   #sentMs = Number.NaN
 
-  /** A ping came in. `early` tells whether it was answered before the state machine saw it. */
+  /** Records a received ping. `early` says whether it was answered before the state machine saw it. */
   pinged(ping: Ping, early: EarlyAnswer): void {
     if (early === 'none') this.#ping = ping
-    else this.#note(ping, early)
+    else this.#record(ping, early)
   }
 
   /** The state machine answers with an ack, which is about to be given to the transport. */
@@ -42,20 +42,20 @@ export class AnswerLog {
     const ping = this.#ping
     if (ping === undefined || ping.peer !== peer || ping.sequence !== sequence) return
     this.#ping = undefined
-    this.#note(ping, 'held')
+    this.#record(ping, 'held')
   }
 
-  /** Everything given to the transport has left, with a send call that began at `sentMs`. */
+  /** All queued datagrams have been sent, by a call that began at `sentMs`. */
   sent(sentMs: number): void {
     this.#sentMs = sentMs
-    if (this.#leaving.length === 0) return
-    for (const ping of this.#leaving) this.#answers.push({ ...ping, sentMs })
-    this.#leaving = []
+    if (this.#unsent.length === 0) return
+    for (const ping of this.#unsent) this.#answers.push({ ...ping, sentMs })
+    this.#unsent = []
   }
 
-  #note(ping: Ping, state: 'sent' | 'held'): void {
-    if (this.#answers.length + this.#leaving.length >= ROWS_MAX) return
-    if (state === 'held') this.#leaving.push(ping)
+  #record(ping: Ping, state: 'sent' | 'held'): void {
+    if (this.#answers.length + this.#unsent.length >= ROWS_MAX) return
+    if (state === 'held') this.#unsent.push(ping)
     else this.#answers.push({ ...ping, sentMs: this.#sentMs })
   }
 

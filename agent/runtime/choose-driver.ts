@@ -1,4 +1,4 @@
-/** Chooses what the protocol thread runs on: the fast Linux transport where it works, else node:dgram. */
+/** Chooses the protocol thread's event loop: the fast Linux transport where it works, and otherwise node:dgram. */
 
 import { openLinuxThread } from '../transport/linux/linux-thread.ts'
 import { openLinuxTransport } from '../transport/linux/linux-transport.ts'
@@ -12,7 +12,7 @@ export type ChosenDriver =
       readonly ok: true
       readonly driver: Driver
       readonly transport: 'ffi' | 'dgram'
-      /** Why `auto` did not take `ffi`. */
+      /** Why `auto` fell back to `dgram`. */
       readonly fallback?: string
     }
   | { readonly ok: false; readonly reason: string; readonly isRefused?: boolean }
@@ -35,7 +35,7 @@ export async function chooseDriver(
   const driver: Driver = {
     clock: { nowMs: thread.nowMs },
     open: (host, port, streamKey) => openLinuxTransport(thread, host, port, streamKey),
-    alarm: (ring) => loop.alarm(ring),
+    alarm: (fire) => loop.alarm(fire),
     defer: (act) => loop.defer(act),
     start: () => loop.start(),
   }

@@ -8,7 +8,7 @@ export interface Clock {
   nowMs(): number
 }
 
-/** How often the two clocks are compared; the reading that was taken in the shortest time counts. */
+/** The number of times that the two clocks are compared. The quickest comparison is used. */
 const READINGS = 32
 
 export function monotonicClock(): Clock {

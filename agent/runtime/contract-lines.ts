@@ -21,7 +21,7 @@ import type { MemberRows } from './member-log.ts'
 export class ContractLines {
   readonly agent: Address
   #rows: ProbeRow[] = []
-  /** As many as rows; only told when one of them is known. */
+  /** One entry per row. Written only if at least one is known. */
   #arrivals: (ArrivalRow | null)[] = []
   #targets = new AddressList()
 
@@ -86,8 +86,8 @@ export class ContractLines {
     }
     const [timeNs, peer, state, incarnation, why, by] = first
     const line = { event: 'member', agent, timeNs, peer: peers[peer] as Address } as const
-    const accuser = by === undefined ? {} : { by: peers[by] as Address }
-    return { ...line, state, incarnation, why, ...accuser }
+    const reporter = by === undefined ? {} : { by: peers[by] as Address }
+    return { ...line, state, incarnation, why, ...reporter }
   }
 
   /** An unbuffered `probes` event for a single cycle. */
@@ -121,10 +121,16 @@ export class ContractLines {
   stats(
     atMs: number,
     totals: HostTotals,
-    ofProcess: Pick<StatsEvent, 'telemetry' | 'runtime'>,
+    processTotals: Pick<StatsEvent, 'telemetry' | 'runtime'>,
   ): StatsEvent {
     const { newsQueued: _, ...rest } = totals
-    return { event: 'stats', agent: this.agent, timeNs: nanoseconds(atMs), ...rest, ...ofProcess }
+    return {
+      event: 'stats',
+      agent: this.agent,
+      timeNs: nanoseconds(atMs),
+      ...rest,
+      ...processTotals,
+    }
   }
 
   #row(event: ProbeCycleEvent, target: number): ProbeRow {

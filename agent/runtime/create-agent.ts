@@ -1,6 +1,6 @@
 /**
- * An agent inside the caller's own process and event loop, for programs that embed one. The same as in an
- * agent process, but without threads and telemetry.
+ * An agent that runs in the caller's own process and event loop, for programs that embed one. It behaves like an agent
+ * process, but has no worker thread or telemetry.
  */
 import { randomInt } from 'node:crypto'
 import { pid } from 'node:process'
@@ -56,8 +56,8 @@ export async function createAgent(options: AgentOptions): Promise<Agent> {
   const config = options.config ?? PRESETS.default
   const problems = configProblems(config)
   if (problems.length > 0) throw new RangeError(`config: ${problems.join('; ')}`)
-  const place = endpointOf('bind', options.bind)
-  if (options.key === undefined && options.withoutKey !== true && isExposed(place.host)) {
+  const endpoint = endpointOf('bind', options.bind)
+  if (options.key === undefined && options.withoutKey !== true && isExposed(endpoint.host)) {
     throw new RangeError(
       `bind ${options.bind} can be reached from other machines: set key, or withoutKey to allow unauthenticated members`,
     )
@@ -70,8 +70,8 @@ export async function createAgent(options: AgentOptions): Promise<Agent> {
   const stopped = Promise.withResolvers<StopReason>()
   const emit = options.onEvent ?? (() => {})
   const host = await AgentHost.open({
-    host: place.host,
-    port: place.port,
+    host: endpoint.host,
+    port: endpoint.port,
     advertise,
     cluster: options.cluster ?? 'swimbench',
     secret: options.key?.trim(),

@@ -1,6 +1,6 @@
 /**
- * What agents need of an event loop: sockets, alarms, and a way to do something a little later. The portable
- * driver uses Node's event loop; the fast Linux transport brings one of its own.
+ * The event-loop services that agents need: sockets, alarms and deferred work. The portable driver uses Node's event
+ * loop; the fast Linux transport has its own.
  */
 import { openNodeTransport } from '../transport/node-transport.ts'
 import type { Transport } from '../transport/transport.ts'
@@ -13,9 +13,9 @@ export interface Driver {
   readonly clock: Clock
   /** Binds; rejects with a `BindError`. Port 0 takes a free one. */
   open(host: string, port: number, streamKey: SipHash): Promise<Transport>
-  /** Makes an alarm, which calls `ring` once at the time it is set to. Infinity switches it off. */
-  alarm(ring: () => void): { set(dueMs: number): void }
-  /** Runs `act` soon, after everything that is under way. */
+  /** Creates an alarm, which calls `fire` once at the time it is set to. Infinity cancels it. */
+  alarm(fire: () => void): { set(dueMs: number): void }
+  /** Runs `act` soon, after the work in progress. */
   defer(act: () => void): void
   /** To be called when all sockets are open: from now on datagrams are delivered. */
   start(): void
@@ -27,7 +27,7 @@ export function nodeDriver(clock: Clock, datagramBytesMax: number): Driver {
     clock,
     open: (host, port, streamKey) =>
       openNodeTransport({ host, port, datagramBytesMax, nowMs, streamKey }),
-    alarm: (ring) => new Alarm(clock, ring),
+    alarm: (fire) => new Alarm(clock, fire),
     defer: (act) => void setImmediate(act),
     start: () => {},
   }

@@ -1,10 +1,10 @@
 /**
- * The agents' events on their way from the protocol thread to the telemetry thread. Every handover wakes that
- * thread, so there are few: news of the cluster is handed over at once, but at most every 100 ms; the rest
- * once per report interval, or sooner when there is much of it.
+ * Batches the agents' events from the protocol thread to the telemetry thread. Every batch wakes that thread, so
+ * batches are rare. Membership events are urgent and posted at once, but at most every 100 ms. Other events are posted
+ * once per report interval, or sooner if many accumulate.
  *
- * While the telemetry thread is too far behind, events that are only for traces are dropped and counted.
- * Events that are written to stdout never are.
+ * While the telemetry thread is too far behind, events needed only for traces are dropped and counted. Events that are
+ * written to stdout are never dropped.
  */
 import type { ProtocolEvent } from '../protocol/event.ts'
 import type { Driver } from './driver.ts'
@@ -20,9 +20,9 @@ const INTERVAL_SHARE = 0.99
 const WAIT_SHARE_MAX = 1.5
 /** Counters are reported this often even when nothing happens. */
 const IDLE_INTERVAL_MS = 10_000
-/** The least time between two handovers of urgent news: while a cluster forms, there is some every millisecond. */
+/** The minimum time between two urgent batches. While a cluster forms, urgent events occur every millisecond. */
 const URGENT_GAP_MS = 100
-/** This many waiting events are handed over before the interval is up. */
+/** Once this many events are waiting, they are posted before the interval ends. */
 const EVENTS_WAITING_MAX = 64
 /** Trace-only events are dropped while the telemetry thread has this many left to process. */
 const OUTSTANDING_MAX = 65_536
@@ -53,11 +53,11 @@ export class EventOutbox {
   readonly #intervalMs: number
   readonly #waitMsMax: number
   #urgent: AgentReport[] = []
-  /** Urgent too, in a form of their own. */
+  /** Member events, which are also urgent but have a compact encoding. */
   readonly #members = new MemberLog()
-  /** Urgent news waits, and its handover is arranged. */
+  /** Urgent events are waiting, and their batch is scheduled. */
   #isUrgentPending = false
-  /** When urgent news was handed over last. */
+  /** When urgent events were last posted. */
   #urgentMs = Number.NEGATIVE_INFINITY
   /** Events that wait for the next report. */
   #waiting: AgentReport[] = []
@@ -75,7 +75,7 @@ export class EventOutbox {
     this.#intervalMs = INTERVAL_SHARE * options.intervalMs
     this.#waitMsMax = WAIT_SHARE_MAX * options.intervalMs
     this.#reportedMs = options.driver.clock.nowMs()
-    this.#alarm = options.driver.alarm(() => this.#ring())
+    this.#alarm = options.driver.alarm(() => this.#onAlarm())
     this.#wakeAt(this.#reportedMs + IDLE_INTERVAL_MS)
   }
 
@@ -103,15 +103,15 @@ export class EventOutbox {
     }
   }
 
-  /** Hands over everything that waits, and the agents' counters with it. */
+  /** Posts all waiting events, with the agents' counters. */
   report(): void {
     const nowMs = this.#options.driver.clock.nowMs()
     this.#reportedMs = nowMs
     this.#post([...this.#urgent, ...this.#takeWaiting()], this.#options.totals(), nowMs)
   }
 
-  /** Hands over everything that waits, without counters. */
-  handOver(): void {
+  /** Posts all waiting events, without counters. */
+  postWaiting(): void {
     this.#post(
       [...this.#urgent, ...this.#takeWaiting()],
       undefined,
@@ -147,8 +147,8 @@ export class EventOutbox {
       this.report()
       return
     }
-    const isMuch = this.#waiting.length >= EVENTS_WAITING_MAX
-    const reports = isMuch ? [...this.#urgent, ...this.#takeWaiting()] : this.#urgent
+    const isFull = this.#waiting.length >= EVENTS_WAITING_MAX
+    const reports = isFull ? [...this.#urgent, ...this.#takeWaiting()] : this.#urgent
     if (reports.length > 0 || !this.#members.isEmpty) this.#post(reports, undefined, nowMs)
   }
 
@@ -183,14 +183,14 @@ export class EventOutbox {
     return ((this.#posted - this.#options.taken()) | 0) + this.#waiting.length
   }
 
-  /** Makes sure that the alarm rings by then. It may ring sooner for something else, and is then set again. */
+  /** Ensures that the alarm fires by `dueMs`. If it fires sooner for another reason, it is set again. */
   #wakeAt(dueMs: number): void {
     if (this.#alarmMs <= dueMs) return
     this.#alarmMs = dueMs
     this.#alarm.set(dueMs)
   }
 
-  #ring(): void {
+  #onAlarm(): void {
     this.#alarmMs = Number.POSITIVE_INFINITY
     const nowMs = this.#options.driver.clock.nowMs()
     const urgentDueMs = this.#urgentMs + URGENT_GAP_MS

@@ -1,9 +1,9 @@
 /**
- * Without a key whoever reaches an agent can take part in its cluster, end members and add others. So such an
- * agent listens only where nobody else is, unless somebody means it.
+ * Without a key, anyone who can reach an agent can join its cluster, have members declared dead, and add others. Such
+ * an agent therefore listens only on loopback, unless the user explicitly allows otherwise.
  */
 
-/** Whether other machines can reach what listens on `host`, which is numeric. */
+/** Whether other machines can reach a socket bound to `host`, which is numeric. */
 export function isExposed(host: string): boolean {
   return !host.startsWith('127.') && host !== '::1'
 }

@@ -1,7 +1,7 @@
 /**
- * Changes of members on their way to the telemetry thread, as numbers in one array beside a list of
- * addresses. A thousand agents that join make a million such changes, and copying an object for each of them
- * between the threads cost more than all other work on them.
+ * Packs member state changes for the telemetry thread into one numeric array and a list of addresses. A thousand
+ * joining agents produce a million such changes, and copying an object for each between the threads cost more than all
+ * their other processing.
  */
 import type { MemberRow } from '../contract.ts'
 import {
@@ -15,7 +15,7 @@ import type { Address } from '../protocol/message.ts'
 import { AddressList } from './address-list.ts'
 import { nanoseconds } from './clock.ts'
 
-/** For each change seven numbers: agent, time in milliseconds, member, state, incarnation, reason, accuser or −1. */
+/** Seven numbers per change: agent, time in milliseconds, member, state, incarnation, reason, and reporter or −1. */
 export type MemberChanges = {
   readonly addresses: readonly Address[]
   readonly numbers: Float64Array
@@ -24,7 +24,7 @@ export type MemberChanges = {
 export type MemberRows = { readonly peers: readonly Address[]; readonly rows: readonly MemberRow[] }
 
 const COLUMNS = 7
-const NOBODY = -1
+const NO_REPORTER = -1
 const CHANGES_INITIAL = 64
 
 export class MemberLog {
@@ -50,7 +50,7 @@ export class MemberLog {
     numbers[at + 3] = MEMBER_STATES.indexOf(event.status)
     numbers[at + 4] = event.incarnation
     numbers[at + 5] = MEMBER_REASONS.indexOf(event.why)
-    numbers[at + 6] = event.by === undefined ? NOBODY : this.#addresses.indexOf(event.by)
+    numbers[at + 6] = event.by === undefined ? NO_REPORTER : this.#addresses.indexOf(event.by)
     this.#length = at + COLUMNS
   }
 
@@ -84,7 +84,7 @@ export function memberRows({ addresses, numbers }: MemberChanges): Map<number, M
       numbers[at + 4] as number,
       MEMBER_REASONS[numbers[at + 5] as number] as MemberReason,
     ] as const
-    own.rows.push(numbers[at + 6] === NOBODY ? row : [...row, indexOf(6)])
+    own.rows.push(numbers[at + 6] === NO_REPORTER ? row : [...row, indexOf(6)])
   }
   return new Map([...found].map(([agent, { peers, rows }]) => [agent, { peers: peers.all, rows }]))
 }

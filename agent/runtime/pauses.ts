@@ -1,4 +1,4 @@
-/** What keeps a thread from its work, above all garbage collection: each pause as it happens, and their sums. */
+/** Measures pauses of a thread, mainly garbage collections: individually, and as totals. */
 import { constants, type PerformanceEntry, PerformanceObserver } from 'node:perf_hooks'
 import type { DurationTotals } from '../contract.ts'
 import { nanoseconds } from './clock.ts'

@@ -1,4 +1,4 @@
-/** The file that the protocol's worker thread starts with. */
+/** The entry point of the protocol's worker thread. */
 import { pid } from 'node:process'
 import { parentPort, workerData } from 'node:worker_threads'
 import { runProtocol } from './run-protocol.ts'

@@ -3,7 +3,7 @@
  * index give the same sequence on every machine.
  */
 
-/** The first numbers from similar seeds are similar: so many are thrown away. */
+/** Similar seeds give similar first outputs, so this many are discarded. */
 const WARM_UP_ROUNDS = 20
 
 /** Uniform in [0, 1), with 32 random bits. `index` separates the agents that share a seed. */

@@ -1,6 +1,6 @@
 /**
- * What the protocol thread does from start to end: finds a transport that works, warms up, and runs the
- * agents until the last one has stopped.
+ * The life cycle of the protocol thread: finds a working transport, warms up, and runs the agents until the last one
+ * has stopped.
  */
 import type { MessagePort } from 'node:worker_threads'
 import { BindError } from '../transport/transport.ts'
@@ -32,14 +32,14 @@ export async function runProtocol(
     return
   }
   try {
-    await host(options, chosen, port, post)
+    await runAgents(options, chosen, port, post)
   } catch (error) {
     if (!(error instanceof BindError)) throw error
     post({ kind: 'failed', code: error.code, message: error.message })
   }
 }
 
-async function host(
+async function runAgents(
   options: ThreadOptions,
   { driver, transport, fallback }: ChosenDriver & { ok: true },
   port: MessagePort,
@@ -59,7 +59,7 @@ async function host(
   pauses.length = 0
   const { addresses } = group
   post({ kind: 'ready', atMs: driver.clock.nowMs(), transport, fallback, addresses })
-  port.on('message', (command: ToProtocolThread) => group.obey(command))
+  port.on('message', (command: ToProtocolThread) => group.execute(command))
   void group.ended.then(() => port.close())
   group.start()
 }

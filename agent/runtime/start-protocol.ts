@@ -1,35 +1,35 @@
 /**
- * Starts the protocol from the telemetry thread. Usually in a worker, so that telemetry cannot delay a
- * datagram; for profilers that see only the main thread in that very thread, where it can: not for measuring.
+ * Starts the protocol from the telemetry thread. It normally runs in a worker, so that telemetry cannot delay a
+ * datagram. For profilers that see only the main thread it can run in that thread, which is unsuitable for timing.
  */
 import { extname } from 'node:path'
 import { MessageChannel, Worker } from 'node:worker_threads'
 import type { FromProtocolThread, ThreadOptions, ToProtocolThread } from './thread-messages.ts'
 
 export interface RunningProtocol {
-  tell(command: ToProtocolThread): void
-  /** Ends it at once, without a goodbye. */
+  send(command: ToProtocolThread): void
+  /** Stops the protocol at once, without a graceful leave. */
   terminate(): Promise<void>
 }
 
 export type ProtocolListener = {
-  readonly hear: (message: FromProtocolThread) => void
-  readonly crashed: (error: unknown) => void
+  readonly onMessage: (message: FromProtocolThread) => void
+  readonly onCrash: (error: unknown) => void
 }
 
 export function startInWorker(
   options: ThreadOptions,
-  { hear, crashed }: ProtocolListener,
+  { onMessage, onCrash }: ProtocolListener,
 ): RunningProtocol {
   const file = `./protocol-thread${extname(import.meta.url)}`
   const worker = new Worker(new URL(file, import.meta.url), {
     workerData: options,
     name: 'protocol',
   })
-  worker.on('message', hear)
-  worker.on('error', crashed)
+  worker.on('message', onMessage)
+  worker.on('error', onCrash)
   return {
-    tell: (command) => worker.postMessage(command),
+    send: (command) => worker.postMessage(command),
     async terminate() {
       await worker.terminate()
     },
@@ -38,16 +38,16 @@ export function startInWorker(
 
 export function startInThisThread(
   options: ThreadOptions,
-  { hear, crashed }: ProtocolListener,
+  { onMessage, onCrash }: ProtocolListener,
 ): RunningProtocol {
   const { port1: ours, port2: theirs } = new MessageChannel()
-  ours.on('message', hear)
+  ours.on('message', onMessage)
   // Loaded only here: usually the worker alone needs the protocol and its transports.
   import('./run-protocol.ts')
     .then(({ runProtocol }) => runProtocol(options, theirs, undefined))
-    .catch(crashed)
+    .catch(onCrash)
   return {
-    tell: (command) => ours.postMessage(command),
+    send: (command) => ours.postMessage(command),
     terminate: async () => ours.close(),
   }
 }

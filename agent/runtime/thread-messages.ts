@@ -1,6 +1,6 @@
 /**
- * What the protocol thread and the telemetry thread send each other: plain data, events in batches. Agents
- * are named by their index in `ThreadOptions.agents`.
+ * The messages between the protocol thread and the telemetry thread: plain data, with events in batches. An agent is
+ * identified by its index in `ThreadOptions.agents`.
  */
 import type { ProtocolConfig } from '../protocol/config.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
@@ -11,21 +11,21 @@ import type { Answers } from './answer-log.ts'
 import type { MemberChanges } from './member-log.ts'
 import type { GcPause } from './pauses.ts'
 
-export type AgentPlace = {
+export type AgentBinding = {
   /** Numeric host to bind to. */
   readonly host: string
-  /** 0 takes a free one. */
+  /** 0 picks a free port. */
   readonly port: number
   readonly advertise: Address | undefined
 }
 
-/** What the protocol thread is started with. */
+/** The options with which the protocol thread starts. */
 export type ThreadOptions = {
-  readonly agents: readonly AgentPlace[]
-  /** Members to join through. Without any, the first agent founds the cluster and the others join it. */
+  readonly agents: readonly AgentBinding[]
+  /** Members to join through. With none, the first agent starts a new cluster and the others join it. */
   readonly seeds: readonly Address[]
   readonly cluster: string
-  /** What the cluster's key file says; undefined when there is none. */
+  /** The content of the cluster's key file, if there is one. */
   readonly secret: string | undefined
   readonly config: ProtocolConfig
   readonly metadata: string | undefined
@@ -35,7 +35,7 @@ export type ThreadOptions = {
   readonly isRealtime: boolean
   /** No warm-up: the agents are ready sooner, and their first round trips are slower. */
   readonly isCold: boolean
-  /** How often agents report what is not urgent: probe cycles and counters. */
+  /** How often agents report their non-urgent data: probe cycles and counters. */
   readonly reportMs: number
   /** One 32-bit counter that wraps around: events that the telemetry thread has processed so far. */
   readonly taken: SharedArrayBuffer
@@ -43,7 +43,7 @@ export type ThreadOptions = {
 
 export type ToProtocolThread =
   | { readonly kind: 'leave'; readonly agent: number | undefined }
-  /** Say goodbye once and stop at once. */
+  /** Announce a leave once, then stop immediately. */
   | { readonly kind: 'shutdown' }
   | { readonly kind: 'set-metadata'; readonly metadata: string; readonly agent: number }
   | { readonly kind: 'report' }
@@ -55,7 +55,7 @@ export type FromProtocolThread =
       readonly kind: 'ready'
       readonly atMs: number
       readonly transport: string
-      /** Why `auto` did not take the fast transport. */
+      /** Why `auto` did not use the fast transport. */
       readonly fallback: string | undefined
       readonly addresses: readonly Address[]
     }
@@ -79,7 +79,7 @@ export type EventBatch = {
   readonly answers: readonly (readonly [agent: number, answers: Answers])[]
   /** The agents' counters, once per report interval. */
   readonly totals: readonly (readonly [agent: number, totals: HostTotals])[] | undefined
-  /** When the batch was handed over. */
+  /** When the batch was posted. */
   readonly atMs: number
   /** Garbage collections of the protocol thread since the last batch. */
   readonly gc: readonly GcPause[]

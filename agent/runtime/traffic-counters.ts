@@ -1,7 +1,7 @@
 /** Cumulative counts of datagrams and bytes by message kind, and of rejections by reason. */
 import type { AgentTotals } from '../contract.ts'
 
-/** There are only a few different reasons. Should there ever be more, they are counted as `other`. */
+/** Only a few reasons exist. Any beyond this limit are counted as `other`. */
 const REASONS_MAX = 64
 
 type MutableTraffic = { count: number; bytes: number }

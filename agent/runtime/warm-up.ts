@@ -13,10 +13,10 @@ import { loadLibc } from '../transport/linux/libc.ts'
 import { BindError } from '../transport/transport.ts'
 import { AgentGroup, type GroupOptions } from './agent-group.ts'
 import type { Driver } from './driver.ts'
-import type { AgentPlace } from './thread-messages.ts'
+import type { AgentBinding } from './thread-messages.ts'
 
 type Round = {
-  readonly knobs: Partial<ProtocolConfig>
+  readonly settings: Partial<ProtocolConfig>
   /** How often the agents report their counters, and the round checks them. */
   readonly reportMs: number
   /** A round ends after this long, or after `ROUND_TRIPS`. */
@@ -25,17 +25,17 @@ type Round = {
 
 /** Per round. Only steady rounds reach it. */
 const ROUND_TRIPS = 1500
-const PLACE: AgentPlace = { host: '127.0.0.1', port: 0, advertise: undefined }
+const LOOPBACK: AgentBinding = { host: '127.0.0.1', port: 0, advertise: undefined }
 const PROBES_ONLY = { gossipIntervalMs: 0, antiEntropyMs: 0, leaveMs: 0 }
 /** Slow enough that the thread sleeps between probes, as it will later. That is a separate code path. */
 const SLOW: Round = {
-  knobs: { ...PROBES_ONLY, probeIntervalMs: 20, probeTimeoutMs: 10 },
+  settings: { ...PROBES_ONLY, probeIntervalMs: 20, probeTimeoutMs: 10 },
   reportMs: 50,
   durationMsMax: 100,
 }
 /** Timeouts, gossip and state syncs. V8 must have seen them before it compiles, or the first real one discards the code. */
 const MIXED: Round = {
-  knobs: {
+  settings: {
     probeIntervalMs: 0.2,
     probeTimeoutMs: 0.15,
     gossipIntervalMs: 2,
@@ -51,7 +51,7 @@ const MIXED: Round = {
  * that would slow the agents down and exercise other code.
  */
 const STEADY: Round = {
-  knobs: { ...PROBES_ONLY, probeIntervalMs: 0.1, probeTimeoutMs: 1000 },
+  settings: { ...PROBES_ONLY, probeIntervalMs: 0.1, probeTimeoutMs: 1000 },
   reportMs: 0.5,
   durationMsMax: 600,
 }
@@ -71,18 +71,18 @@ export async function warmUp(options: GroupOptions, driver: Driver): Promise<voi
 }
 
 async function probeForAWhile(options: GroupOptions, driver: Driver, round: Round): Promise<void> {
-  const { knobs, reportMs, durationMsMax } = round
+  const { settings, reportMs, durationMsMax } = round
   let roundTrips = 0
   let taken = 0
   const group = await AgentGroup.open(
     {
       ...options,
-      agents: [PLACE, PLACE, PLACE],
+      agents: [LOOPBACK, LOOPBACK, LOOPBACK],
       seeds: [],
       reportMs,
       cluster: `warm-up ${randomUUID()}`,
       // At these intervals many probes time out, and each would open a connection.
-      config: { ...options.config, ...knobs, ...(options.config.tcpPing && { tcpPing: false }) },
+      config: { ...options.config, ...settings, ...(options.config.tcpPing && { tcpPing: false }) },
     },
     {
       driver,
@@ -100,7 +100,8 @@ async function probeForAWhile(options: GroupOptions, driver: Driver, round: Roun
   )
   const endMs = driver.clock.nowMs() + durationMsMax
   const alarm = driver.alarm(() => {
-    if (round === MIXED) group.obey({ kind: 'set-metadata', agent: 0, metadata: `${roundTrips}` })
+    if (round === MIXED)
+      group.execute({ kind: 'set-metadata', agent: 0, metadata: `${roundTrips}` })
     const nowMs = driver.clock.nowMs()
     if (roundTrips < ROUND_TRIPS && nowMs < endMs) alarm.set(nowMs + reportMs)
     else void group.close()

@@ -1,6 +1,6 @@
 /**
- * The spans of probe cycles that have failed lately, by agent and cycle: late acks and suspicions refer to
- * them. Bounded; the oldest are forgotten.
+ * Remembers the spans of recently failed probe cycles by agent and cycle, so that late acks and suspicions can refer to
+ * them. The oldest are evicted at a fixed limit.
  */
 import type { SpanContext } from '@opentelemetry/api'
 import type { Address } from '../protocol/message.ts'

@@ -105,7 +105,7 @@ export function startSdk(options: SdkOptions): RunningSdk {
   sdk.start()
   const tracer = trace.getTracer(SERVICE_NAME, options.version)
   const meter = metrics.getMeter(SERVICE_NAME, options.version)
-  // Removes the SDK from the API's globals, where nobody else needs it, so that it can be started more than once.
+  // Removes the SDK from the API's globals, which nothing else uses, so that it can be started more than once.
   for (const api of [trace, metrics, context, propagation]) api.disable()
   const recorder = new SpanRecorder(tracer, ids, new WallTime(options.clock))
   const instruments = new Metrics(meter, options.totals)

@@ -1,7 +1,6 @@
 /**
- * Counts what becomes of every span: started = exported + dropped + queued,
- * always. The SDK's batch processor drops spans silently when its queue is full.
- * So the length of that queue is tracked here, and nothing is given to a full one.
+ * Accounts for every span: started = exported + dropped + queued, at all times. The SDK's batch processor silently
+ * drops spans when its queue is full, so this file tracks the queue's length and never adds to a full one.
  */
 import { TraceFlags } from '@opentelemetry/api'
 import { ExportResultCode } from '@opentelemetry/core'
@@ -20,7 +19,7 @@ export class SpanLedger {
   #closed = false
   readonly #settled: () => void
 
-  /** `settled` is called whenever an export has ended, well or not. */
+  /** `settled` is called whenever an export has ended, successfully or not. */
   constructor(settled: () => void) {
     this.#settled = settled
   }
@@ -30,7 +29,7 @@ export class SpanLedger {
     return this.started - this.exported - this.dropped
   }
 
-  /** From now on everything that was not exported counts as dropped, whatever the collector still answers. */
+  /** Counts every span not yet exported as dropped, regardless of later responses from the collector. */
   close(): void {
     this.#closed = true
     this.dropped = this.started - this.exported

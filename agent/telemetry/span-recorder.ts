@@ -1,7 +1,6 @@
 /**
- * Turns the protocol's events into finished spans, after the fact and with explicit times. They get the ids
- * that were sent with messages, so that both ends of a ping are in one trace. Times are the same whole
- * nanoseconds as on stdout.
+ * Turns protocol events into finished spans, after the fact and with explicit times. Spans get the ids that were sent
+ * in messages, so that both ends of a ping are in one trace. Their times are the same integer nanoseconds as on stdout.
  */
 import {
   type Attributes,
@@ -35,8 +34,8 @@ import { PeerAttributes } from './peer-attributes.ts'
 import type { PrimedIds } from './primed-ids.ts'
 import type { WallTime } from './wall-time.ts'
 
-/** What a span is made of. Times are milliseconds of CLOCK_MONOTONIC. */
-type Shape = {
+/** The fields of a span to record. Times are milliseconds of CLOCK_MONOTONIC. */
+type SpanFields = {
   readonly kind: SpanKind
   readonly startMs: number
   readonly endMs: number
@@ -45,12 +44,12 @@ type Shape = {
   readonly traceId?: string | undefined
   readonly spanId?: string | undefined
   readonly links?: readonly Link[]
-  readonly events?: readonly Moment[] | undefined
+  readonly events?: readonly SpanEvent[] | undefined
   /** The span failed, with this `error.type`. */
   readonly error?: string | undefined
 }
 
-type Moment = {
+type SpanEvent = {
   readonly name: string
   readonly atMs: number
   readonly attributes?: Attributes
@@ -130,7 +129,7 @@ export class SpanRecorder {
       parent,
       attributes: this.#base(agent, event.target),
       spanId: context?.spanId,
-      events: momentsOf(event.arrival),
+      events: arrivalEvents(event.arrival),
       error: isDirect ? undefined : 'timeout',
     })
     for (const attempt of event.relays) this.#pingReq(agent, event, attempt, parent)
@@ -209,7 +208,7 @@ export class SpanRecorder {
       parent: trace.setSpanContext(ROOT_CONTEXT, remote(event.context)),
       attributes: this.#base(agent, event.from),
       // These events come before the span begins, which is when the ping was read from the socket.
-      events: momentsOf(event.arrival),
+      events: arrivalEvents(event.arrival),
     })
   }
 
@@ -253,7 +252,7 @@ export class SpanRecorder {
         [ATTRIBUTES.suspicionAccusers]: event.accusers.map(({ by }) => by),
       },
       links,
-      // An accusation that came as gossip has no span to link to; its event still tells who accused and when.
+      // A report received through gossip has no span to link to, but its event still records the reporter and time.
       events: event.accusers.map(({ by, atMs, evidence }) => ({
         name: SPAN_EVENTS.accusation,
         atMs,
@@ -272,31 +271,31 @@ export class SpanRecorder {
     }
   }
 
-  #span(name: string, shape: Shape): SpanContext {
-    const startNs = nanoseconds(shape.startMs)
-    shape.attributes[ATTRIBUTES.monotonicNs] = startNs
-    if (shape.error !== undefined) shape.attributes[ATTRIBUTES.errorType] = shape.error
-    this.#ids.prime(shape.traceId, shape.spanId)
+  #span(name: string, fields: SpanFields): SpanContext {
+    const startNs = nanoseconds(fields.startMs)
+    fields.attributes[ATTRIBUTES.monotonicNs] = startNs
+    if (fields.error !== undefined) fields.attributes[ATTRIBUTES.errorType] = fields.error
+    this.#ids.prime(fields.traceId, fields.spanId)
     const span = this.#tracer.startSpan(
       name,
       {
-        kind: shape.kind,
+        kind: fields.kind,
         startTime: this.#wall.at(startNs),
-        attributes: shape.attributes,
-        ...(shape.links === undefined ? {} : { links: [...shape.links] }),
+        attributes: fields.attributes,
+        ...(fields.links === undefined ? {} : { links: [...fields.links] }),
       },
-      shape.parent,
+      fields.parent,
     )
-    if (shape.error !== undefined) span.setStatus({ code: SpanStatusCode.ERROR })
-    for (const { name: what, attributes, atMs } of shape.events ?? []) {
-      span.addEvent(what, attributes ?? NO_ATTRIBUTES, this.#wall.at(nanoseconds(atMs)))
+    if (fields.error !== undefined) span.setStatus({ code: SpanStatusCode.ERROR })
+    for (const { name: eventName, attributes, atMs } of fields.events ?? []) {
+      span.addEvent(eventName, attributes ?? NO_ATTRIBUTES, this.#wall.at(nanoseconds(atMs)))
     }
-    span.end(this.#wall.at(nanoseconds(shape.endMs)))
+    span.end(this.#wall.at(nanoseconds(fields.endMs)))
     return span.spanContext()
   }
 }
 
-function momentsOf(arrival: Arrival | undefined): readonly Moment[] | undefined {
+function arrivalEvents(arrival: Arrival | undefined): readonly SpanEvent[] | undefined {
   if (arrival === undefined) return undefined
   return [
     { name: SPAN_EVENTS.kernelReceived, atMs: arrival.kernelMs },

@@ -1,6 +1,6 @@
 /**
- * The queue in front of OpenTelemetry. Events wait here until the SDK is loaded, and while its own queue is
- * full. This queue is bounded, too; what does not fit is counted. Nothing ever waits for a collector.
+ * The queue in front of OpenTelemetry. Events wait here until the SDK has loaded, and while the SDK's own queue is
+ * full. This queue is bounded too, and overflow is counted. Recording never waits for a collector.
  */
 import type { TelemetryTotals } from '../contract.ts'
 import type { ProtocolEvent } from '../protocol/event.ts'
@@ -12,7 +12,7 @@ import type { RunningSdk, SdkOptions } from './sdk.ts'
 
 /** About a minute of one agent that probes every millisecond. */
 const EVENTS_MAX = 65_536
-/** Measurements of delays and pauses that are kept while the SDK is being loaded. There are far fewer. */
+/** The limit on delay and pause measurements kept while the SDK loads. Far fewer occur in practice. */
 const EARLY_MAX = 4096
 
 export interface Telemetry {
@@ -32,7 +32,7 @@ export interface Telemetry {
 
 export type TelemetryOptions = Omit<SdkOptions, 'totals' | 'settled'>
 
-/** In place of telemetry that nobody wants. */
+/** Used when telemetry is disabled. */
 export const NO_TELEMETRY: Telemetry = {
   record: () => {},
   observe: () => {},
@@ -43,7 +43,7 @@ export const NO_TELEMETRY: Telemetry = {
   shutdown: () => Promise.resolve(),
 }
 
-/** Takes events at once, and loads the SDK meanwhile. */
+/** Accepts events at once, and loads the SDK in the background. */
 export function openTelemetry(options: TelemetryOptions): Telemetry {
   return new QueuedTelemetry(options)
 }
@@ -143,13 +143,13 @@ class QueuedTelemetry implements Telemetry {
     const { metrics } = this.#sdk
     for (const [agent, totals] of this.#latest) metrics.observe(agent, totals)
     this.#latest.clear()
-    for (const enter of this.#early.splice(0)) enter(metrics)
+    for (const record of this.#early.splice(0)) record(metrics)
     this.#pump()
   }
 
-  #measure(enter: (metrics: Metrics) => void): void {
-    if (this.#sdk !== undefined) enter(this.#sdk.metrics)
-    else if (!this.#closed && this.#early.length < EARLY_MAX) this.#early.push(enter)
+  #measure(record: (metrics: Metrics) => void): void {
+    if (this.#sdk !== undefined) record(this.#sdk.metrics)
+    else if (!this.#closed && this.#early.length < EARLY_MAX) this.#early.push(record)
   }
 
   #pump(): void {

@@ -1,6 +1,6 @@
 /**
- * Converts monotonic nanoseconds to the wall-clock times of spans. The two clocks are compared once, at the
- * start: so a wall clock that is set later moves no span, and durations stay exact.
+ * Converts monotonic nanoseconds to the wall-clock times of spans. The two clocks are compared only once, at the start,
+ * so later adjustments of the wall clock move no span, and durations stay exact.
  */
 import type { HrTime } from '@opentelemetry/api'
 import { type Clock, nanoseconds } from '../runtime/clock.ts'

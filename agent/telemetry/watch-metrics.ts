@@ -33,7 +33,7 @@ export interface WatchMetrics {
 }
 
 export type WatchMetricsOptions = {
-  /** Where Prometheus may fetch them. */
+  /** The address on which to serve Prometheus scrapes. */
   readonly prometheus: { readonly host: string; readonly port: number } | undefined
   /** Whether the `OTEL_*` variables select an exporter. */
   readonly isExported: boolean

@@ -1,6 +1,6 @@
 /**
- * Converts between host and port, as Node gives them, and our text form of an address. Each is converted once
- * and remembered, so that a datagram builds no string. Bounded, so that strangers cannot fill the memory.
+ * Converts between Node's host and port and the text form of an address. Results are cached, so that handling a
+ * datagram builds no string. The cache is bounded, so that unauthenticated peers cannot exhaust memory.
  */
 import type { Address } from '../protocol/message.ts'
 import { formatAddress, parseAddress } from '../wire/address.ts'
@@ -17,7 +17,7 @@ export class AddressBook {
   /** Empty for an address that messages cannot carry: one with an IPv6 zone. */
   address(host: string, port: number): Address {
     const known = this.#byHost.get(host)?.get(port)
-    return known ?? this.#enter(host, port)
+    return known ?? this.#add(host, port)
   }
 
   /** Undefined when the text is not a numeric address. */
@@ -31,7 +31,7 @@ export class AddressBook {
     return parsed
   }
 
-  #enter(host: string, port: number): Address {
+  #add(host: string, port: number): Address {
     if (this.#entries >= ENTRIES_MAX) {
       this.#byHost.clear()
       this.#entries = 0

@@ -1,6 +1,6 @@
 /**
- * A UDP socket of node:dgram. Node may take the bytes of a datagram after `send` has returned, so buffers
- * come from a pool and go back there when they were sent.
+ * A UDP socket on node:dgram. Node may read a datagram's bytes after `send` has returned, so buffers come from a pool
+ * and return to it when their send completes.
  */
 import { createSocket, type Socket, type SocketOptions } from 'node:dgram'
 import { isIPv6 } from 'node:net'
@@ -88,7 +88,7 @@ export class DatagramSocket {
     try {
       this.#socket.send(buffer, 0, sizeBytes, endpoint.port, endpoint.host, sent)
     } catch (error) {
-      // dgram throws for what it can tell at once, such as port 0.
+      // dgram throws synchronously for errors that it can detect at once, such as port 0.
       sent(error as Error)
     }
     this.#receiver?.sent(atMs)
@@ -101,7 +101,7 @@ export class DatagramSocket {
   }
 }
 
-/** Takes the place of the name lookup that dgram makes for every datagram, even to a numeric host. */
+/** Replaces the name lookup that dgram performs for every datagram, even one to a numeric host. */
 function numericLookup(
   host: string,
   _options: unknown,

@@ -8,7 +8,7 @@ import { codeOf } from './datagram-socket.ts'
 import { StreamExchange } from './stream-exchange.ts'
 import { BindError } from './transport.ts'
 
-/** A port that is free for UDP may be taken for TCP; then another is tried, so many times. */
+/** A port that is free for UDP may be in use for TCP, so up to this many are tried. */
 const PORT_ATTEMPTS = 16
 
 type Datagrams = { readonly port: number; close(): void | Promise<void> }

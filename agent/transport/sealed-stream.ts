@@ -1,18 +1,18 @@
 /**
- * One end of a TCP connection on which both sides show the cluster's key before the other one listens to
- * them:
+ * One end of an authenticated TCP connection. Each side proves that it has the cluster key before the other accepts
+ * its data:
  *
- *     asker                                             answerer
+ *     client                                              server
  *       | ── mark, version, 8 random bytes │ tag ──────────▶ |
  *       | ◀──────────────────── 8 random bytes │ tag ─────── |
  *       | ── size │ tag, state │ tag ──────────────────────▶ |
  *       | ◀───────────────────────── size │ tag, state │ tag |
  *
- * Each tag covers what stands before it and the tag before that. With the random bytes of both sides in the
- * chain, what somebody kept of an earlier stream is worth nothing on this one.
+ * Each tag covers the preceding bytes and the previous tag. Both sides' random bytes enter this chain, so data recorded
+ * from an earlier stream cannot be replayed.
  *
- * Nothing is taken out of the socket but what is expected next, so nobody fills the memory: Node stops
- * reading when a few ten kilobytes wait.
+ * Only the next expected piece is read from the socket, so a peer cannot exhaust memory: Node stops reading once a few
+ * tens of kilobytes are buffered.
  */
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
@@ -24,10 +24,10 @@ const RANDOM_BYTES = 8
 const TAG_BYTES = 8
 const SIZE_BYTES = 4
 
-/** Why a stream came to nothing. */
+/** The failure of a stream. */
 export class StreamFailure extends Error {
   override readonly name = 'StreamFailure'
-  /** In a word or two, to be counted by. */
+  /** A short code by which failures are counted. */
   readonly reason: string
 
   constructor(reason: string) {
@@ -46,7 +46,7 @@ export class SealedStream {
   /** Called when there may be more to read, or the stream has ended. */
   #changed = (): void => {}
 
-  /** The stream fails when it is not over after `deadlineMs`. */
+  /** The stream fails if it has not finished within `deadlineMs`. */
   constructor(socket: Socket, key: SipHash, deadlineMs: number) {
     this.#socket = socket
     this.#key = key
@@ -60,26 +60,26 @@ export class SealedStream {
     })
   }
 
-  /** Where the other side is. */
+  /** The peer's IP address. */
   get host(): string {
     return this.#socket.remoteAddress ?? ''
   }
 
-  /** Closes the stream; whoever reads from it is told the first reason that was given. */
+  /** Closes the stream. Pending and later reads fail with the first reason given. */
   fail(reason: string): void {
     this.#failure ??= new StreamFailure(reason)
     this.#socket.destroy()
     this.#changed()
   }
 
-  /** Begins as the asker. When it resolves, the other side has shown the key. */
-  async greet(): Promise<void> {
+  /** The client's handshake. When it resolves, the server has proved the key. */
+  async handshakeAsClient(): Promise<void> {
     this.#write(Buffer.concat([Buffer.of(MARK, VERSION), randomBytes(RANDOM_BYTES)]))
     await this.#read(RANDOM_BYTES)
   }
 
-  /** Begins as the answerer. A greeting may be a copy: only what comes next shows that the asker has the key. */
-  async welcome(): Promise<void> {
+  /** The server's handshake. The greeting may be a replay, so only the client's next piece proves the key. */
+  async handshakeAsServer(): Promise<void> {
     const greeting = await this.#read(2 + RANDOM_BYTES)
     if (greeting[0] !== MARK || greeting[1] !== VERSION) this.#refuse('wrong-version')
     this.#write(randomBytes(RANDOM_BYTES))
@@ -92,18 +92,18 @@ export class SealedStream {
     this.#write(state)
   }
 
-  /** Sends the last state, and closes the stream behind it. */
+  /** Sends the final state, then closes the stream. */
   finish(state: Uint8Array): void {
     this.send(state)
     this.#socket.end()
   }
 
-  /** Resolves with the size of the state that comes next. The other side has then shown the key. */
-  async announced(): Promise<number> {
+  /** Resolves with the size of the state that follows. By then the peer has proved the key. */
+  async receiveSize(): Promise<number> {
     return (await this.#read(SIZE_BYTES)).readUInt32BE()
   }
 
-  /** Resolves with the state that was announced. */
+  /** Reads a state of the size that `receiveSize` returned. */
   async receive(sizeBytes: number, sizeBytesMax: number): Promise<Uint8Array> {
     if (sizeBytes > sizeBytesMax) this.#refuse('state-too-long')
     return this.#read(sizeBytes)
@@ -117,7 +117,7 @@ export class SealedStream {
     this.#socket.write(Buffer.concat([piece, tag]))
   }
 
-  /** The next piece, once it is here and its tag is right. */
+  /** Reads the next piece and verifies its tag. */
   async #read(sizeBytes: number): Promise<Buffer> {
     const sealed = await this.#take(sizeBytes + TAG_BYTES)
     const piece = sealed.subarray(0, sizeBytes)
@@ -136,7 +136,7 @@ export class SealedStream {
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure
       const bytes: Buffer | null = this.#socket.read(sizeBytes)
-      // At its end, a socket gives what is left, however little.
+      // Once it has ended, a socket returns whatever remains, even if that is less than requested.
       if (bytes?.length === sizeBytes) return bytes
       await new Promise<void>((resolve) => {
         this.#changed = resolve

@@ -1,7 +1,7 @@
 /**
- * One request and one answer over a TCP connection, for member lists that are too long for a datagram. Only
- * between members: `sealed-stream.ts` has both sides show the key first. Whatever goes wrong reaches the
- * receiver as a reason, never as an exception.
+ * One request and one reply over a TCP connection, for member lists that are too long for a datagram. Both sides first
+ * prove that they have the cluster key (`sealed-stream.ts`). Failures reach the receiver as a reason, never as an
+ * exception.
  */
 import { connect, createServer, isIPv6, type Server, type Socket } from 'node:net'
 import type { Address } from '../protocol/message.ts'
@@ -15,12 +15,12 @@ import { checkUdpPort } from './udp-port-check.ts'
 
 const DEADLINE_MS = 5000
 /**
- * Another member knows about as many members as we do: so many times the state that we told last is taken,
- * and this much from whoever does not know the others yet.
+ * Peers know about as many members as this agent, so a request may be at most this multiple of the last state sent.
+ * `REQUEST_BYTES_MIN` is always accepted, because this agent may not know the other members yet.
  */
 const REQUEST_GROWTH_MAX = 4
 const REQUEST_BYTES_MIN = 1024 * 1024
-/** Of an answer, which we have asked for: that is how one learns of a cluster that is much larger. */
+/** Replies have a higher limit: they were requested, and they are how an agent learns of a much larger cluster. */
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
 /** An agent that predates TCP pings answers with its member list. This holds that of several thousand members. */
 const PING_ANSWER_BYTES_MAX = 64 * 1024
@@ -41,12 +41,12 @@ export class StreamExchange {
   /** Inbound streams that wait for our reply, by number. */
   readonly #waiting = new Map<number, SealedStream>()
   readonly #open = new Set<SealedStream>()
-  /** What frees the sockets of each TCP ping. */
+  /** The functions that close each TCP ping's sockets, by its id. */
   readonly #pings = new Map<number, (() => void)[]>()
   #receiver: StreamReceiver | undefined
   #nextStream = 1
-  /** Size of the state that we told last. */
-  #toldBytes = 0
+  /** The size of the last state sent. */
+  #sentStateBytes = 0
 
   /** Listens; rejects with the system's error. */
   static async listen(host: string, port: number, options: StreamOptions): Promise<StreamExchange> {
@@ -74,7 +74,7 @@ export class StreamExchange {
   }
 
   exchange(to: Address, state: Uint8Array): void {
-    this.#ask(to, state).then(
+    this.#request(to, state).then(
       (answer) => this.#receiver?.answer(to, answer),
       (error) => this.#receiver?.exchangeFailed(to, reasonOf(error)),
     )
@@ -89,12 +89,12 @@ export class StreamExchange {
     this.#pings.set(ping.id, closers)
     const isOpen = (): boolean => this.#pings.has(ping.id)
     socket.once('connect', () => isOpen() && ping.progressed('connected'))
-    const ask = async (): Promise<Uint8Array> => {
-      await stream.greet()
+    const request = async (): Promise<Uint8Array> => {
+      await stream.handshakeAsClient()
       stream.send(ping.state)
-      return stream.receive(await stream.announced(), PING_ANSWER_BYTES_MAX)
+      return stream.receive(await stream.receiveSize(), PING_ANSWER_BYTES_MAX)
     }
-    ask().then(
+    request().then(
       (answer) => isOpen() && ping.answered(answer),
       (error) => {
         const isRefused = reasonOf(error) === 'ECONNREFUSED'
@@ -113,7 +113,7 @@ export class StreamExchange {
   }
 
   reply(stream: number, state: Uint8Array): void {
-    this.#toldBytes = state.length
+    this.#sentStateBytes = state.length
     this.#waiting.get(stream)?.finish(state)
     this.#waiting.delete(stream)
   }
@@ -129,16 +129,16 @@ export class StreamExchange {
     return new Promise((resolve) => this.#server.close(() => resolve()))
   }
 
-  async #ask(to: Address, state: Uint8Array): Promise<Uint8Array> {
+  async #request(to: Address, state: Uint8Array): Promise<Uint8Array> {
     const endpoint = this.#options.addresses.endpoint(to)
     if (endpoint === undefined) throw new StreamFailure('ERR_ADDRESS')
     const { host, port } = endpoint
     const stream = this.#stream(connect({ host, port, noDelay: true }))
     try {
-      await stream.greet()
-      this.#toldBytes = state.length
+      await stream.handshakeAsClient()
+      this.#sentStateBytes = state.length
       stream.send(state)
-      return await stream.receive(await stream.announced(), ANSWER_BYTES_MAX)
+      return await stream.receive(await stream.receiveSize(), ANSWER_BYTES_MAX)
     } finally {
       stream.fail('closed')
     }
@@ -147,22 +147,22 @@ export class StreamExchange {
   async #answer(socket: Socket, receiver: StreamReceiver): Promise<void> {
     const number = this.#nextStream++
     const stream = this.#stream(socket)
-    this.#admission.meet(stream)
+    this.#admission.add(stream)
     socket.on('close', () => {
       this.#admission.forget(stream)
       this.#waiting.delete(number)
     })
     try {
-      await stream.welcome()
-      const sizeBytes = await stream.announced()
+      await stream.handshakeAsServer()
+      const sizeBytes = await stream.receiveSize()
       this.#admission.admit(stream)
-      const sizeBytesMax = Math.max(REQUEST_BYTES_MIN, REQUEST_GROWTH_MAX * this.#toldBytes)
+      const sizeBytesMax = Math.max(REQUEST_BYTES_MIN, REQUEST_GROWTH_MAX * this.#sentStateBytes)
       const state = await stream.receive(sizeBytes, sizeBytesMax)
       this.#waiting.set(number, stream)
       receiver.request(number, state)
     } catch (error) {
       const reason = reasonOf(error)
-      // When we close ourselves, nobody has done anything wrong.
+      // A stream cut off by this agent's own shutdown is not the peer's fault.
       if (this.#server.listening) receiver.streamMalformed(`stream-${reason}`)
     }
   }
@@ -176,7 +176,7 @@ export class StreamExchange {
   }
 }
 
-/** Anything else is a bug, and is not caught. */
+/** Rethrows anything but a `StreamFailure`, because it is a bug. */
 function reasonOf(error: unknown): string {
   if (error instanceof StreamFailure) return error.reason
   throw error

@@ -1,7 +1,7 @@
 /**
- * What carries an agent's bytes: one UDP socket, and TCP on the same port for whole member lists. A
- * transport knows nothing of messages. There are two: `node-transport.ts` for every platform and the
- * faster `linux/linux-transport.ts`.
+ * The interface that carries an agent's bytes: one UDP socket, and TCP on the same port for state syncs. A transport
+ * does not parse messages. Its implementations are the portable `node-transport.ts` and the faster
+ * `linux/linux-transport.ts`.
  */
 import type { TcpPingStep } from '../protocol/input.ts'
 import type { Address } from '../protocol/message.ts'
@@ -15,32 +15,31 @@ export const TRANSPORTS = ['auto', 'ffi', 'dgram'] as const
 export type TransportChoice = (typeof TRANSPORTS)[number]
 
 export interface Transport {
-  /** What carries datagrams, for people: `ffi` or `dgram`. */
+  /** The name shown to users: `ffi` or `dgram`. */
   readonly name: string
-  /** Where it listens, with the port the kernel gave it. */
+  /** The bound address, with the port that the kernel assigned. */
   readonly host: string
   readonly port: number
-  /** Begins to deliver. Called once, right after opening. */
+  /** Starts delivering to `receiver`. Called once, right after opening. */
   start(receiver: Receiver): void
-  /** The buffer that the next `send` sends from, `datagramBytesMax` long. Asking and not sending is harmless. */
+  /** The buffer for the next `send`, `datagramBytesMax` long. Requesting it without sending is harmless. */
   buffer(): Uint8Array
   /**
-   * Sends the first `sizeBytes` of what `buffer` gave last. The transport may hold the datagram back until
+   * Sends the first `sizeBytes` of the latest `buffer`. The transport may hold the datagram back until
    * `flush`, to send several with one system call. Failures are reported, never thrown.
    */
   send(sizeBytes: number, to: Address): void
   /**
-   * Sends what was held back, and returns whether everything has left. It may not
-   * have: the answers to datagrams that were received together leave together,
-   * and what a timer sends leaves when all timers that are due have run.
+   * Sends the held datagrams, and returns whether all have left. Some may still be held: replies to a batch of received
+   * datagrams leave together, and datagrams from a timer leave once all due timers have run.
    */
   flush(): boolean
-  /** Opens a stream to `to`, sends `state`, and tells the receiver how it went. */
+  /** Opens a stream to `to`, sends `state`, and passes the reply or the failure to the receiver. */
   exchange(to: Address, state: Uint8Array): void
-  /** Like `exchange`, but tells `ping` of each step. Its sockets stay open until `endTcpPing`. */
+  /** Like `exchange`, but reports each step to `ping`. Its sockets stay open until `endTcpPing`. */
   tcpPing(ping: TcpPing): void
   endTcpPing(id: number): void
-  /** Answers an inbound stream and closes it. A stream that is gone is no error. */
+  /** Replies on an inbound stream and closes it. Does nothing if the stream is already closed. */
   reply(stream: number, state: Uint8Array): void
   /** Closes an inbound stream without an answer. */
   refuse(stream: number): void
@@ -58,10 +57,10 @@ export type TcpPing = {
   answered(state: Uint8Array): void
 }
 
-/** What became of the answer that `answerEarly` may give: there was none, it is held back, or it has been sent. */
+/** The result of `answerEarly`: no answer, an answer that is held back, or one that has been sent. */
 export type EarlyAnswer = 'none' | 'held' | 'sent'
 
-/** Who is told of what arrives and how sends went. Callbacks come one at a time, from the transport's loop. */
+/** Callbacks for received data and the results of sends. They run one at a time, from the transport's loop. */
 export interface Receiver {
   /**
    * Called right before `datagram`, with the same bytes: a chance to answer before any other work is done.
@@ -70,9 +69,9 @@ export interface Receiver {
    */
   answerEarly?(bytes: Uint8Array, host: number, port: number, into: Uint8Array): number
   /**
-   * A datagram came. `bytes` may be used until this returns. `atMs` is when it was read from the socket;
-   * `kernelMs`, when the kernel of this host had it, and `awakeMs`, when this thread was awake to read it,
-   * are NaN where the transport cannot tell.
+   * Delivers a datagram. `bytes` is valid until this returns. `atMs` is when it was read from the socket, `kernelMs`
+   * when it reached this host's kernel, and `awakeMs` when this thread woke to read it. The last two are NaN if the
+   * transport cannot measure them.
    */
   datagram(
     bytes: Uint8Array,
@@ -91,23 +90,23 @@ export interface Receiver {
   exchangeFailed(to: Address, reason: string): void
   /** The kernel refused to send a datagram. */
   sendFailed(code: string): void
-  /** An inbound stream brought no state, or had to make room for others. */
+  /** An inbound stream delivered no valid state, or was closed to make room for others. */
   streamMalformed(reason: string): void
 }
 
 export type TransportOptions = {
-  /** Numeric. */
+  /** A numeric IP address. */
   readonly host: string
   /** 0 takes a port that is free for datagrams and streams alike. */
   readonly port: number
   readonly datagramBytesMax: number
   /** Monotonic milliseconds, for the time of arrival. */
   readonly nowMs: () => number
-  /** What both ends of a stream have to have. */
+  /** The key that authenticates both ends of a stream. */
   readonly streamKey: SipHash
 }
 
-/** The agent cannot listen where it was told to. */
+/** The agent cannot listen on the requested address. */
 export class BindError extends Error {
   override readonly name = 'BindError'
   /** `port-taken` or `cannot-bind`. */

@@ -1,7 +1,7 @@
 /**
- * Addresses as they are on the wire to text and back, each converted once: while a large cluster joins, a
- * thread reads and writes a hundred thousand a second, the same few thousand again and again. Bounded, so
- * that strangers cannot fill the memory.
+ * Caches conversions between the wire and text forms of addresses. While a large cluster joins, a thread converts the
+ * same few thousand addresses a hundred thousand times a second. The caches are bounded, so that unauthenticated peers
+ * cannot exhaust memory.
  */
 import type { Address } from '../protocol/message.ts'
 import { addressBytes, addressFromBytes } from './address.ts'

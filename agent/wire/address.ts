@@ -51,7 +51,7 @@ function ipv4Bytes(text: string): Uint8Array | undefined {
   const bytes = new Uint8Array(4)
   for (const [at, part] of parts.entries()) {
     const value = Number(part)
-    // Some programs read a leading zero as octal. What not everybody reads alike is refused.
+    // Some programs read a leading zero as octal, so that ambiguous form is rejected.
     if (!/^(0|[1-9]\d{0,2})$/.test(part) || 255 < value) return undefined
     bytes[at] = value
   }

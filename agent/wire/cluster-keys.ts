@@ -1,9 +1,9 @@
 /**
- * The keys of a cluster: one for datagrams, one for streams, so that what was made for the one is worth
- * nothing on the other. They come from the cluster's secret and its name.
+ * Derives a cluster's keys from its secret and its name. Datagrams and streams have separate keys, so that a tag made
+ * for one is invalid on the other.
  *
- * Where there is no secret, the name alone makes them. That keeps out what was damaged and what comes from
- * another cluster by mistake; whoever means harm knows the name.
+ * Without a secret, the keys depend on the name alone. That rejects corrupted messages and stray ones from other
+ * clusters, but not an attacker, who can be assumed to know the name.
  */
 import { hkdfSync } from 'node:crypto'
 import { SipHash } from './siphash.ts'

@@ -1,17 +1,17 @@
 /**
  * Messages as datagrams, version 2, big-endian:
  *
- *     byte 0       0xf5, by which a capture tells our datagrams from others
+ *     byte 0       0xf5, which identifies this protocol in captures
  *     byte 1       version
  *     bytes 2–9    tag over all that follows and the sender's address, see `seal.ts`
  *     byte 10      bits 0–3 kind, bit 4 has trace context, others 0
  *     bytes 11–14  sequence number (0 in gossip)
  *     25 bytes     trace context, if any: trace id, span id, flags (bit 0 sampled)
  *     address      ping-req only: one byte for its form (1 IPv4, 2 IPv6), then the target's address
- *     updates      membership news up to the end, see `update-codec.ts`
+ *     updates      membership updates up to the end, see `update-codec.ts`
  *
- * A ping or ack without extras is the first fifteen bytes. Messages do not name their sender: a member's
- * address is the one that its datagram came from.
+ * A plain ping or ack consists of the first fifteen bytes. Messages do not name their sender: a member's address is
+ * the source address of its datagrams.
  */
 import type {
   Address,
@@ -27,10 +27,10 @@ import type { SipHash } from './siphash.ts'
 import { readFormedAddress, readUpdate, writeFormedAddress, writeUpdate } from './update-codec.ts'
 import { Writer } from './writer.ts'
 
-/** No text in UTF-8 has this byte, and no common protocol begins with it. */
+/** This byte never occurs in UTF-8, and no common protocol begins with it. */
 export const MARK = 0xf5
 export const VERSION = 2
-/** Their index is the code on the wire. */
+/** A kind's index is its code on the wire. */
 const KINDS: readonly MessageKind[] = ['ping', 'ack', 'nack', 'ping-req', 'gossip']
 export const PING_KIND = KINDS.indexOf('ping')
 export const ACK_KIND = KINDS.indexOf('ack')
@@ -75,7 +75,7 @@ export function decodeMessage(bytes: Uint8Array, from: Address, key: SipHash): D
   return readMessage(bytes, from)
 }
 
-/** What a message says, whoever sealed it. Of one that was cut (`isWhole` is false), all that can be read. */
+/** Parses a message without verifying its tag. If it is truncated (`isWhole` is false), returns the readable part. */
 export function readMessage(bytes: Uint8Array, from: Address, isWhole = true): Decoded<Message> {
   const reader = new Reader(bytes, SEALED_AT)
   const head = reader.byte()

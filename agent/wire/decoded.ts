@@ -14,8 +14,8 @@ export type DecodeProblemKind =
   | 'wrong-version'
   | 'unknown-kind'
   /**
-   * Of another cluster, of somebody without its key, sent from elsewhere than it was made for, or damaged on
-   * the way.
+   * Authentication failed: the datagram is from another cluster or a sender without the key, was sent from a different
+   * address than it was sealed for, or was corrupted.
    */
   | 'wrong-key'
   /** A field runs past the end. */

@@ -25,16 +25,16 @@ export function describeDatagram(
   if (!read.ok) return undefined
   const { kind, updates } = read.value
   const numbered = read.value.kind === 'gossip' ? {} : { sequence: read.value.sequence }
-  const asked = read.value.kind === 'ping-req' ? { target: read.value.target } : {}
-  return { kind, ...numbered, ...asked, text: textOf(read.value, isWhole), updates }
+  const targeted = read.value.kind === 'ping-req' ? { target: read.value.target } : {}
+  return { kind, ...numbered, ...targeted, text: textOf(read.value, isWhole), updates }
 }
 
 function textOf(message: Message, isWhole: boolean): string {
   const { kind, updates } = message
   const number = kind === 'gossip' ? '' : ` #${message.sequence}`
-  const whom = kind === 'ping-req' ? ` for ${message.target}` : ''
+  const targetText = kind === 'ping-req' ? ` for ${message.target}` : ''
   const atLeast = isWhole ? '' : 'at least '
   const noun = updates.length === 1 ? 'update' : 'updates'
-  const news = updates.length === 0 && isWhole ? '' : `, ${atLeast}${updates.length} ${noun}`
-  return `${kind}${number}${whom}${news}`
+  const updatesText = updates.length === 0 && isWhole ? '' : `, ${atLeast}${updates.length} ${noun}`
+  return `${kind}${number}${targetText}${updatesText}`
 }

@@ -1,15 +1,12 @@
 /**
- * The shortest way from a ping without extras to its ack. Both are as long as the header and have the same
- * sequence number, so the ack is made from the ping's bytes. The result is what the codec would write.
+ * The fast path from a plain ping (no updates or trace context) to its ack. Both consist of only the header and share a
+ * sequence number, so the ack is built from the ping's bytes. The result is identical to the codec's.
  */
 import { ACK_KIND, HEADER_BYTES, MARK, PING_KIND, VERSION } from './codec.ts'
 import { isSealed, type Origin, SEALED_AT, seal } from './seal.ts'
 import type { SipHash } from './siphash.ts'
 
-/**
- * If `bytes` are such a ping from `host` and `port`, writes the ack that `self` gives into `into` and returns
- * true.
- */
+/** If `bytes` are a plain ping from `host` and `port`, writes the ack from `self` into `into` and returns true. */
 export function writePlainAck(
   bytes: Uint8Array,
   host: number,

@@ -1,6 +1,6 @@
 /**
- * Reads big-endian numbers from bytes. Beyond their end it returns zeros and sets `failed`, so that a decoder
- * only has to look once, when it is done.
+ * Reads big-endian numbers from bytes. Past their end it returns zeros and sets `failed`, so a decoder needs to check
+ * only once, when it is done.
  */
 export class Reader {
   readonly #from: Uint8Array
@@ -43,7 +43,7 @@ export class Reader {
     return this.#number(4)
   }
 
-  /** An IPv4 address with its port is this long. */
+  /** Reads six bytes, the size of an IPv4 address with its port. */
   u48(): number {
     return this.#number(6)
   }

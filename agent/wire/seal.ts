@@ -1,18 +1,18 @@
 /**
- * The tag in each datagram, which nobody can make without the cluster's key. It covers the message, and the
- * address that the datagram comes from: a copy that somebody else sends is not believed.
+ * The authentication tag of a datagram, which cannot be computed without the cluster key. It covers the message and the
+ * source address, so a copy replayed from another address is rejected.
  */
 import { bytesOf } from './address-cache.ts'
 import type { SipHash } from './siphash.ts'
 
-/** The tag lies here; what is before it is the same in all messages, what comes after it is covered. */
+/** The tag's offset. The bytes before it are the same in every message, and those after it are authenticated. */
 const TAG_AT = 2
 export const SEALED_AT = 10
 
-/** An address as the two numbers with which a tag begins: for IPv4 its host, big-endian, and its port. */
+/** An address as the two numbers that start a tag's input. For IPv4 they are the host, big-endian, and the port. */
 export type Origin = { readonly host: number; readonly port: number }
 
-/** Of an IPv6 address, which is too long, the tag takes its place. */
+/** An IPv6 address does not fit into an `Origin`, so its hash is used instead. */
 export function originOf(address: string, key: SipHash): Origin {
   const bytes = bytesOf(address)
   if (bytes === undefined) return { host: 0, port: 0 }
@@ -23,7 +23,7 @@ export function originOf(address: string, key: SipHash): Origin {
   return { host: key.low, port: key.high }
 }
 
-/** Seals the first `sizeBytes`, all of which must be there but for the tag. */
+/** Writes the tag of the first `sizeBytes`, which must be complete apart from the tag. */
 export function seal(bytes: Uint8Array, sizeBytes: number, { host, port }: Origin, key: SipHash) {
   key.run(host, port, bytes, SEALED_AT, sizeBytes)
   putBigEndian(bytes, TAG_AT, key.low)
@@ -32,7 +32,7 @@ export function seal(bytes: Uint8Array, sizeBytes: number, { host, port }: Origi
 
 export function isSealed(bytes: Uint8Array, host: number, port: number, key: SipHash): boolean {
   key.run(host, port, bytes, SEALED_AT, bytes.length)
-  // Both halves at once: how long it takes must not tell how much of a forged tag is right.
+  // Compare both halves at once, so that timing does not reveal how much of a forged tag is correct.
   const wrong = (bigEndian(bytes, TAG_AT) ^ key.low) | (bigEndian(bytes, TAG_AT + 4) ^ key.high)
   return wrong === 0
 }

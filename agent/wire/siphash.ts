@@ -1,10 +1,9 @@
 /**
- * SipHash-2-4 (Aumasson, Bernstein: "SipHash: a fast short-input PRF", 2012): a tag of 64 bits that nobody
- * can make without the key of 128 bits.
+ * SipHash-2-4 (Aumasson, Bernstein: "SipHash: a fast short-input PRF", 2012): a 64-bit tag under a 128-bit key.
  *
- * Written in halves of 32 bits, with which JavaScript computes quickly: BigInt allocates, and node:crypto
- * takes 180 µs after a second of sleep, longer than the round trip that it would be part of. The code of a
- * round is there once: after a sleep, every line of it has to come into the CPU's caches again.
+ * It works on 32-bit halves, which JavaScript handles quickly. BigInt allocates, and node:crypto takes 180 µs after a
+ * second of sleep, longer than the round trip it would be part of. The rounds are not unrolled, because after a sleep
+ * all code has to be loaded into the CPU's caches again.
  */
 export class SipHash {
   /** The halves of the last tag. */
@@ -15,7 +14,7 @@ export class SipHash {
   readonly #key1Low: number
   readonly #key1High: number
 
-  /** Sixteen bytes. */
+  /** `key` has sixteen bytes. */
   constructor(key: Uint8Array) {
     this.#key0Low = word(key, 0, 16)
     this.#key0High = word(key, 4, 16)
@@ -47,31 +46,31 @@ export class SipHash {
         let sum = (aLow + bLow) | 0
         aHigh = (aHigh + bHigh + carry(aLow, bLow, sum)) | 0
         aLow = sum
-        let turned = (bLow << 13) | (bHigh >>> 19)
+        let rotated = (bLow << 13) | (bHigh >>> 19)
         bHigh = ((bHigh << 13) | (bLow >>> 19)) ^ aHigh
-        bLow = turned ^ aLow
+        bLow = rotated ^ aLow
 
         sum = (cLow + dLow) | 0
         cHigh = (cHigh + dHigh + carry(cLow, dLow, sum)) | 0
         cLow = sum
-        turned = (dLow << 16) | (dHigh >>> 16)
+        rotated = (dLow << 16) | (dHigh >>> 16)
         dHigh = ((dHigh << 16) | (dLow >>> 16)) ^ cHigh
-        dLow = turned ^ cLow
+        dLow = rotated ^ cLow
 
-        // Here `a` is turned by 32 bits: its halves change places.
+        // Rotates `a` by 32 bits, which swaps its halves.
         sum = (aHigh + dLow) | 0
         aHigh = (aLow + dHigh + carry(aHigh, dLow, sum)) | 0
         aLow = sum
-        turned = (dLow << 21) | (dHigh >>> 11)
+        rotated = (dLow << 21) | (dHigh >>> 11)
         dHigh = ((dHigh << 21) | (dLow >>> 11)) ^ aHigh
-        dLow = turned ^ aLow
+        dLow = rotated ^ aLow
 
         sum = (cLow + bLow) | 0
         const cOther = (cHigh + bHigh + carry(cLow, bLow, sum)) | 0
-        turned = (bLow << 17) | (bHigh >>> 15)
+        rotated = (bLow << 17) | (bHigh >>> 15)
         bHigh = ((bHigh << 17) | (bLow >>> 15)) ^ cOther
-        bLow = turned ^ sum
-        // And here `c` is.
+        bLow = rotated ^ sum
+        // Rotates `c` by 32 bits.
         cHigh = sum
         cLow = cOther
       }
@@ -81,7 +80,7 @@ export class SipHash {
       if (at <= end) {
         nextLow = word(bytes, at, end)
         nextHigh = word(bytes, at + 4, end)
-        // The last eight bytes end with the length of everything.
+        // The last block ends with the total length.
         if (end - at < 8) nextHigh |= (8 + end - start) << 24
         at += 8
       } else {
@@ -96,7 +95,7 @@ export class SipHash {
   }
 }
 
-/** What the sum of two unsigned 32-bit numbers carries over. Without a branch: nobody could predict it. */
+/** The carry out of the sum of two unsigned 32-bit numbers. Branch-free, because the branch would be unpredictable. */
 function carry(one: number, other: number, sum: number): number {
   return ((one & other) | ((one | other) & ~sum)) >>> 31
 }

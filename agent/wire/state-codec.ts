@@ -1,7 +1,4 @@
-/**
- * Everything an agent knows of the cluster, as two agents tell each other over a stream: the sender's
- * address, then one update per member.
- */
+/** Encodes the member list that agents exchange in a state sync: the sender's address, then one update per member. */
 import type { Address, MemberUpdate } from '../protocol/message.ts'
 import type { Decoded } from './decoded.ts'
 import { Reader } from './reader.ts'

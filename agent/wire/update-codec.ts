@@ -1,12 +1,12 @@
 /**
- * One piece of membership news on the wire:
+ * The encoding of one membership update:
  *
- *     byte 0      bits 0–1 status, bit 2 has accuser, bit 3 has metadata,
- *                 bits 4–5 form of the member's address, bits 6–7 form of the accuser's
- *     address     form 0: nothing, it is the sender itself; form 1: 6 bytes, IPv4; form 2: 18 bytes, IPv6
- *     1–8 bytes   incarnation, seven bits in each, the lowest first; bit 7 says that more follow
- *     accuser     an address of the form above, if any
- *     metadata    2 bytes of length and UTF-8, if any
+ *     byte 0      bits 0–1 status, bit 2 has reporter, bit 3 has metadata,
+ *                 bits 4–5 form of the member's address, bits 6–7 form of the reporter's
+ *     address     form 0: empty, meaning the sender; form 1: 6 bytes, IPv4; form 2: 18 bytes, IPv6
+ *     1–8 bytes   incarnation as a varint: seven bits per byte, the lowest first; bit 7 means that more follow
+ *     reporter    an address as above, if present
+ *     metadata    a 2-byte length and UTF-8, if present
  */
 import {
   type Address,
@@ -20,10 +20,10 @@ import type { Reader } from './reader.ts'
 import type { Writer } from './writer.ts'
 
 const STATUSES: readonly Status[] = ['alive', 'suspect', 'dead', 'left']
-const HAS_ACCUSER = 0x04
+const HAS_REPORTER = 0x04
 const HAS_METADATA = 0x08
 const FORM_BYTES = [0, 6, 18]
-/** As many groups of seven bits hold 2⁵³−1. */
+/** Eight groups of seven bits are enough for 2⁵³−1. */
 const INCARNATION_BYTES_MAX = 8
 
 const encoder = new TextEncoder()
@@ -31,17 +31,17 @@ const decoder = new TextDecoder('utf-8', { fatal: true })
 
 /** Bytes that `update` takes in a message sent by `self`. */
 export function updateSizeBytes(update: MemberUpdate, self: Address): number {
-  const accuser = update.by === undefined ? 0 : addressSizeBytes(update.by, self)
+  const reporter = update.by === undefined ? 0 : addressSizeBytes(update.by, self)
   const metadata = update.metadata === undefined ? 0 : 2 + encoder.encode(update.metadata).length
   const incarnation = incarnationSizeBytes(update.incarnation)
-  return 1 + addressSizeBytes(update.member, self) + incarnation + accuser + metadata
+  return 1 + addressSizeBytes(update.member, self) + incarnation + reporter + metadata
 }
 
 export function writeUpdate(writer: Writer, update: MemberUpdate, self: Address): void {
   const { member, status, incarnation, by, metadata } = update
   const head =
     STATUSES.indexOf(status) |
-    (by === undefined ? 0 : HAS_ACCUSER) |
+    (by === undefined ? 0 : HAS_REPORTER) |
     (metadata === undefined ? 0 : HAS_METADATA) |
     (addressForm(member, self) << 4) |
     (addressForm(by ?? self, self) << 6)
@@ -55,7 +55,7 @@ export function writeUpdate(writer: Writer, update: MemberUpdate, self: Address)
   writer.bytes(bytes)
 }
 
-/** Undefined when the bytes are not an update; the reader is then where it found that out. */
+/** Returns undefined if the bytes are not a valid update, and leaves the reader where that was detected. */
 export function readUpdate(
   reader: Reader,
   sender: Address,
@@ -64,24 +64,24 @@ export function readUpdate(
   const head = reader.byte()
   const member = readAddress(reader, (head >> 4) & 3, sender)
   const incarnation = incarnationOf(reader)
-  const by = (head & HAS_ACCUSER) === 0 ? '' : readAddress(reader, (head >> 6) & 3, sender)
+  const by = (head & HAS_REPORTER) === 0 ? '' : readAddress(reader, (head >> 6) & 3, sender)
   const metadata = (head & HAS_METADATA) === 0 ? '' : readMetadata(reader)
   const status = STATUSES[head & 3]
   if (reader.failed || status === undefined) return undefined
   if (member === undefined || by === undefined || metadata === undefined) return undefined
   if (incarnation === undefined) return undefined
-  // Most news is just that a member is alive: such updates all get the same hidden class, which V8 likes.
-  if ((head & (HAS_ACCUSER | HAS_METADATA)) === 0) return { member, status, incarnation }
+  // Most updates only say that a member is alive. Giving them all one hidden class keeps V8's code monomorphic.
+  if ((head & (HAS_REPORTER | HAS_METADATA)) === 0) return { member, status, incarnation }
   return {
     member,
     status,
     incarnation,
-    ...((head & HAS_ACCUSER) !== 0 && { by }),
+    ...((head & HAS_REPORTER) !== 0 && { by }),
     ...((head & HAS_METADATA) !== 0 && { metadata }),
   }
 }
 
-/** An address with a byte for its form in front. */
+/** Writes an address, preceded by a byte for its form. */
 export function writeFormedAddress(writer: Writer, address: Address): void {
   writer.byte(addressForm(address, ''))
   writeAddress(writer, address, '')
@@ -92,7 +92,7 @@ export function readFormedAddress(reader: Reader): Address | undefined {
   return form === 0 ? undefined : readAddress(reader, form, '')
 }
 
-/** Of an address with a byte for its form in front. */
+/** The size of an address, including the byte for its form. */
 export function formedAddressSizeBytes(address: Address): number {
   return 1 + addressSizeBytes(address, '')
 }
@@ -112,7 +112,7 @@ function writeIncarnation(writer: Writer, incarnation: number): void {
   writer.byte(rest)
 }
 
-/** Undefined for one that is too large, or written in more bytes than it needs. */
+/** Returns undefined if the incarnation is too large or not in its shortest encoding. */
 function readIncarnation(reader: Reader): number | undefined {
   let incarnation = 0
   for (let at = 0; at < INCARNATION_BYTES_MAX; at++) {

@@ -1,4 +1,4 @@
-/** Whole agent processes, started as the harness starts them: the contract from its outside. */
+/** Tests the contract from the outside, on agent processes started as the harness starts them. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -9,12 +9,9 @@ import { AgentChild, type Start, startAgent } from '../support/agent-child.ts'
 import { FAST_PATH_MISSING } from '../support/linux-thread.ts'
 import { OtlpReceiver, plain, type ReceivedSpan } from '../support/otlp-receiver.ts'
 
-/**
- * Whoever started an agent and died leaves nothing behind for longer than two seconds, and a machine
- * that is busy with other things may take as long again.
- */
+/** An orphaned agent must exit within two seconds. A busy machine is allowed twice as long. */
 const GONE_MS_MAX = 4000
-/** What the kernel's stamps and the agent's clock may differ by. */
+/** The tolerance between kernel timestamps and the agent's clock. */
 const CLOCK_ERROR_NS = 50_000n
 
 for (const transport of ['dgram', 'ffi'] as const) {
@@ -23,7 +20,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
     startAgent(t, { transport, ...options })
 
   describe(`three agent processes on ${transport}`, { skip }, () => {
-    test('find each other, probe, and part in order', async (t) => {
+    test('find each other, probe, and leave gracefully', async (t) => {
       const first = start(t)
       const [seed = ''] = await first.addresses()
       const others = [start(t, { seeds: [seed] }), start(t, { seeds: [seed] })]
@@ -77,13 +74,13 @@ for (const transport of ['dgram', 'ffi'] as const) {
         ackNs === null ? [] : ackNs - sentNs,
       )
       assert.equal(rttsNs.length, counters.probesAcked + counters.probesAckedIndirect)
-      // Loopback: not under a microsecond, and not over what times out.
+      // On loopback, an RTT is at least a microsecond and below the timeout.
       assert.ok(rttsNs.every((rttNs) => 1000 < rttNs && rttNs < 1e9))
     })
   })
 
   describe(`an agent process on ${transport}`, { skip }, () => {
-    test('is gone within two seconds once its stdin ends, however long leaving would take', async (t) => {
+    test('exits within two seconds of the end of stdin, however long leaveMs is', async (t) => {
       const child = start(t, { knobs: { leaveMs: 30_000 } })
       const [seed = ''] = await child.addresses()
       const peer = start(t, { seeds: [seed] })
@@ -97,7 +94,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       await peer.until('member', ({ state }) => state === 'left')
     })
 
-    test('ends when nobody reads its lines any more', async (t) => {
+    test('exits when its stdout is no longer read', async (t) => {
       const child = start(t)
       const [seed = ''] = await child.addresses()
       await start(t, { seeds: [seed] }).until('joined')
@@ -108,7 +105,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       assert.ok(performance.now() - startMs < GONE_MS_MAX + 1500)
     })
 
-    test('ends at once at the second signal', async (t) => {
+    test('exits at once on the second signal', async (t) => {
       const child = start(t, { knobs: { leaveMs: 30_000 } })
       const [seed = ''] = await child.addresses()
       const peer = start(t, { seeds: [seed] })
@@ -119,7 +116,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       assert.equal((await child.ended).code, 130)
     })
 
-    test('counts garbage on its port by reason and lives on', async (t) => {
+    test('counts malformed datagrams by reason and keeps running', async (t) => {
       const child = start(t)
       const [address = ''] = await child.addresses()
       const socket = createSocket('udp4')
@@ -142,7 +139,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       )
     })
 
-    test('obeys commands, and answers what is none with an error that is not fatal', async (t) => {
+    test('executes commands, and answers an invalid one with a non-fatal error', async (t) => {
       const child = start(t)
       const [seed = ''] = await child.addresses()
       child.command('make me a sandwich')
@@ -156,7 +153,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       assert.equal(child.of('left').length, 1)
     })
 
-    test('says when no seed answers, and ends with 1', async (t) => {
+    test('reports that no seed answered, and exits with 1', async (t) => {
       const child = start(t, { seeds: ['127.0.0.1:1'], knobs: { joinTimeoutMs: 300 } })
       assert.equal((await child.ended).code, 1)
       const [error] = child.of('error')
@@ -165,7 +162,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       assert.ok(error.fatal)
     })
 
-    test('says which port is taken, and ends with 1', async (t) => {
+    test('reports which port is in use, and exits with 1', async (t) => {
       const other = createSocket('udp4').bind(0, '127.0.0.1')
       t.after(() => other.close())
       await once(other, 'listening')
@@ -238,7 +235,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
       assert.deepEqual(fromSpans, fromLines)
       assert.ok(fromSpans.size > 10)
 
-      // Both sides of a ping are one trace: the answer's parent is the ping that travelled.
+      // Both sides of a ping are in one trace: the ack's parent is the ping span whose id was sent.
       const pings = new Set(
         receiver.named(SPAN_NAMES.ping).map(({ traceId, spanId }) => traceId + spanId),
       )
@@ -255,7 +252,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
   })
 }
 
-test('an agent process ends with 2 and one line when its arguments make no sense', async (t) => {
+test('an agent process with invalid arguments prints one line and exits with 2', async (t) => {
   const child = new AgentChild(t, ['--bind', 'nowhere'])
   const { code, stderr } = await child.ended
   assert.equal(code, 2)
@@ -263,7 +260,7 @@ test('an agent process ends with 2 and one line when its arguments make no sense
   assert.deepEqual(child.events, [])
 })
 
-/** A datagram came to the kernel, then to a thread that was awake, then to the agent; ffi can tell. */
+/** Checks the order of the arrival times that ffi measures: in the kernel, thread awake, then read by the agent. */
 function assertArrival(span: ReceivedSpan, notBefore: string, transport: 'dgram' | 'ffi'): void {
   if (transport === 'dgram') {
     assert.deepEqual(span.events, [])
@@ -273,7 +270,7 @@ function assertArrival(span: ReceivedSpan, notBefore: string, transport: 'dgram'
     span.events.map(({ name }) => name),
     [SPAN_EVENTS.kernelReceived, SPAN_EVENTS.threadAwake],
   )
-  // An answer is from the reading of the ping on, which came before.
+  // The ack's span starts when the ping is read, so the arrival events precede it.
   const receivedNs = span.name === SPAN_NAMES.ack ? span.startTimeUnixNano : span.endTimeUnixNano
   const steps = [...span.events.map(({ timeUnixNano }) => timeUnixNano), receivedNs].map(BigInt)
   assert.ok(steps.every((ns, at) => (steps[at - 1] ?? BigInt(notBefore) - CLOCK_ERROR_NS) <= ns))

@@ -1,4 +1,4 @@
-/** Opens a non-blocking UDP socket for which the kernel notes when each datagram arrived. */
+/** Opens a non-blocking UDP socket with kernel receive timestamps. */
 import { isIPv6 } from 'node:net'
 import { formatAddress } from '../../wire/address.ts'
 import {
@@ -38,10 +38,10 @@ export function bindUdp(
     }
     if (isIPv6(host)) option(IPPROTO_IPV6, IPV6_V6ONLY)
     option(SOL_SOCKET, SO_TIMESTAMPNS)
-    const place = socketAddresses.of(formatAddress(host, port))
-    if (place === undefined)
+    const address = socketAddresses.of(formatAddress(host, port))
+    if (address === undefined)
       throw Object.assign(new Error(`${host} is not a valid IP address`), NO_ADDRESS)
-    if (libc.bind(fd, place.memory.address, place.sizeBytes) !== 0) throw failure(libc, 'bind')
+    if (libc.bind(fd, address.memory.address, address.sizeBytes) !== 0) throw failure(libc, 'bind')
     scratch.setU32(SOCKET_ADDRESS_BYTES, SOCKET_ADDRESS_BYTES)
     const sizeAt = scratch.address + SOCKET_ADDRESS_BYTES
     if (libc.getsockname(fd, scratch.address, sizeAt) !== 0) throw failure(libc, 'getsockname')

@@ -1,4 +1,4 @@
-/** Numbers of the Linux kernel's interface, the same on x64 and arm64 unless it says otherwise (include/uapi). */
+/** Constants of the Linux kernel's interface (include/uapi). They are the same on x64 and arm64 unless noted. */
 import { arch, constants } from 'node:os'
 
 export const AF_UNIX = 1
@@ -27,7 +27,7 @@ export const CLOCK_MONOTONIC = 1
 export const PR_SET_TIMERSLACK = 29
 export const SCHED_OTHER = 0
 export const SCHED_FIFO = 1
-/** For what needs CPU time and no quick answer: it does not interrupt others when it wakes up. */
+/** For CPU-bound work without latency needs: such a thread does not preempt others when it wakes. */
 export const SCHED_BATCH = 3
 /** Children of the thread get ordinary priority. */
 export const SCHED_FLAG_RESET_ON_FORK = 1

@@ -1,15 +1,13 @@
 /**
- * An epoll instance: watches descriptors for input, and waits for them until a given time. Throws where the
- * kernel has no epoll_pwait2 or no timer descriptors, or does not let us use them.
+ * An epoll instance: watches descriptors for input, and waits for them until a deadline. Throws if the kernel lacks
+ * epoll_pwait2 or timerfd, or forbids their use.
  *
- * Long waits are ended by a timer descriptor and not by epoll's own time-out, which the kernel lets run over
- * by up to a thousandth (select_estimate_accuracy in fs/select.c): half a millisecond of lag at a probe a
- * second.
+ * Long waits end by a timerfd instead of epoll's own timeout, which the kernel may overrun by up to 0.1 %
+ * (select_estimate_accuracy in fs/select.c). That is half a millisecond of lag at one probe per second.
  * To check: set SHORT_MS to Infinity, then `swimbench compare HEAD --probe-interval 1s --primary lag.p50`.
  *
- * io_uring could receive while the thread sleeps, which saves a system call and up to a tenth of a round
- * trip. But what it receives is in no system call: strace, with which this tool explains agents, would show
- * acks to pings that never came.
+ * io_uring could receive while the thread sleeps, which saves a system call and up to a tenth of the RTT. But its
+ * receives appear in no system call, so strace, which swimbench uses to explain agents, would show acks without pings.
  */
 import { arch } from 'node:os'
 import {
@@ -31,15 +29,15 @@ const EVENTS_MAX = 64
 /** struct epoll_event has no padding on x64. */
 const [EVENT_BYTES, DATA_AT] = arch() === 'x64' ? [12, 4] : [16, 8]
 const TIMESPEC_BYTES = 16
-/** struct itimerspec: the interval, which stays 0, and when the timer rings first. */
+/** struct itimerspec: the interval, which stays 0, and the first expiry. */
 const ITIMERSPEC_BYTES = 32
 const FIRST_AT = 16
 const NS_MAX = 999_999_999
 const EINTR = 4
-/** Up to here epoll's own time-out is exact enough, and costs no further call. */
+/** Up to this duration, epoll's own timeout is accurate enough and needs no extra system call. */
 const SHORT_MS = 5
-/** A time in the past, only to see whether the timer can be set. */
-const TRIAL_MS = 1
+/** A time in the past, used only to test whether the timer can be set. */
+const TEST_EXPIRY_MS = 1
 /** A null pointer in place of a time-out: only the timer, or input, ends the wait. */
 const NO_TIMEOUT = 0
 
@@ -51,7 +49,7 @@ export class Epoll {
   readonly #timeout: Memory
   readonly #timer: Memory
   readonly #timerFd: number
-  /** When the timer rings; NaN when it is not set. */
+  /** When the timer expires; NaN if it is not set. */
   #timerMs = Number.NaN
   /** The address of the time-out for the next wait. */
   #timeoutAt = NO_TIMEOUT
@@ -64,7 +62,8 @@ export class Epoll {
     this.#timer = new Memory(ITIMERSPEC_BYTES, addressOf)
     this.#fd = libc.epollCreate1(EPOLL_CLOEXEC)
     this.#timerFd = libc.timerfdCreate(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)
-    if (this.#timerFd < 0 || !this.#setTimer(TRIAL_MS)) throw this.#failed('a timer descriptor')
+    if (this.#timerFd < 0 || !this.#setTimer(TEST_EXPIRY_MS))
+      throw this.#failed('a timer descriptor')
     this.#control(EPOLL_CTL_ADD, this.#timerFd, EPOLLIN | EPOLLET)
     if (this.poll() < 0) throw this.#failed('epoll_pwait2')
   }
@@ -78,8 +77,8 @@ export class Epoll {
   }
 
   /**
-   * Sets when the next `wait` ends at the latest, in milliseconds of CLOCK_MONOTONIC. Separate from `wait`,
-   * so that a datagram can be sent in between with nothing else to do before the thread sleeps.
+   * Sets the deadline of the next `wait`, in milliseconds of CLOCK_MONOTONIC. It is separate from `wait` so that a
+   * datagram can be sent in between, as the last action before the thread sleeps.
    */
   arm(dueMs: number, nowMs: number): void {
     const timeoutMs = dueMs - nowMs
@@ -89,7 +88,7 @@ export class Epoll {
     this.#timeoutAt = isLong ? NO_TIMEOUT : this.#timeout.address
   }
 
-  /** Waits. Returns how many descriptors are ready: 0 when time was up or a signal came, −1 when the call failed. */
+  /** Waits, and returns the number of ready descriptors: 0 after a timeout or a signal, −1 if the call failed. */
   wait(): number {
     const { address } = this.#events
     const ready = this.#libc.epollPwait2(this.#fd, address, EVENTS_MAX, this.#timeoutAt, 0)
@@ -113,10 +112,10 @@ export class Epoll {
     this.#libc.close(this.#fd)
   }
 
-  #failed(what: string): Error {
+  #failed(operation: string): Error {
     const code = errorName(this.#libc.errno())
     this.close()
-    return new Error(`${what} failed (${code})`)
+    return new Error(`${operation} failed (${code})`)
   }
 
   /** Returns false when the kernel refuses. */
@@ -128,7 +127,7 @@ export class Epoll {
     return this.#libc.timerfdSettime(this.#timerFd, TFD_TIMER_ABSTIME, address, 0) === 0
   }
 
-  /** Takes the timer's descriptor out of the events: for callers, time is up and nothing is ready. */
+  /** Removes the timer's descriptor from the events, so that callers see its expiry as an ordinary timeout. */
   #withoutTimer(ready: number): number {
     for (let index = 0; index < ready; index++) {
       if (this.ready(index) !== this.#timerFd) continue

@@ -7,19 +7,16 @@ import { CLOCK_REALTIME } from './constants.ts'
 import type { Libc } from './libc.ts'
 import type { Memory } from './memory.ts'
 
-/** A measurement is good for this long: clocks are corrected by at most 500 ppm, half a microsecond in this time. */
+/** How long a measured offset is valid. Clocks are slewed by at most 500 ppm, or half a microsecond in this time. */
 const FRESH_MS = 1
-/** Each reading of CLOCK_REALTIME lies between two of our clock. If those are further apart, it is not used. */
+/** CLOCK_REALTIME is read between two monotonic readings, and is discarded if they are further apart than this. */
 const READING_MS_MAX = 0.02
 
 export class KernelTime {
   readonly #libc: Libc
   readonly #scratch: Memory
   readonly #nowMs: () => number
-  /**
-   * A recent whole second of CLOCK_REALTIME. Stamps are counted
-   * from it: a double has no room for more nanoseconds.
-   */
+  /** A recent whole second of CLOCK_REALTIME. Timestamps are relative to it, so that a double keeps nanoseconds. */
   #baseS = 0
   /** The same moment on CLOCK_MONOTONIC. */
   #baseMs = Number.NaN

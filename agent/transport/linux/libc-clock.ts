@@ -1,6 +1,6 @@
 /**
- * CLOCK_MONOTONIC in milliseconds, read through libc. It costs what `performance.now` costs, but only a tenth
- * of it after a second of sleep, because far less code has to be brought into the CPU's caches.
+ * CLOCK_MONOTONIC in milliseconds, read through libc. With warm caches it costs the same as `performance.now`, but only
+ * a tenth as much after a second of sleep, because far less code has to be loaded into the CPU's caches.
  * To check: put `return () => Number(process.hrtime.bigint()) / 1e6` first here, then
  * `swimbench compare HEAD --probe-interval 1s`.
  */
@@ -13,7 +13,7 @@ export function libcClock(libc: Libc, addressOf: (bytes: Uint8Array) => number):
   const words = new Uint32Array(bytes.buffer)
   return () => {
     libc.clockGettime(CLOCK_MONOTONIC, address)
-    // Of the seconds only the lower 32 bits: they count from the start of the machine.
+    // The lower 32 bits of the seconds are enough, because they count from boot.
     return (words[0] as number) * 1000 + (words[2] as number) / 1e6
   }
 }

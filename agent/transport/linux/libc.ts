@@ -1,7 +1,7 @@
 /**
  * The system calls of the fast transport: functions of libc, called through koffi. Pointers are plain numbers
  * and structures are laid out by hand (in the other files of this folder), so that no call allocates memory.
- * That layout is the one of 64-bit little-endian Linux.
+ * The layouts are those of 64-bit little-endian Linux.
  */
 
 import { createRequire } from 'node:module'
@@ -10,7 +10,7 @@ import { SYS_EPOLL_PWAIT2 } from './constants.ts'
 
 type Pointer = number
 
-/** Each function returns −1 when it failed; `errno` then tells why. */
+/** Each function returns −1 on failure, and `errno` then gives the cause. */
 export type Libc = {
   socket(domain: number, type: number, protocol: number): number
   bind(fd: number, address: Pointer, sizeBytes: number): number

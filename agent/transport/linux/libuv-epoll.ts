@@ -3,8 +3,8 @@
  * whenever libuv has something to do (a stream, a message from another thread), so our own loop can wait for
  * it, too.
  *
- * libuv does not tell its descriptor. But /proc/self/fdinfo shows which descriptors each epoll instance
- * watches: a socket is given to libuv, and the instance that then watches it is libuv's.
+ * Node does not expose the descriptor, but /proc/self/fdinfo lists the descriptors that each epoll instance watches.
+ * So a socket is given to libuv, and the instance that then watches it is libuv's.
  */
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -15,7 +15,7 @@ import type { Libc } from './libc.ts'
 import type { Memory } from './memory.ts'
 
 const DESCRIPTORS = '/proc/self/fdinfo'
-/** libuv only begins to watch a descriptor when it next polls; so many turns of its loop we wait for that. */
+/** libuv starts watching a descriptor only at its next poll. This is how many turns of its loop to wait for that. */
 const TURNS_MAX = 8
 
 /** Returns the descriptor, or undefined where it cannot be found. `scratch` is overwritten. */

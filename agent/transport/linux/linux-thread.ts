@@ -1,6 +1,6 @@
 /**
- * What all sockets of a thread share on the fast transport: libc, the event loop, and the buffers for
- * datagrams. Opened once per thread; where something it needs is missing, the reason comes back instead.
+ * The resources that all of a thread's sockets share on the fast transport: libc, the event loop and the datagram
+ * buffers. Opened once per thread. If a prerequisite is missing, the reason is returned instead.
  */
 import { KernelTime } from './kernel-time.ts'
 import { type Libc, loadLibc } from './libc.ts'
@@ -11,7 +11,7 @@ import { NativeLoop } from './native-loop.ts'
 import { ReceiveBatch } from './receive-batch.ts'
 import { SendBatch } from './send-batch.ts'
 import { SocketAddresses } from './socket-address.ts'
-import { askForPriority, type Priority } from './thread-priority.ts'
+import { type Priority, requestPriority } from './thread-priority.ts'
 
 export type LinuxThread = {
   readonly libc: Libc
@@ -29,7 +29,7 @@ export type OpenedThread =
   | {
       readonly ok: false
       readonly reason: string
-      /** Everything works but for the real-time priority that was asked for. */
+      /** The only failure was that the requested real-time priority was refused. */
       readonly isRefused?: boolean
     }
 
@@ -54,7 +54,7 @@ export async function openLinuxThread(
     const socketAddresses = new SocketAddresses(addressOf)
     const beforeWait = (): void => kernelTime.refresh()
     const loop = new NativeLoop({ libc, addressOf, nowMs, libuvEpoll, beforeWait })
-    const refusal = askForPriority(libc, addressOf, priority)
+    const refusal = requestPriority(libc, addressOf, priority)
     if (refusal !== undefined) return { ok: false, reason: refusal, isRefused: true }
     return {
       ok: true,

@@ -1,6 +1,6 @@
 /**
- * The fast transport: UDP through libc on the thread's own event loop, with the kernel's time of arrival
- * for each datagram. TCP streams stay with Node. README.md in this folder tells how it works and why.
+ * The fast transport: UDP through libc on the thread's own event loop, with the kernel's arrival time for each
+ * datagram. TCP streams still use Node. README.md in this folder explains the design.
  */
 import type { Address } from '../../protocol/message.ts'
 import type { SipHash } from '../../wire/siphash.ts'
@@ -14,14 +14,11 @@ import { DATAGRAMS_MAX } from './receive-batch.ts'
 import { HOST_AT, IPV4_ADDRESS_BYTES, PORT_AT } from './socket-address.ts'
 
 /**
- * How many full batches of datagrams are read before alarms get their turn. More than one: after a stall,
- * acks that wait in the socket have to be read before a timer declares them missing.
+ * The number of full batches of datagrams that are read before alarms run. It is more than one because, after a stall,
+ * acks waiting in the socket must be read before a timer declares them missing.
  */
 const BATCHES_MAX = 8
-/**
- * How far a kernel time may lie after the reading of the
- * datagram, from inexact clocks; beyond it is not believed.
- */
+/** How far clock error may put a kernel timestamp after the datagram was read. A later timestamp is discarded. */
 const KERNEL_TIME_ERROR_MS_MAX = 0.05
 
 /** Listens; rejects with a `BindError` that says what to do. */
@@ -46,12 +43,12 @@ class LinuxTransport implements Transport {
   readonly #streams: StreamExchange
   readonly #failed = (code: string): void => this.#receiver?.sendFailed(code)
   #receiver: Receiver | undefined
-  /** Datagrams that were received together with the one at hand and are still to be delivered. */
+  /** Datagrams of the current receive batch that have yet to be delivered. */
   #undelivered = 0
   #closed = false
   /** How many datagrams of this socket are in the thread's send batch. */
   #unsent = 0
-  /** When the last send call began; NaN once the receiver has been told. */
+  /** When the last send call began; NaN once that has been reported to the receiver. */
   #sentMs = Number.NaN
   readonly #held: HeldSend = {
     send: () => this.#sendBatch(),
@@ -180,14 +177,14 @@ class LinuxTransport implements Transport {
     const stamp = receiving.stampOffset(slot)
     let kernelMs = stamp < 0 ? Number.NaN : kernelTime.monotonicMs(receiving.stamps, stamp)
     if (kernelMs > atMs) kernelMs = kernelMs - atMs < KERNEL_TIME_ERROR_MS_MAX ? atMs : Number.NaN
-    // A datagram that came after the thread had woken up did not have to wait for that.
+    // A datagram that arrived after the thread woke had no wake-up delay.
     const seenMs = kernelMs > awakeMs ? kernelMs : awakeMs
     receiver.datagram(bytes, from, atMs, kernelMs, seenMs, early)
   }
 
   /**
-   * Lets the receiver answer before anything else is done. The answer goes to the socket address just as the
-   * kernel wrote it down, so not even that is decoded yet.
+   * Lets the receiver answer before any other work. The answer goes to the raw socket address that the kernel wrote,
+   * so not even the address has been decoded yet.
    */
   #answerEarly(receiver: Receiver, bytes: Uint8Array, slot: number): EarlyAnswer {
     const { receiving } = this.#thread

@@ -1,9 +1,9 @@
 /**
- * Memory that the kernel reads and writes: a buffer, which V8 does not move, with its address. Keep a
- * reference to it for as long as a system call may use it. Numbers of 32 and 64 bits lie at multiples of four.
+ * Memory shared with the kernel: a buffer that V8 does not move, and its address. Keep a reference to it for as long as
+ * a system call may use it. The offsets of 32-bit and 64-bit numbers must be multiples of four.
  *
- * Numbers are read through typed arrays. Through a DataView, and with a destructured array on the way, a ping after a
- * second of sleep was answered some 4 µs later.
+ * Numbers are read through typed arrays. With a DataView and an array destructuring on the path, a ping after a second
+ * of sleep was answered about 4 µs later.
  * To check: have `getU32`, `getPort` and `getHost` read through a DataView, then
  * `swimbench compare HEAD --probe-interval 1s` ("the peer's handling").
  */
@@ -19,7 +19,7 @@ export class Memory {
     this.address = addressOf(this.bytes)
   }
 
-  /** 64 bits, little-endian as all numbers here that do not say otherwise. */
+  /** Writes 64 bits. All numbers here are little-endian unless noted. */
   setPointer(offset: number, value: number): void {
     this.setU32(offset, value % 0x1_0000_0000)
     this.setU32(offset + 4, Math.floor(value / 0x1_0000_0000))

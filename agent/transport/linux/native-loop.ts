@@ -1,29 +1,29 @@
 /**
- * The protocol thread's own event loop on Linux. One system call, epoll_pwait2, waits for the agents'
- * sockets, for the next alarm, and for libuv (Node's event loop), which gets a turn when it has work.
- * So nothing of Node runs between a datagram's arrival and the answer to it.
+ * The protocol thread's own event loop on Linux. One system call, epoll_pwait2, waits for the agents' sockets, for the
+ * next alarm, and for libuv (Node's event loop), which gets a turn when it has work. No Node code therefore runs
+ * between a datagram's arrival and its reply.
  *
- * Why libuv is called from this loop, and our sockets are not in libuv's: that is the only way to keep
- * libuv's code out of a round trip and still have one place that waits for everything. A blocking receive
- * call would save one system call more, but it could wait neither for streams nor for the other thread.
+ * This loop drives libuv, and not the reverse, because that is the only way to keep libuv's code out of a round trip
+ * and still wait for everything in one place. A blocking receive would save one more system call, but could wait for
+ * neither streams nor the other thread.
  */
 import { Timers } from '../../protocol/timers.ts'
 import { Epoll } from './epoll.ts'
 import type { Libc } from './libc.ts'
 
 /**
- * How many turns libuv gets when it has work: it starts to watch a new descriptor one turn after it was
- * told to, and what it then starts may take another.
+ * The turns that libuv gets when it has work. It starts watching a new descriptor one turn after the request, and the
+ * work that this triggers may take another.
  */
 const LIBUV_TURNS = 3
 /**
- * libuv's timers do not make its epoll instance readable, so it also gets a turn now and then: after this
- * long once a datagram has been dealt with, because nothing is expected right then …
+ * libuv's timers do not make its epoll instance readable, so it also gets a periodic turn. After this long, the turn
+ * comes right after a datagram has been handled, when no other is expected.
  */
 const LIBUV_EVERY_MS = 5000
-/** … and after this long even if none came. */
+/** After this long, libuv gets its turn even if no datagram has arrived. */
 const LIBUV_EVERY_MS_MAX = 6000
-/** How long deferred work waits at most for the answer to a ping that has just been sent. */
+/** The longest that deferred work waits for the ack to a ping that has just been sent. */
 const DEFERRED_MS_MAX = 1
 
 export type LoopOptions = {
@@ -36,9 +36,9 @@ export type LoopOptions = {
   readonly beforeWait: () => void
 }
 
-/** Datagrams of one socket that are written and held back until right before the loop waits. */
+/** Encoded datagrams of one socket that are held back until just before the loop waits. */
 export type HeldSend = {
-  /** Sends them; harmless when they have been sent. */
+  /** Sends the datagrams. Does nothing if they have already been sent. */
   readonly send: () => void
   /** Reports when they were sent. Called some time after `send`, when nothing is urgent. */
   readonly report: () => void
@@ -57,11 +57,11 @@ export class NativeLoop {
   /** How many watched sockets keep the loop running. */
   #watched = 0
   #deferred: (() => void)[] = []
-  /** The deferred work was due once and is waiting for an answer to come first. */
-  #isPutOff = false
-  #isRinging = false
+  /** The deferred work has been postponed once, so that a reply is handled first. */
+  #isPostponed = false
+  #isFiring = false
   #held: HeldSend | undefined
-  /** Turns that libuv is still to get. */
+  /** The turns still owed to libuv. */
   #libuvTurns = 0
   #awakeMs = 0
   #libuvRanMs: number
@@ -92,45 +92,45 @@ export class NativeLoop {
     this.letLibuvRun()
   }
 
-  /** An alarm that rings once when it is due, after the datagrams that came before it. */
-  alarm(ring: () => void): { set(dueMs: number): void } {
+  /** Creates an alarm that fires once when it is due, after any datagrams that arrived before it. */
+  alarm(fire: () => void): { set(dueMs: number): void } {
     let timer: ReturnType<Timers<() => void>['schedule']> | undefined
     let setMs = Number.POSITIVE_INFINITY
-    const rings = (): void => {
+    const onDue = (): void => {
       setMs = Number.POSITIVE_INFINITY
-      ring()
+      fire()
     }
     return {
       set: (dueMs) => {
         if (dueMs === setMs) return
         this.#alarms.cancel(timer)
         setMs = dueMs
-        timer = dueMs === Number.POSITIVE_INFINITY ? undefined : this.#alarms.schedule(dueMs, rings)
+        timer = dueMs === Number.POSITIVE_INFINITY ? undefined : this.#alarms.schedule(dueMs, onDue)
       },
     }
   }
 
-  /** Runs `act` once, after everything that has arrived was answered. */
+  /** Runs `act` once, after all received datagrams have been answered. */
   defer(act: () => void): void {
     this.#deferred.push(act)
   }
 
   /**
-   * Takes over datagrams that an alarm wants to send: they leave as the last thing before the thread waits.
-   * Returns false outside of alarms; the caller then sends them itself.
+   * Holds back the datagrams that an alarm sends, so that they leave as the last action before the thread waits.
+   * Returns false outside an alarm, in which case the caller sends them itself.
    *
-   * Why so late: Linux likes to wake the receiver on the sender's CPU, where it cannot run until the sender
-   * sleeps. Whatever the sender still did after the send call was part of every round trip (15 % of it), and
-   * a sender that polled for the answer instead of sleeping made the round trip three times as long.
+   * Linux tends to wake the receiver on the sender's CPU, where it cannot run until the sender sleeps. Any work that the
+   * sender did after the send call was therefore part of every RTT (15 % of it), and a sender that polled for the reply
+   * instead of sleeping tripled the RTT.
    * To check: put `return false` first here, then `swimbench compare HEAD --probe-interval 1s` ("wake-up at the peer").
    */
   holdBack(held: HeldSend): boolean {
-    if (!this.#isRinging) return false
+    if (!this.#isFiring) return false
     this.#held = held
     return true
   }
 
-  /** All sockets of a thread write into one send batch: before `next` does, what another holds back there is sent. */
+  /** A thread's sockets share one send batch. Sends another socket's held datagrams before `next` writes into it. */
   makeRoomFor(next: HeldSend): void {
     if (this.#held !== undefined && this.#held !== next) this.#sendHeld()
   }
@@ -160,13 +160,13 @@ export class NativeLoop {
     this.#isRunning = false
   }
 
-  /** Waits, reads sockets, rings alarms, in this order. Returns whether it is libuv's turn. */
+  /** Waits, reads sockets, then fires alarms. Returns whether it is libuv's turn. */
   #turn(): boolean {
     this.#beforeWait()
     const held = this.#held
     const datagrams = this.#read(this.#wait())
     held?.report()
-    this.#ringDue()
+    this.#fireDue()
     this.#runDeferred()
     if (this.#isLibuvDue(datagrams)) {
       this.#sendHeld()
@@ -181,7 +181,7 @@ export class NativeLoop {
     return sinceMs >= (datagrams > 0 ? LIBUV_EVERY_MS : LIBUV_EVERY_MS_MAX)
   }
 
-  /** Returns how many sockets had something. */
+  /** Reads the ready sockets, and returns their number. */
   #read(ready: number): number {
     const awakeMs = this.#nowMs()
     this.#awakeMs = awakeMs
@@ -208,31 +208,31 @@ export class NativeLoop {
     return this.#epoll.wait()
   }
 
-  /** When the next wait has to end at the latest. */
+  /** The deadline of the next wait. */
   #dueMs(nowMs: number): number {
     if (this.#libuvTurns > 0) return nowMs
     const libuvMs = this.#libuvRanMs + LIBUV_EVERY_MS_MAX
     const dueMs = Math.min(this.#alarms.nextMs(), libuvMs)
     if (this.#deferred.length === 0) return dueMs
-    return this.#isPutOff ? Math.min(dueMs, nowMs + DEFERRED_MS_MAX) : nowMs
+    return this.#isPostponed ? Math.min(dueMs, nowMs + DEFERRED_MS_MAX) : nowMs
   }
 
-  #ringDue(): void {
+  #fireDue(): void {
     const nowMs = this.#nowMs()
-    this.#isRinging = true
+    this.#isFiring = true
     for (;;) {
-      const ring = this.#alarms.takeDue(nowMs)
-      if (ring === undefined) break
-      ring()
+      const fire = this.#alarms.takeDue(nowMs)
+      if (fire === undefined) break
+      fire()
     }
-    this.#isRinging = false
+    this.#isFiring = false
   }
 
-  /** When a datagram is about to leave, deferred work waits once: until the answer is here, or for a moment. */
+  /** If a datagram is about to be sent, deferred work is postponed once: until the reply, or for `DEFERRED_MS_MAX`. */
   #runDeferred(): void {
     if (this.#deferred.length === 0) return
-    this.#isPutOff = !this.#isPutOff && this.#held !== undefined
-    if (this.#isPutOff) return
+    this.#isPostponed = !this.#isPostponed && this.#held !== undefined
+    if (this.#isPostponed) return
     this.#sendHeld()
     const deferred = this.#deferred
     this.#deferred = []

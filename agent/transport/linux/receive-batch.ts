@@ -9,7 +9,7 @@ import { Memory } from './memory.ts'
 import { SOCKET_ADDRESS_BYTES } from './socket-address.ts'
 
 export const DATAGRAMS_MAX = 32
-/** No datagram is larger, so none is cut. The memory is only really used as far as datagrams reach. */
+/** No datagram is larger, so none is truncated. Pages become resident only as far as datagrams fill them. */
 const DATAGRAM_BYTES = 65_536
 const HEADER_BYTES = 64
 const VECTOR_BYTES = 16
@@ -35,7 +35,7 @@ export class ReceiveBatch {
   readonly #vectors: Memory
   readonly #control: Memory
   readonly #data: Memory
-  /** The last view into each slot, used again when the next datagram there is as long: most are. */
+  /** The last view of each slot. It is reused when the next datagram has the same length, as most do. */
   readonly #views: Uint8Array[] = []
 
   constructor(libc: Libc, addressOf: (bytes: Uint8Array) => number) {
@@ -87,7 +87,7 @@ export class ReceiveBatch {
     return this.#control
   }
 
-  /** Where the time is at which the kernel got the datagram, as a timespec; −1 when it did not tell. */
+  /** The offset of the datagram's kernel timestamp, a timespec, or −1 if the kernel supplied none. */
   stampOffset(slot: number): number {
     const at = slot * CONTROL_BYTES
     const isGiven = this.#headers.getU32(slot * HEADER_BYTES + MSG_CONTROLLEN) > CMSG_DATA

@@ -1,4 +1,4 @@
-/** sched_setattr(2): how the kernel lets a thread run beside others. libc has no function for it. */
+/** Sets a thread's scheduling policy and parameters with sched_setattr(2), for which libc has no wrapper. */
 import { SYS_SCHED_SETATTR } from './constants.ts'
 import type { Libc } from './libc.ts'
 import { Memory } from './memory.ts'
@@ -10,13 +10,13 @@ import { Memory } from './memory.ts'
 export const LONGEST_SLICE_NS = 100_000_000
 
 export type Scheduling = {
-  /** SCHED_OTHER, which is ordinary, when left out. */
+  /** Defaults to SCHED_OTHER, the normal policy. */
   readonly policy?: number
   readonly flags?: number
   readonly nice?: number
-  /** Of real-time policies. */
+  /** Applies only to real-time policies. */
   readonly priority?: number
-  /** The kernel's own when left out. */
+  /** Defaults to the kernel's own time slice. */
   readonly sliceNs?: number
 }
 
@@ -24,7 +24,7 @@ export type Scheduling = {
 const ATTR_BYTES = 48
 const [ATTR_POLICY, ATTR_FLAGS, ATTR_NICE, ATTR_PRIORITY, ATTR_SLICE] = [4, 8, 16, 20, 24]
 
-/** Of any thread of this user, by its id; 0 is the calling one. Returns whether the kernel did it: see `errno`. */
+/** `thread` is the id of any of this user's threads, or 0 for the caller. Returns false on failure: see `errno`. */
 export function schedule(
   libc: Libc,
   addressOf: (bytes: Uint8Array) => number,

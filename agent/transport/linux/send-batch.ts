@@ -20,7 +20,7 @@ export class SendBatch {
   readonly #vectors: Memory
   readonly #data: Memory
   readonly #slots: Uint8Array[] = []
-  /** Where each datagram goes: where in memory the peer's socket address is, and its size. */
+  /** Each datagram's destination: a pointer to the peer's socket address, and that address's size. */
   readonly #names = new Float64Array(SENDS_MAX)
   readonly #nameBytes = new Int32Array(SENDS_MAX)
   #count = 0
@@ -96,7 +96,7 @@ export class SendBatch {
         slot += sent
         continue
       }
-      // The error is about the first one; the others may still be sent.
+      // The error applies to the first datagram only, so the rest are still tried.
       failed(errorName(this.#libc.errno()))
       slot++
     }

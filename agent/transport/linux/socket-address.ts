@@ -11,7 +11,7 @@ import { Memory } from './memory.ts'
 export const SOCKET_ADDRESS_BYTES = 28
 /** struct sockaddr_in. */
 export const IPV4_ADDRESS_BYTES = 16
-/** Where the port is in both, and the address in struct sockaddr_in. */
+/** The offset of the port in both structures, and of the address in struct sockaddr_in. */
 export const PORT_AT = 2
 export const HOST_AT = 4
 const ENTRIES_MAX = 16_384
@@ -29,14 +29,11 @@ type Ipv4Peer = {
 export class SocketAddresses {
   readonly #addressOf: (bytes: Uint8Array) => number
   #outgoing = new Map<Address, SocketAddress>()
-  /**
-   * The map before this one, which was full. Kept because
-   * datagrams that wait to be sent may point into its memory.
-   */
+  /** The previous cache, which filled up. It is kept because unsent datagrams may point into its memory. */
   #older: ReadonlyMap<Address, SocketAddress> = new Map()
-  /** By host and port combined to one number. Few share one, so what is found has to be compared. */
+  /** Keyed by host and port combined into one number. Keys can collide, so a hit has to be compared. */
   readonly #ipv4 = new Map<number, Ipv4Peer>()
-  /** The sender of the last datagram, who is the most likely to be sent an answer. */
+  /** The sender of the last datagram, which is the most likely next destination. */
   #last: Ipv4Peer | undefined
   readonly #ipv6 = new Map<string, Address>()
 
@@ -59,7 +56,7 @@ export class SocketAddresses {
       const host = memory.getHost(offset + HOST_AT)
       const known = this.#ipv4.get(host ^ (port << 16))
       const isSame = known !== undefined && known.host === host && known.port === port
-      const peer = isSame ? known : this.#enterIpv4(host, port, memory.bytes, offset)
+      const peer = isSame ? known : this.#addIpv4(host, port, memory.bytes, offset)
       this.#last = peer
       return peer.address
     }
@@ -75,7 +72,7 @@ export class SocketAddresses {
     memory.bytes.set(bytes.subarray(-2), PORT_AT)
     memory.bytes.set(bytes.subarray(0, -2), isIpv4 ? HOST_AT : 8)
     const built = { memory, sizeBytes: isIpv4 ? IPV4_ADDRESS_BYTES : SOCKET_ADDRESS_BYTES }
-    // Bounded: strangers cannot fill the memory.
+    // The cache is bounded, so that unauthenticated peers cannot exhaust memory.
     if (this.#outgoing.size >= ENTRIES_MAX) {
       this.#older = this.#outgoing
       this.#outgoing = new Map()
@@ -84,7 +81,7 @@ export class SocketAddresses {
     return built
   }
 
-  #enterIpv4(host: number, port: number, bytes: Uint8Array, offset: number): Ipv4Peer {
+  #addIpv4(host: number, port: number, bytes: Uint8Array, offset: number): Ipv4Peer {
     if (this.#ipv4.size >= ENTRIES_MAX) this.#ipv4.clear()
     const address = addressFromBytes(
       Uint8Array.of(...bytes.subarray(offset + 4, offset + 8), ...portBytes(bytes, offset)),

@@ -10,15 +10,15 @@ import { LONGEST_SLICE_NS, type Scheduling, schedule } from './schedule.ts'
 
 /** Deprioritizes a thread. Pass its current `nice` value, which is kept. Returns false if unsupported or denied. */
 export function standBack(thread: number, nice: number): boolean {
-  return ask(thread, { policy: SCHED_BATCH, nice, sliceNs: LONGEST_SLICE_NS })
+  return setScheduling(thread, { policy: SCHED_BATCH, nice, sliceNs: LONGEST_SLICE_NS })
 }
 
 /** Restores normal scheduling after `standBack`. */
 export function comeForward(thread: number, nice: number): boolean {
-  return ask(thread, { nice })
+  return setScheduling(thread, { nice })
 }
 
-function ask(thread: number, scheduling: Scheduling): boolean {
+function setScheduling(thread: number, scheduling: Scheduling): boolean {
   const loaded = loadLibc()
   return loaded.ok && schedule(loaded.libc, loaded.addressOf, thread, scheduling)
 }

@@ -1,10 +1,9 @@
 /**
- * What the protocol thread asks of Linux's scheduler, to run as soon as it is woken: exact timers, a lower
- * priority for the telemetry thread beside it, and real-time priority where the user asks for it.
+ * Configures Linux's scheduler so that the protocol thread runs as soon as it is woken: precise timers, a lower
+ * priority for the telemetry thread, and real-time priority on request.
  *
- * Without the last, the protocol thread has an ordinary scheduling class and time slice. A slice of 100 µs
- * made the peer preempt the prober that had just woken it, which cost 90 µs of every idle round trip;
- * SCHED_FIFO needs privileges.
+ * Without real-time priority, which needs privileges, the protocol thread keeps the normal scheduling class and time
+ * slice. A slice of 100 µs made the peer preempt the prober that had just woken it, adding 90 µs to every idle RTT.
  * To check: give THIS_THREAD a slice as the telemetry thread gets one below, then
  * `swimbench compare HEAD --probe-interval 1s`.
  */
@@ -13,16 +12,16 @@ import type { Libc } from './libc.ts'
 import { LONGEST_SLICE_NS, schedule } from './schedule.ts'
 
 /**
- * Of the telemetry thread. It still gets a tenth of a busy core; with SCHED_IDLE it would get next to
- * nothing, and on a busy machine could not even be told to stop.
+ * The telemetry thread's nice value, which still gives it a tenth of a busy core. With SCHED_IDLE it would get almost
+ * nothing, and on a busy machine could not even respond to a shutdown.
  */
 const BACKGROUND_NICE = 10
 /**
- * Of the telemetry thread, which the protocol thread may then interrupt.
+ * The telemetry thread's time slice. A long one lets the protocol thread preempt it.
  * To check: `npm run bench:rtt -- --part fast` ("lag p99"), with and without it.
  */
 const BACKGROUND_SLICE_NS = LONGEST_SLICE_NS
-/** The lowest real-time priority (sched(7)): before every ordinary thread, after all others that are real-time. */
+/** The lowest real-time priority (sched(7)): above every normal thread, and below all other real-time ones. */
 const REALTIME_PRIORITY = 1
 const THIS_THREAD = 0
 const REALTIME_ADVICE =
@@ -32,17 +31,17 @@ export type Priority = {
   /** The id of the thread whose priority is lowered; undefined when there is none. */
   readonly backgroundThread: number | undefined
   /**
-   * SCHED_FIFO for the calling thread. At a probe every millisecond on two cores it makes skipped cycles a
-   * tenth of what they are (`npm run bench:rtt -- --part fast`). It needs privileges; whoever asks for it in
-   * vain gets an error, because a run without it would measure something else.
+   * Requests SCHED_FIFO for the calling thread. At one probe per millisecond on two cores, it reduces skipped cycles to
+   * a tenth (`npm run bench:rtt -- --part fast`). It needs privileges, and a refusal is an error, because a run without
+   * it would measure something else.
    */
   readonly isRealtime: boolean
 }
 
 export const ORDINARY: Priority = { backgroundThread: undefined, isRealtime: false }
 
-/** Returns why real-time priority was refused, or undefined when all is well. */
-export function askForPriority(
+/** Applies the priorities. Returns the reason if real-time priority was refused, and otherwise undefined. */
+export function requestPriority(
   libc: Libc,
   addressOf: (bytes: Uint8Array) => number,
   { backgroundThread, isRealtime }: Priority,

@@ -14,8 +14,8 @@ function waits(socket: BareSocket, durationMs: number): boolean {
   return socket.wait()
 }
 
-describe('a socket of the bare round trip', { skip: FFI_MISSING }, () => {
-  test('carries bytes to another one, which knows where they came from', () => {
+describe('a baseline RTT socket', { skip: FFI_MISSING }, () => {
+  test('sends bytes to another socket, which can reply to their source', () => {
     const [one, other] = [opened(), opened()]
     one.send(Uint8Array.of(1, 2, 3), one.address(`127.0.0.1:${other.port}`))
     one.send(Uint8Array.of(4), one.address(`127.0.0.1:${other.port}`))
@@ -32,7 +32,7 @@ describe('a socket of the bare round trip', { skip: FFI_MISSING }, () => {
     other.close()
   })
 
-  test('waits as long as it is told when nothing comes, and then has nothing', () => {
+  test('waits until its deadline if nothing arrives, and then receives nothing', () => {
     const socket = opened()
     const beganMs = performance.now()
     assert.equal(waits(socket, 30), false)

@@ -7,7 +7,7 @@ import { bareEcho, FFI_MISSING } from '../../support/bare-echo.ts'
 
 const PING = 'x'.repeat(BARE_DATAGRAM_BYTES)
 
-test('the echo of the bare round trip gives back what it gets, except for what is no ping of the bare round trip', {
+test('the echo server returns baseline pings and ignores other datagrams', {
   skip: FFI_MISSING,
 }, async () => {
   await using echo = await bareEcho()

@@ -6,7 +6,7 @@ import { bareEcho, FFI_MISSING } from '../../support/bare-echo.ts'
 
 const HOST = '127.0.0.1'
 
-describe('the prober of the bare round trip', { skip: FFI_MISSING }, () => {
+describe('the baseline RTT prober', { skip: FFI_MISSING }, () => {
   test('makes as many round trips as asked for, each after the gap', async () => {
     await using echo = await bareEcho()
     const beganMs = performance.now()
@@ -20,7 +20,7 @@ describe('the prober of the bare round trip', { skip: FFI_MISSING }, () => {
     assert.ok(tookMs >= 20 * 2 + answeredMs)
   })
 
-  test('says so when nobody answers, instead of waiting for ever', () => {
+  test('throws instead of waiting forever if there is no reply', () => {
     const silent = openBareSocket(HOST)
     if (!silent.ok) assert.fail(silent.reason)
     assert.throws(() => probeBareRtt(HOST, `${HOST}:${silent.value.port}`, 1, 3), /echo process/)

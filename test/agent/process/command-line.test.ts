@@ -1,4 +1,4 @@
-/** The command line of an agent process: what it means, and how it says what is wrong. */
+/** Tests the parsing of an agent's command line, and its error messages. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { parseCommandLine } from '../../../agent/process/command-line.ts'
 import { configFrom, PRESETS } from '../../../agent/protocol/presets.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-/** No key is meant. */
+/** An environment that explicitly allows running without a key. */
 const OPEN = { SWIMBENCH_WITHOUT_KEY: '1' }
 
 function problemOf(...args: string[]): string {
@@ -16,7 +16,7 @@ function problemOf(...args: string[]): string {
 }
 
 describe('the command line', () => {
-  test('with one address is enough', () => {
+  test('needs only a bind address', () => {
     assert.deepEqual(parseCommandLine(['--bind', '127.0.0.1:0']), {
       ok: true,
       options: {
@@ -38,7 +38,7 @@ describe('the command line', () => {
     })
   })
 
-  test('takes everything at once', () => {
+  test('accepts all options together', () => {
     const config = configFrom('lan', { probeIntervalMs: 250 })
     const parsed = parseCommandLine(
       [
@@ -71,7 +71,7 @@ describe('the command line', () => {
     })
   })
 
-  test('takes the key out of its file', async () => {
+  test('reads the key from its file', async () => {
     await using folder = await temporaryFolder()
     const file = join(folder.path, 'cluster.key')
     const bind = ['--bind', '10.0.0.1:9000', '--key-file', file]
@@ -83,7 +83,7 @@ describe('the command line', () => {
     assert.equal(parsed.ok && parsed.options.secret, 'long enough for a key')
   })
 
-  test('without a key listens only where no other machine is, unless that is meant', () => {
+  test('without a key allows only loopback, unless that is overridden', () => {
     for (const host of ['127.0.0.1', '127.9.9.9', '[::1]']) {
       assert.equal(problemOf('--bind', `${host}:0`), 'accepted')
     }
@@ -98,7 +98,7 @@ describe('the command line', () => {
     }
   })
 
-  test('says what is wrong with it', () => {
+  test('explains each kind of invalid argument', () => {
     const bind = ['--bind', '127.0.0.1:0']
     const config = (changes: object) => [
       ...['--config', JSON.stringify({ ...PRESETS.default, ...changes })],

@@ -1,4 +1,4 @@
-/** Lines of stdin: commands, or a problem in words, never an exception. */
+/** A line of stdin parses to a command or an error message, and never throws. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -17,7 +17,7 @@ test('every command of the contract is read', () => {
   }
 })
 
-test('what is no command says why', () => {
+test('an invalid command is rejected with the reason', () => {
   const problems: [string, RegExp][] = [
     ['shutdown', /one JSON object per line/],
     ['[]', /unknown command/],

@@ -6,7 +6,7 @@ import { LineWriter } from '../../../agent/process/line-writer.ts'
 
 const LINE = 'x'.repeat(1000)
 
-describe('the writer of lines', () => {
+describe('the line writer', () => {
   test('writes the lines of one turn at once, in their order', async () => {
     const stream = new PassThrough()
     const lines = new LineWriter(stream)
@@ -15,7 +15,7 @@ describe('the writer of lines', () => {
     assert.equal(String(stream.read()), 'a\nb\nc\n')
   })
 
-  test('gives a reader that is behind a part at a time, and loses nothing', async () => {
+  test('writes to a slow reader in chunks, and loses nothing', async () => {
     const stream = new PassThrough()
     const lines = new LineWriter(stream)
     for (let count = 0; count < 5000; count++) lines.write(`${count} ${LINE}`)

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Notices } from '../../../agent/process/notices.ts'
 
-test('what an agent refuses is told when it first happens, and not again', () => {
+test('each reason for rejecting traffic is reported only once', () => {
   const notices = new Notices()
   assert.deepEqual(notices.take({ 'too-short': 3 }), [])
   assert.match(notices.take({ 'too-short': 3, 'wrong-key': 1 }).join(), /authentication/)

@@ -1,11 +1,11 @@
-/** The telemetry thread when the protocol thread fails it. */
+/** Tests how the telemetry thread handles a failure of the protocol thread. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { TelemetryThread } from '../../../agent/process/telemetry-thread.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 
-test('a crash of the protocol thread is told and ends the process with 1', async () => {
+test('a crash of the protocol thread is reported, and the exit code is 1', async () => {
   const events: AgentEvent[] = []
   const telemetryThread = new TelemetryThread(
     {
@@ -14,7 +14,7 @@ test('a crash of the protocol thread is told and ends the process with 1', async
       cluster: 'test',
       secret: undefined,
       config: PRESETS.default,
-      // The command line refuses this much, so that the protocol may take it for a bug.
+      // The command line rejects metadata of this size, so the protocol treats it as a bug.
       metadata: 'x'.repeat(513),
       seed: 1,
       transport: 'dgram',

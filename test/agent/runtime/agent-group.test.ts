@@ -1,4 +1,4 @@
-/** Agents of one thread: a group lives and ends as one, and several groups can share a driver. */
+/** Tests the agents of one thread: a group's life cycle, and several groups on one driver. */
 import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
@@ -29,11 +29,11 @@ const OPTIONS: GroupOptions = {
   reportMs: 100,
 }
 
-/** A message to this very thread has libuv run, and with it the test, whatever loop is in its way. */
+/** A message to this thread gives libuv, and so the test, a turn even while the native loop is running. */
 const { port1: wake, port2: woken } = new MessageChannel()
 woken.on('message', () => {}).unref()
 
-/** A group and what it says. */
+/** A group and the messages that it has posted. */
 class Bench {
   readonly said: FromProtocolThread[] = []
   readonly #news = new EventEmitter()
@@ -50,14 +50,14 @@ class Bench {
     return this.said.filter((one): one is Said<Kind> => one.kind === kind)
   }
 
-  /** Waits for totals of so many agents in one batch, of which each `holds`. */
+  /** Waits for a batch with the totals of the given number of agents, all of which satisfy `holds`. */
   async until(count: number, holds: (totals: Totals) => boolean): Promise<void> {
     await this.#untilBatch(({ totals = [] }) => {
       return totals.length === count && totals.every(([, one]) => holds(one))
     })
   }
 
-  /** Waits until each of these is seen in a state by some agent of the group. */
+  /** Waits until some agent of the group has seen each of these members in the given state. */
   async untilSeen(addresses: readonly Address[], status: Status): Promise<void> {
     for (const address of addresses) {
       await this.#untilBatch(({ members }) => {
@@ -93,7 +93,7 @@ async function started(
   return Object.assign(bench, { group })
 }
 
-/** One for the whole file: two loops of the fast path would keep each other waiting. */
+/** Shared by the whole file, because two native loops in one thread would block each other. */
 const drivers = {
   dgram: await chooseDriver('dgram', monotonicClock(), 1400),
   ffi: await chooseDriver('ffi', monotonicClock(), 1400),
@@ -104,7 +104,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
   const driver = (): Driver => (chosen.ok ? chosen.driver : assert.fail(chosen.reason))
 
   describe(`a group of agents on ${name}`, { skip }, () => {
-    test('is a cluster of its own when it has no seeds', async (t) => {
+    test('forms its own cluster when it has no seeds', async (t) => {
       const bench = await started(t, driver())
       await bench.until(3, ({ members, counters }) => {
         return members.alive === 3 && counters.probesAcked > 5
@@ -125,7 +125,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       )
     })
 
-    test('tells which pings it answered and when, exactly where the transport can', async (t) => {
+    test('reports which pings it answered and when, only if the transport measures arrival times', async (t) => {
       const bench = await started(t, driver())
       await bench.until(3, ({ counters }) => counters.probesAcked > 5)
       const rows = bench.of('batch').flatMap(({ answers }) => {
@@ -137,10 +137,10 @@ for (const [name, chosen] of Object.entries(drivers)) {
       }
     })
 
-    test('loses one after the other, and ends with the last', async (t) => {
+    test('stops its agents one by one, and ends with the last', async (t) => {
       const bench = await started(t, driver())
       await bench.until(3, ({ members }) => members.alive === 3)
-      for (const agent of [1, 0, 2]) bench.group.obey({ kind: 'leave', agent })
+      for (const agent of [1, 0, 2]) bench.group.execute({ kind: 'leave', agent })
       await bench.group.ended
       const stopped = bench.of('stopped')
       assert.deepEqual(stopped.map(({ agent, why }) => [agent, why]).toSorted(), [
@@ -148,11 +148,11 @@ for (const [name, chosen] of Object.entries(drivers)) {
         [1, 'left'],
         [2, 'left'],
       ])
-      // Everything that the others still had to say was said by then.
+      // By then the other agents have posted all their events.
       assert.equal(bench.said.at(-1)?.kind, 'batch')
     })
 
-    test('shuts down without lingering, and whoever stays sees it as left', async (t) => {
+    test('shuts down promptly, and remaining members see its agents as left', async (t) => {
       const stays = await started(t, driver(), { agents: [PLACE] })
       const goes = await started(t, driver(), {
         agents: [PLACE, PLACE],
@@ -162,12 +162,12 @@ for (const [name, chosen] of Object.entries(drivers)) {
       const gone = goes.group.addresses
       await goes.until(2, ({ members }) => members.alive === 3)
       await stays.untilSeen(gone, 'alive')
-      goes.group.obey({ kind: 'shutdown' })
+      goes.group.execute({ kind: 'shutdown' })
       await goes.group.ended
       await stays.untilSeen(gone, 'left')
     })
 
-    test('shares its driver with another group, and hears nothing of it', async (t) => {
+    test('shares its driver with another group without receiving its traffic', async (t) => {
       const one = await started(t, driver(), { cluster: 'one' })
       const other = await started(t, driver(), { cluster: 'other', agents: [PLACE, PLACE] })
       await one.until(3, ({ members, counters }) => {
@@ -182,7 +182,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       await one.until(3, ({ counters }) => counters.probesAcked > acked + 5)
     })
 
-    test('that cannot bind all its sockets keeps none', async () => {
+    test('closes all its sockets if one cannot be bound', async () => {
       const taken = createServer().listen(0, '127.0.0.1')
       await once(taken, 'listening')
       const { port } = taken.address() as AddressInfo

@@ -1,4 +1,4 @@
-/** One agent on real sockets, on either driver: what a stranger with a UDP socket gets from it. */
+/** Tests how one agent on real sockets, with either driver, responds to a plain UDP client. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -23,7 +23,7 @@ const drivers = {
   ffi: await chooseDriver('ffi', { nowMs }, 1400),
 }
 
-/** As `self` would send it. */
+/** Encodes a message as `self` would send it. */
 function encoded(message: Message, self: string): Buffer {
   const buffer = Buffer.alloc(1400)
   return buffer.subarray(0, encodeMessage(message, KEY, buffer, self))
@@ -36,7 +36,7 @@ async function stranger(t: TestContext) {
   t.after(() => socket.close())
   const received: Buffer[] = []
   socket.on('message', (bytes, { address, port }) => {
-    // Agents ask strangers who they are. This one never says.
+    // Agents send status queries to unknown peers. This client never answers them.
     const decoded = decodeMessage(bytes, `${address}:${port}`, KEY)
     if (!decoded.ok || decoded.value.kind !== 'ping-req') received.push(bytes)
   })
@@ -64,7 +64,7 @@ function portOf({ address }: AgentHost): number {
 for (const [name, chosen] of Object.entries(drivers)) {
   const skip = name === 'ffi' && FAST_PATH_MISSING
 
-  /** An agent alone, and what it reports. */
+  /** A single agent and its reported events. */
   async function alone(t: TestContext): Promise<{ host: AgentHost; events: ProtocolEvent[] }> {
     if (!chosen.ok) assert.fail(chosen.reason)
     const { driver } = chosen
@@ -75,7 +75,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       advertise: undefined,
       cluster: 'test',
       secret: 'secret',
-      // The announcement of itself is told to nobody, and is off its mind when nobody has asked.
+      // The agent's announcement of itself stays queued while it has no peer to send it to.
       config: configFrom('default', { gossipIntervalMs: 0, antiEntropyMs: 0 }),
       metadata: undefined,
       random: seededRandom(1, 0),
@@ -89,13 +89,13 @@ for (const [name, chosen] of Object.entries(drivers)) {
   }
 
   describe(`an agent on ${name}`, { skip }, () => {
-    test('answers a plain ping with as many bytes once its news is told, and counts both', async (t) => {
+    test('answers a plain ping with an ack of the same size once no updates are queued, and counts both', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const { send, next, address } = await stranger(t)
       let sequence = 0
       let answer: Buffer = Buffer.alloc(0)
-      // At first its acks carry the news of itself.
+      // Its first acks carry its announcement of itself.
       while (answer.length !== HEADER_BYTES) {
         send(host, encoded({ kind: 'ping', sequence: ++sequence, updates: [] }, address))
         answer = await next()
@@ -118,7 +118,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.deepEqual(messages.malformed, {})
     })
 
-    test('notes how each ping came in and when its ack left, where it can', async (t) => {
+    test('records when each ping arrived and its ack was sent, if the transport measures that', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const { send, next, address } = await stranger(t)
@@ -161,7 +161,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.ok(arrival.kernelMs <= arrival.awakeMs && arrival.awakeMs <= receivedMs)
     })
 
-    test('answers all of a burst, each once', async (t) => {
+    test('answers each ping of a burst exactly once', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const { send, next, address } = await stranger(t)
@@ -179,7 +179,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.equal(host.totals().messages.sent['ack']?.count, pings.length)
     })
 
-    test('answers nobody of another cluster and nothing that is damaged, and counts it', async (t) => {
+    test('ignores and counts datagrams that are corrupted or from another cluster', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const { send, next, address } = await stranger(t)
@@ -197,7 +197,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.equal(messages.sent['ack']?.count, 1)
     })
 
-    test('lets nobody in who sends again what a member once sent', async (t) => {
+    test('does not admit a peer that replays a member’s datagram', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const [member, thief] = [await stranger(t), await stranger(t)]
@@ -215,7 +215,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.equal(host.members().length, 1)
     })
 
-    test('answers a ping with little more than it came with, however much there is to tell', async (t) => {
+    test('keeps an ack nearly as small as its ping, however many updates are queued', async (t) => {
       const { host } = await alone(t)
       host.start([])
       const { send, next, address } = await stranger(t)
@@ -232,7 +232,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
       assert.ok(host.totals().newsQueued > 0)
     })
 
-    test('answers nobody before it starts', async (t) => {
+    test('answers nothing before it starts', async (t) => {
       const { host } = await alone(t)
       const { send, next, address } = await stranger(t)
       const answer = next()

@@ -1,4 +1,4 @@
-/** The alarm on the real clock: never early, once, and not after it was moved or taken off. */
+/** Tests the alarm on the real clock: it fires once, never early, and respects rescheduling and cancellation. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Alarm } from '../../../agent/runtime/alarm.ts'
@@ -6,7 +6,7 @@ import { monotonicClock } from '../../../agent/runtime/clock.ts'
 
 const clock = monotonicClock()
 
-test('it never rings early, at whatever fraction of a millisecond', async () => {
+test('never fires early, at any fraction of a millisecond', async () => {
   for (const waitMs of [0, 0.05, 0.3, 0.999, 1.5, 2.2, 7.7]) {
     const dueMs = clock.nowMs() + waitMs
     await new Promise<void>((resolve) => new Alarm(clock, resolve).set(dueMs))
@@ -14,7 +14,7 @@ test('it never rings early, at whatever fraction of a millisecond', async () => 
   }
 })
 
-test('a time that has passed rings, but not before the caller is done', async () => {
+test('fires for a time in the past, but not synchronously', async () => {
   let isDone = false
   const rung = new Promise<boolean>((resolve) => {
     new Alarm(clock, () => resolve(isDone)).set(clock.nowMs() - 5)
@@ -23,7 +23,7 @@ test('a time that has passed rings, but not before the caller is done', async ()
   assert.equal(await rung, true)
 })
 
-test('moved, it rings at the new time only', async () => {
+test('fires only at the new time after rescheduling', async () => {
   const rings: number[] = []
   const startMs = clock.nowMs()
   const second = Promise.withResolvers<void>()
@@ -38,7 +38,7 @@ test('moved, it rings at the new time only', async () => {
   assert.ok((rings[0] ?? 0) >= 30)
 })
 
-test('taken off, it stays silent', async () => {
+test('does not fire after cancellation', async () => {
   let rings = 0
   const alarm = new Alarm(clock, () => rings++)
   alarm.set(clock.nowMs() + 3)

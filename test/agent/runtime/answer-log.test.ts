@@ -1,4 +1,4 @@
-/** Which ping was answered when: each once, with the time its own ack left. */
+/** Each answered ping is recorded once, with the send time of its own ack. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { AnswerLog } from '../../../agent/runtime/answer-log.ts'
@@ -13,12 +13,12 @@ const ping = (peer: string, sequence: number, kernelMs: number) => ({
   awakeMs: kernelMs + 0.25,
 })
 
-describe('the log of answers', () => {
-  test('has nothing to tell before there was a ping', () => {
+describe('the answer log', () => {
+  test('is empty before the first ping', () => {
     assert.equal(new AnswerLog().take(), undefined)
   })
 
-  test('tells in whole nanoseconds, each peer named once, and each answer once', () => {
+  test('reports integer nanoseconds, and lists each peer and each answer once', () => {
     const log = new AnswerLog()
     for (const [peer, sequence, kernelMs] of [
       [A, 7, 1],
@@ -45,16 +45,16 @@ describe('the log of answers', () => {
     log.pinged(ping(B, 2, 1), 'held')
     assert.equal(log.take(), undefined)
     log.sent(1.5)
-    // What leaves later has nothing to do with them.
+    // A later send does not change their time.
     log.sent(99)
     const sentNs = log.take()?.rows.map(([, , , , at]) => at)
     assert.deepEqual(sentNs, [1_500_000, 1_500_000])
   })
 
-  test('takes an ack that the state machine made for the ping it answers', () => {
+  test('matches an ack from the state machine to the ping that it answers', () => {
     const log = new AnswerLog()
     log.pinged(ping(A, 1, 1), 'none')
-    // Acks to others, as a relay gives them, and one to another ping of the same peer.
+    // Acks to other peers, as a relay sends them, and an ack to a different ping from the same peer.
     log.answering(B, 1)
     log.answering(A, 2)
     log.sent(1.1)
@@ -78,7 +78,7 @@ describe('the log of answers', () => {
     )
   })
 
-  test('notes of a flood what there is room for, and has room again afterwards', () => {
+  test('records a flood only up to its limit, and has room again afterwards', () => {
     const log = new AnswerLog()
     for (let sequence = 0; sequence < 5000; sequence++) {
       log.pinged(ping(A, sequence, 1), sequence % 2 === 0 ? 'held' : 'sent')

@@ -1,4 +1,4 @@
-/** Which driver is taken, and what is said where the fast one does not work. */
+/** Tests which driver is chosen, and the reason given where the fast one does not work. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { describe, test } from 'node:test'
@@ -14,7 +14,7 @@ import { OTHER_PLATFORM } from '../../support/other-platform.ts'
 const clock = monotonicClock()
 const { streams: KEY } = clusterKeys('test')
 
-/** What is chosen in a thread that begins with what an `--import` of Node's names. */
+/** Chooses a driver in a thread that first loads the given `--import` module. */
 async function chosenUnder(argument: string, choice: TransportChoice): Promise<unknown> {
   const code = `
     const { parentPort, workerData } = require('node:worker_threads')
@@ -74,7 +74,7 @@ describe('the driver', () => {
       assert.match(chosen.fallback, reason)
     })
 
-    test(`is none for ffi where ${what}, and says why`, async () => {
+    test(`is refused for ffi where ${what}, with the reason`, async () => {
       const chosen = Object(await chosenUnder(argument, 'ffi'))
       assert.equal(chosen.ok, false)
       assert.match(chosen.reason, reason)

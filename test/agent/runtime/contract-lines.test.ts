@@ -1,4 +1,4 @@
-/** Protocol events as the lines the contract promises. */
+/** Tests the conversion of protocol events to contract lines. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { zeroCounters } from '../../../agent/protocol/counters.ts'
@@ -39,7 +39,7 @@ describe('contract lines', () => {
     assert.equal(lines.takeProbes(5000), undefined)
   })
 
-  test('tell how acks came in as soon as one of them is known, in as many rows', () => {
+  test('include one arrival entry per row if any arrival time is known', () => {
     const lines = new ContractLines('a')
     const arrival = { kernelMs: 3000.75, awakeMs: 3000.875 }
     lines.take(cycle(1, 'b', 1000.5))
@@ -55,7 +55,7 @@ describe('contract lines', () => {
     assert.ok(later !== undefined && !('arrivals' in later))
   })
 
-  test('tell which pings were answered, as they were noted', () => {
+  test('report answered pings as they were recorded', () => {
     const answers = { peers: ['b'], rows: [[0, 7, 1, 2, 3] as const] }
     assert.deepEqual(new ContractLines('a').answers(1.5, answers), {
       event: 'answers',
@@ -65,7 +65,7 @@ describe('contract lines', () => {
     })
   })
 
-  test('tell counters with what the whole process has, and without what the contract does not name', () => {
+  test('report counters with the process totals, and omit fields outside the contract', () => {
     const none = { count: 0, totalNs: 0, maxNs: 0 }
     const totals = {
       members: { alive: 1, suspect: 0, dead: 0, left: 0 },
@@ -89,7 +89,7 @@ describe('contract lines', () => {
     })
   })
 
-  test('tell of one change of a member as such, and of several in one line', () => {
+  test('use a member line for one change and a members line for several', () => {
     const lines = new ContractLines('a')
     const change = [1_500_000, 0, 'suspect', 2, 'gossip', 1] as const
     assert.deepEqual(lines.members(3, { peers: ['b', 'c'], rows: [change] }), {
@@ -112,7 +112,7 @@ describe('contract lines', () => {
     })
   })
 
-  test('tell at once of members and suspicions, without what the contract does not name', () => {
+  test('report members and suspicions at once, and omit fields outside the contract', () => {
     const lines = new ContractLines('a')
     assert.deepEqual(
       lines.take({
@@ -159,7 +159,7 @@ describe('contract lines', () => {
     )
   })
 
-  test('tell of a bound that was reached, and what it means', () => {
+  test('report a reached limit with advice', () => {
     const line = new ContractLines('a').take({ kind: 'limit-reached', atMs: 1, limit: 'strangers' })
     assert.ok(line?.event === 'error' && !line.fatal)
     assert.equal(line.code, 'limit-strangers')

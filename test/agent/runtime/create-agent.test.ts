@@ -1,4 +1,4 @@
-/** Agents embedded in this very process: they find each other and part as the contract says. */
+/** Tests agents embedded in the test process: they find each other and leave as the contract specifies. */
 import assert from 'node:assert/strict'
 import { EventEmitter, once } from 'node:events'
 import { describe, test } from 'node:test'
@@ -56,7 +56,7 @@ describe('embedded agents', () => {
     assert.equal(statuses(a)[b.address], 'left')
   })
 
-  test('that find no seed say so and end', async () => {
+  test('report an error and stop if no seed answers', async () => {
     const log = new Log()
     const agent = await createAgent({
       bind: '127.0.0.1:0',

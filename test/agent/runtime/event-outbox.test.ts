@@ -1,4 +1,4 @@
-/** What goes to the other thread, and when, in time under the test's hand. */
+/** Tests which events are posted to the telemetry thread and when, on a fake clock. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { ProtocolEvent } from '../../../agent/protocol/event.ts'
@@ -62,7 +62,7 @@ class Bench {
 }
 
 describe('the outbox', () => {
-  test('hands over what changes the cluster in the next turn, and leaves the rest waiting', () => {
+  test('posts membership events in the next turn, and leaves other events waiting', () => {
     const { outbox, driver, batches, kinds } = bound(new Bench())
     outbox.push(0, CYCLE)
     outbox.push(0, JOINED)
@@ -72,7 +72,7 @@ describe('the outbox', () => {
     assert.equal(batches[0]?.totals, undefined)
   })
 
-  test('gathers what follows right behind, and lets none of it wait for the interval', () => {
+  test('batches urgent events that follow closely, without holding them for the interval', () => {
     const { outbox, driver, batches } = bound(new Bench())
     outbox.push(0, MEMBER)
     driver.turn()
@@ -99,7 +99,7 @@ describe('the outbox', () => {
     assert.equal(batches.length, 3)
   })
 
-  test('hands over what waits with the first event after an interval, and counters with it', () => {
+  test('posts waiting events and counters with the first event after an interval', () => {
     for (const intervalMs of [100, 1000, 5000]) {
       const { outbox, driver, batches, kinds } = bound(new Bench(intervalMs))
       outbox.push(0, CYCLE)
@@ -113,7 +113,7 @@ describe('the outbox', () => {
     }
   })
 
-  test('does not wait when there is much', () => {
+  test('posts early when many events are waiting', () => {
     const { outbox, driver, batches } = bound(new Bench())
     for (let event = 0; event < 512; event++) outbox.push(0, CYCLE)
     driver.turn()
@@ -131,7 +131,7 @@ describe('the outbox', () => {
     }
   })
 
-  test('tells counters and answers when nothing happens, but not more often than it must', () => {
+  test('posts counters and answers while idle, but no more often than needed', () => {
     const bench = new Bench()
     bench.answers = ANSWERS
     bench.driver.pass(60_000)
@@ -141,7 +141,7 @@ describe('the outbox', () => {
     }
   })
 
-  test('rings for nobody after it was closed, and has told everything then', () => {
+  test('posts everything when it closes, and sets no alarm afterwards', () => {
     const { outbox, driver, kinds } = bound(new Bench())
     outbox.push(0, CYCLE)
     outbox.push(0, JOINED)
@@ -152,7 +152,7 @@ describe('the outbox', () => {
     assert.equal(driver.dueMs, Number.POSITIVE_INFINITY)
   })
 
-  test('drops what only traces need while the other thread is behind, counts it, and nothing else', () => {
+  test('drops and counts only trace-only events while the telemetry thread is behind', () => {
     const bench = new Bench()
     const { outbox, driver, batches, kinds } = bound(bench)
     for (let event = 0; event < 65_536; event++) outbox.push(0, ANSWERED)

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test'
 import { JoinQueue } from '../../../agent/runtime/join-queue.ts'
 import { HandDriver } from '../../support/hand-driver.ts'
 
-/** A queue, who has been started, and the time in the test's hand. */
+/** A queue on a fake clock, with the list of agents that it has started. */
 function queueOf(count: number, members = 0, gone: readonly number[] = []) {
   const driver = new HandDriver()
   const started: number[] = []
@@ -18,7 +18,7 @@ function queueOf(count: number, members = 0, gone: readonly number[] = []) {
 }
 
 describe('the join queue', () => {
-  test('starts a few together, and nobody waits', () => {
+  test('starts a small group at once', () => {
     const { driver, started, queue } = queueOf(4)
     queue.proceed()
     assert.deepEqual(started, [0, 1, 2, 3])
@@ -37,7 +37,7 @@ describe('the join queue', () => {
     assert.equal(started.length, 10)
   })
 
-  test('takes its time with each, the longer the more members there are', () => {
+  test('pauses between agents, for longer in a larger cluster', () => {
     const [few, many] = [100, 1000].map((members) => {
       const { driver, started, queue } = queueOf(100, members)
       queue.proceed()
@@ -53,7 +53,7 @@ describe('the join queue', () => {
     assert.ok(few < many / 5, `${few} ms`)
   })
 
-  test('keeps no place for those that are gone before it is their turn', () => {
+  test('reserves no slot for an agent that stopped before its turn', () => {
     const gone = Array.from({ length: 20 }, (_, index) => 8 + index)
     const { driver, started, queue } = queueOf(40, 0, gone)
     queue.proceed()
@@ -65,7 +65,7 @@ describe('the join queue', () => {
     assert.equal(started.length, 17)
   })
 
-  test('starts another for one that gives up, and for none twice', () => {
+  test('starts exactly one more agent for each that gives up', () => {
     const { driver, started, queue } = queueOf(100)
     queue.proceed()
     queue.joined(0)
@@ -77,7 +77,7 @@ describe('the join queue', () => {
     assert.equal(started.length, 10)
   })
 
-  test('starts all in the end though nobody joins, each once', () => {
+  test('eventually starts every agent once, even if none joins', () => {
     const { driver, started, queue } = queueOf(20)
     queue.proceed()
     driver.pass(1000)
@@ -88,7 +88,7 @@ describe('the join queue', () => {
     assert.equal(driver.dueMs, Number.POSITIVE_INFINITY)
   })
 
-  test('waits for those it started while nobody joined before it starts others', () => {
+  test('waits for the agents started before the first join, before starting others', () => {
     const { driver, started, queue } = queueOf(100)
     queue.proceed()
     driver.pass(500)
@@ -101,7 +101,7 @@ describe('the join queue', () => {
     assert.equal(started.length, 25)
   })
 
-  test('starts nobody once it is closed', () => {
+  test('starts no agent after it is closed', () => {
     const { driver, started, queue } = queueOf(20)
     queue.proceed()
     queue.close()

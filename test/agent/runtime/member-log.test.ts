@@ -13,8 +13,8 @@ function rowsOf(log: MemberLog): ReturnType<typeof memberRows> {
   return memberRows(changes)
 }
 
-describe('the log of what agents think of each other', () => {
-  test('gives every agent its own changes back, in their order, addresses once each', () => {
+describe('the log of member state changes', () => {
+  test('returns each agent’s changes in order, and lists each address once', () => {
     const log = new MemberLog()
     log.add(0, change('b', 1))
     log.add(7, change('a', 1.5))
@@ -40,7 +40,7 @@ describe('the log of what agents think of each other', () => {
     )
   })
 
-  test('has room for however many there are', () => {
+  test('grows to hold any number of changes', () => {
     const log = new MemberLog()
     for (let count = 0; count < 1000; count++) log.add(count % 3, change(`m${count}`, count))
     const rows = [...rowsOf(log).values()].flatMap((one) => one.rows)

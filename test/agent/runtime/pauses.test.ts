@@ -1,4 +1,4 @@
-/** What holds a thread up: sums of it, and every garbage collection that really happens. */
+/** Tests the totals of thread pauses, and the observation of real garbage collections. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -23,12 +23,12 @@ describe('durations', () => {
     )
   })
 
-  test('that there were none of are zero', () => {
+  test('total zero when there were none', () => {
     assert.deepEqual(new Pauses().totals(), { count: 0, totalNs: 0, maxNs: 0 })
   })
 })
 
-test('garbage collections are told by their type, with how long they took', async () => {
+test('garbage collections are reported with their type and duration', async () => {
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc') as NodeJS.GCFunction
   const told: GcPause[] = []

@@ -1,4 +1,4 @@
-/** Which transport an agent process runs on, what it says where there is a lack, and that they mix. */
+/** Tests an agent process's choice of transport, its errors when one is unavailable, and mixed clusters. */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
@@ -11,13 +11,13 @@ import { NO_KOFFI } from '../../support/no-koffi.ts'
 import { OTHER_PLATFORM } from '../../support/other-platform.ts'
 import { PRIVILEGE_STAYS, REALTIME_MISSING, WITHOUT_PRIVILEGE } from '../../support/realtime.ts'
 
-/** What the kernel's stamps and the agents' clocks may differ by. */
+/** The tolerance between kernel timestamps and the agents' clocks. */
 const CLOCK_ERROR_NS = 50_000
 
 describe('an agent process where koffi does not load', () => {
   const variables = { NODE_OPTIONS: NO_KOFFI }
 
-  test('takes the portable transport by itself, and says so once', async (t) => {
+  test('falls back to the portable transport, with one warning', async (t) => {
     const child = startAgent(t, { variables })
     const [seed = ''] = await child.addresses()
     const peer = startAgent(t, { seeds: [seed], transport: 'dgram' })
@@ -36,7 +36,7 @@ describe('an agent process where koffi does not load', () => {
     assert.match(errors[0]?.message ?? '', /\(Cannot find the native Koffi module\).*node:dgram/)
   })
 
-  test('says nothing of it when the portable transport is what was asked for', async (t) => {
+  test('does not warn if the portable transport was requested', async (t) => {
     const child = startAgent(t, { variables, transport: 'dgram' })
     await child.addresses()
     child.signal('SIGTERM')
@@ -65,7 +65,7 @@ test('an agent process on another system takes the portable transport', async (t
   assert.match(error?.message ?? '', /sunos is not Linux/)
 })
 
-/** Scheduling policies by the name of the thread: the forty-first of proc_pid_stat(5), counted from behind the name. */
+/** Scheduling policies by thread name: field 41 of proc_pid_stat(5), counted from the end of the name. */
 function policies(pid: number): [name: string, policy: number][] {
   return readdirSync(`/proc/${pid}/task`).map((thread) => {
     const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')
@@ -89,7 +89,7 @@ describe('real-time priority', { skip: FAST_PATH_MISSING }, () => {
     assert.deepEqual(child.of('error'), [])
   })
 
-  test('that is refused ends the agent, with what to do', {
+  test('stops the agent with advice if it is refused', {
     skip: PRIVILEGE_STAYS,
   }, async () => {
     const agent = [process.execPath, agentEntry(), '--bind', '127.0.0.1:0', '--ignore-stdin']
@@ -100,7 +100,7 @@ describe('real-time priority', { skip: FAST_PATH_MISSING }, () => {
     assert.match(message, /SCHED_FIFO EPERM: run as root, .*ulimit -r 1/)
   })
 
-  test('is not had where the fast transport does not work', async (t) => {
+  test('is unavailable where the fast transport does not work', async (t) => {
     const child = startAgent(t, { variables: { NODE_OPTIONS: NO_KOFFI }, more: ['--realtime'] })
     assert.equal((await child.ended).code, 1)
     const [error] = child.of('error')
@@ -110,7 +110,7 @@ describe('real-time priority', { skip: FAST_PATH_MISSING }, () => {
 })
 
 describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () => {
-  test('takes it by itself', async (t) => {
+  test('selects it automatically', async (t) => {
     const child = startAgent(t)
     await child.addresses()
     assert.equal(child.of('ready')[0]?.transport, 'ffi')
@@ -119,7 +119,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
     assert.deepEqual(child.of('error'), [])
   })
 
-  test('has sent and counted nothing when it is ready, though it is warm', async (t) => {
+  test('has sent and counted nothing when it is ready, despite the warm-up', async (t) => {
     const child = startAgent(t)
     await child.addresses()
     child.command({ command: 'report' })
@@ -129,7 +129,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
     assert.deepEqual(child.of('member'), [])
   })
 
-  test('hears commands while it waits for datagrams that do not come', async (t) => {
+  test('receives commands while it waits for datagrams', async (t) => {
     const child = startAgent(t)
     await child.addresses()
     const startMs = performance.now()
@@ -141,7 +141,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
     assert.ok(performance.now() - startMs < 8000)
   })
 
-  test('outlives peers that crash, and takes up new ones', async (t) => {
+  test('survives peers that crash, and accepts new ones', async (t) => {
     const child = startAgent(t)
     const [address = ''] = await child.addresses()
     const peer = startAgent(t, { seeds: [address] })
@@ -153,7 +153,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
     await next.until('stats', ({ counters }) => counters.probesAcked > 2)
   })
 
-  test('tells of every round trip what both ends saw, in order', async (t) => {
+  test('reports both ends’ timestamps of every round trip, in order', async (t) => {
     const first = startAgent(t, { transport: 'ffi' })
     const [seed = ''] = await first.addresses()
     const second = startAgent(t, { transport: 'ffi', seeds: [seed] })
@@ -176,7 +176,7 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
 })
 
 describe('a cluster of both transports', { skip: FAST_PATH_MISSING }, () => {
-  test('probes both ways, and whoever leaves is seen as left', async (t) => {
+  test('probes in both directions, and sees a departing member as left', async (t) => {
     for (const [one, other] of [
       ['ffi', 'dgram'],
       ['dgram', 'ffi'],
@@ -196,7 +196,7 @@ describe('a cluster of both transports', { skip: FAST_PATH_MISSING }, () => {
       await first.until('member', ({ peer, state }) => peer === gone && state === 'left')
       assert.equal((await second.ended).code, 0)
       assert.deepEqual(first.of('suspicion'), [])
-      // Only the fast path knows how its acks came in and when it answered.
+      // Only the fast transport measures when acks arrived and when pings were answered.
       for (const [child, transport] of [
         [first, one],
         [second, other],
@@ -214,7 +214,7 @@ describe('a cluster of both transports', { skip: FAST_PATH_MISSING }, () => {
   })
 })
 
-/** The direct acks of `prober` beside what `peer` says of its answers to the same pings. */
+/** Pairs the direct acks that `prober` received with `peer`'s records of answering the same pings. */
 function roundTrips(prober: AgentChild, peer: AgentChild): [ProbeRow, ArrivalRow, AnswerRow][] {
   const answers = new Map<number, AnswerRow>()
   for (const { rows } of peer.of('answers')) {
@@ -226,7 +226,7 @@ function roundTrips(prober: AgentChild, peer: AgentChild): [ProbeRow, ArrivalRow
       const arrival = arrivals[index]
       if (!arrival) return []
       const answer = answers.get(arrival[0])
-      // What was answered right before the end may be in no line any more.
+      // A ping answered just before the end may not have been reported.
       return answer === undefined ? [] : [[row, arrival, answer]]
     })
   })

@@ -1,4 +1,4 @@
-/** Seeded sequences: reproducible, different from each other, and even. */
+/** Seeded sequences are reproducible, distinct and uniform. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -31,7 +31,7 @@ describe('a seeded sequence', () => {
     assert.notEqual(seededRandom(1, 0)(), seededRandom(1 + 2 ** 32, 0)())
   })
 
-  test('is even: 16 buckets of 160,000 draws hold what chance allows', () => {
+  test('is uniform: 160,000 draws in 16 buckets pass a chi-squared test', () => {
     const random = seededRandom(7, 3)
     const buckets = new Array<number>(16).fill(0)
     for (let draws = 0; draws < 160_000; draws++) {

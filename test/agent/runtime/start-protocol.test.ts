@@ -1,4 +1,4 @@
-/** An agent process whose protocol runs in its main thread: the same agent, for who sees only that one. */
+/** An agent whose protocol runs in the main thread, for profilers that see only that thread, behaves like any other. */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
@@ -13,8 +13,8 @@ function threadNames(pid: number): string[] {
 for (const transport of ['dgram', 'ffi'] as const) {
   const skip = transport === 'ffi' && FAST_PATH_MISSING
 
-  describe(`an agent process of one thread on ${transport}`, { skip }, () => {
-    test('is a member like any other, and ends in order', async (t) => {
+  describe(`a single-threaded agent process on ${transport}`, { skip }, () => {
+    test('is a member like any other, and shuts down cleanly', async (t) => {
       const seed = startAgent(t, { transport })
       const seeds = await seed.addresses()
       const one = startAgent(t, { transport, seeds, more: ['--one-thread', '--no-spans'] })
@@ -43,7 +43,7 @@ for (const transport of ['dgram', 'ffi'] as const) {
   })
 }
 
-test('an agent process of one thread tells of an address that it cannot have', async (t) => {
+test('a single-threaded agent process reports an address that it cannot bind', async (t) => {
   const first = startAgent(t)
   const [taken = ''] = await first.addresses()
   const second = startAgent(t, { more: ['--one-thread', '--bind', taken] })

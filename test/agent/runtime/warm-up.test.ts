@@ -46,14 +46,14 @@ for (const [name, chosen] of Object.entries(drivers)) {
     test('leaves no socket open', {
       skip: platform() !== 'linux' && 'open sockets are counted in /proc, which only Linux has',
     }, async () => {
-      // What is opened once for the thread is open after the first time.
+      // The first warm-up opens the descriptors that the thread keeps.
       await warmUp(OPTIONS, driver())
       const before = openSockets()
       await warmUp(OPTIONS, driver())
       assert.equal(openSockets(), before)
     })
 
-    test('shows in no counter of the agents that come', async () => {
+    test('does not affect the counters of the real agents', async () => {
       await warmUp(OPTIONS, driver())
       const said: FromProtocolThread[] = []
       const post = (message: FromProtocolThread) => said.push(message)
@@ -64,7 +64,7 @@ for (const [name, chosen] of Object.entries(drivers)) {
         post,
       })
       group.start()
-      group.obey({ kind: 'report' })
+      group.execute({ kind: 'report' })
       await group.close()
       const [batch] = said.filter((message) => message.kind === 'batch')
       assert.deepEqual(batch?.answers, [])

@@ -10,7 +10,7 @@ import {
 const ENDPOINT = { OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318' }
 
 describe('telemetry is started', () => {
-  test('only when somebody names an exporter', () => {
+  test('only when an exporter is configured', () => {
     assert.equal(isTelemetryWanted({}), false)
     assert.equal(isTelemetryWanted({ OTEL_SERVICE_NAME: 'x', OTEL_BSP_SCHEDULE_DELAY: '1' }), false)
     assert.equal(isTelemetryWanted({ OTEL_EXPORTER_OTLP_ENDPOINT: '' }), false)

@@ -57,7 +57,7 @@ test('spans rejected in a partial success count as dropped; a missing metrics en
   assert.equal(problems.length, 1)
 })
 
-test('a collector that does not answer holds nothing up', async (t) => {
+test('a collector that does not respond blocks nothing', async (t) => {
   const { telemetry, receiver, problems } = await telemetryBench(t, IMPATIENT)
   receiver.status = undefined
   record(telemetry, 10_000)
@@ -72,7 +72,7 @@ test('a collector that does not answer holds nothing up', async (t) => {
   assert.match(problems[0] ?? '', /traces.*(?:no response in time|.*timed out)$/)
 })
 
-test('a collector that is not there is told of before the exporter gives up', async (t) => {
+test('an unreachable collector is reported before the exporter gives up', async (t) => {
   const { telemetry, receiver, problems } = await telemetryBench(t)
   receiver.status = undefined
   await receiver[Symbol.asyncDispose]()
@@ -82,7 +82,7 @@ test('a collector that is not there is told of before the exporter gives up', as
   assert.match(problems.join(), /traces to http:\S+:\d+: connect ECONNREFUSED \S+$/)
 })
 
-test('more events than the queue before the SDK holds are counted', async (t) => {
+test('events that overflow the queue in front of the SDK are counted', async (t) => {
   const { telemetry, receiver } = await telemetryBench(t, IMPATIENT)
   receiver.status = undefined
   record(telemetry, 70_000)
@@ -91,7 +91,7 @@ test('more events than the queue before the SDK holds are counted', async (t) =>
   assert.equal(telemetry.totals().eventsDropped + telemetry.totals().spansStarted / 2, 70_000)
 })
 
-test('what comes after the end is counted too', async (t) => {
+test('events recorded after shutdown are counted too', async (t) => {
   const { telemetry } = await telemetryBench(t)
   await telemetry.shutdown(5000)
   record(telemetry, 3)

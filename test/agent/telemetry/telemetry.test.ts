@@ -23,7 +23,7 @@ function only(spans: readonly ReceivedSpan[]): ReceivedSpan {
   return span
 }
 
-/** What happened within a span, in nanoseconds from its start. */
+/** A span's events, in nanoseconds from its start. */
 function moments(span: ReceivedSpan): [name: string, sinceNs: number][] {
   const startNs = BigInt(span.startTimeUnixNano)
   return span.events.map(({ name, timeUnixNano }) => [name, Number(BigInt(timeUnixNano) - startNs)])
@@ -74,7 +74,7 @@ describe('a probe cycle', () => {
     assert.equal(plain(check.attributes)[ATTRIBUTES.witnessNacks], 4)
   })
 
-  test('is a trace with the ids that travelled and the exact times', async (t) => {
+  test('is a trace with the ids sent on the wire and the exact times', async (t) => {
     const { telemetry, receiver } = await telemetryBench(t, { SWIMBENCH_COMMIT: 'abc123' })
     const event = ackedCycle(7, { context: CONTEXT })
     telemetry.record(AGENT, event)
@@ -178,8 +178,8 @@ describe('a probe cycle', () => {
   })
 })
 
-describe('how a datagram came in', () => {
-  test('stands in the ping, for its ack', async (t) => {
+describe('arrival times', () => {
+  test('of an ack are events of the ping span', async (t) => {
     const { telemetry, receiver } = await telemetryBench(t)
     const event = ackedCycle(7)
     const { sentMs } = event
@@ -197,7 +197,7 @@ describe('how a datagram came in', () => {
     for (const root of receiver.named(SPAN_NAMES.probe)) assert.deepEqual(moments(root), [])
   })
 
-  test('stands in the ack, for the ping it answers', async (t) => {
+  test('of a ping are events of the ack span', async (t) => {
     const { telemetry, receiver } = await telemetryBench(t)
     const receivedMs = clock.nowMs()
     const event = {
@@ -221,7 +221,7 @@ describe('how a datagram came in', () => {
   })
 })
 
-test('the answering side and the relay join the trace that travelled', async (t) => {
+test('the target and the relay join the trace whose context was sent', async (t) => {
   const { telemetry, receiver } = await telemetryBench(t)
   const receivedMs = clock.nowMs()
   const times = { receivedMs, sentMs: receivedMs + 0.05 }
@@ -235,7 +235,7 @@ test('the answering side and the relay join the trace that travelled', async (t)
     endedMs: receivedMs + 0.3,
     context: CONTEXT,
   })
-  // Whoever began this trace wants it not to be recorded.
+  // The sender of this trace context has marked it as not sampled.
   telemetry.record(AGENT, {
     kind: 'answered',
     from: '127.0.0.1:9001',
@@ -270,7 +270,7 @@ test('the standard variables name the service and the sampler', async (t) => {
   assert.equal(receiver.named(SPAN_NAMES.ping).length, roots)
 })
 
-test('metrics tell RTT in fine buckets, traffic, members and what was dropped', async (t) => {
+test('metrics report RTT in fine buckets, traffic, members and dropped telemetry', async (t) => {
   const { telemetry, receiver } = await telemetryBench(t)
   telemetry.observe(AGENT, {
     members: { alive: 3, suspect: 1, dead: 0, left: 0 },
@@ -313,12 +313,12 @@ test('metrics tell RTT in fine buckets, traffic, members and what was dropped', 
   assert.equal(telemetry.totals().eventsDropped, 13)
 })
 
-test('metrics tell what held the threads up, from before the SDK was loaded on', async (t) => {
+test('metrics report thread pauses, including those from before the SDK loaded', async (t) => {
   const { telemetry, receiver } = await telemetryBench(t)
   telemetry.delayed(0.25)
   telemetry.paused('protocol', ['minor', 0.5])
   telemetry.paused('protocol', ['minor', 1.5])
-  // The telemetry thread was busy loading; what was there before comes with what is there now.
+  // Measurements taken while the SDK was loading are exported together with later ones.
   while (telemetry.totals().spansStarted === 0) {
     telemetry.record(AGENT, ackedCycle(1))
     await nextTurn()

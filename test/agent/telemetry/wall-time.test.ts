@@ -1,4 +1,4 @@
-/** Span times: near the wall clock, and exact among each other. */
+/** Span times are close to the wall clock, and exact relative to each other. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -11,7 +11,7 @@ const wall = new WallTime(clock)
 const total = ([seconds, ns]: readonly [number, number]) =>
   BigInt(seconds) * 1_000_000_000n + BigInt(ns)
 
-test('now is now', () => {
+test('the current monotonic time converts to the current wall-clock time', () => {
   const [seconds, ns] = wall.at(nanoseconds(clock.nowMs()))
   assert.ok(Math.abs(seconds * 1000 + ns / 1e6 - Date.now()) < 1000)
 })

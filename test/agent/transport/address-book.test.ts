@@ -10,7 +10,7 @@ test('hosts and ports become canonical addresses', () => {
   assert.equal(book.address('127.0.0.1', 9001), '127.0.0.1:9001')
 })
 
-test('an address is taken apart once', () => {
+test('an address is parsed only once', () => {
   const book = new AddressBook()
   const endpoint = book.endpoint('[::1]:9000')
   assert.deepEqual(endpoint, { host: '::1', port: 9000, family: 6 })
@@ -18,7 +18,7 @@ test('an address is taken apart once', () => {
   assert.equal(book.endpoint('example.org:9000'), undefined)
 })
 
-test('strangers from everywhere do not break what is known', () => {
+test('lookups stay correct after a flood of unknown addresses', () => {
   const book = new AddressBook()
   for (let port = 1; port < 40_000; port++) book.address('10.0.0.1', port)
   assert.equal(book.address('10.0.0.1', 39_999), '10.0.0.1:39999')

@@ -1,14 +1,14 @@
-/** Strangers make room for each other and never keep anybody out; members have bounds of their own. */
+/** Unauthenticated streams evict each other and never block a new stream. Authenticated ones have their own limits. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import {
   Admission,
-  STRANGERS_MAX,
   STREAMS_MAX,
   STREAMS_PER_HOST_MAX,
+  UNAUTHENTICATED_MAX,
 } from '../../../agent/transport/admission.ts'
 
-/** Streams of a door that fail by being told why, and are then closed. */
+/** Fake streams for one `Admission`. Each records the reason for its failure, and then closes. */
 function door() {
   const admission = new Admission()
   return {
@@ -22,29 +22,29 @@ function door() {
           admission.forget(stream)
         },
       }
-      admission.meet(stream)
+      admission.add(stream)
       return stream
     },
   }
 }
 
-describe('who opens streams', () => {
-  test('and only waits has to go when others come, the oldest first', () => {
+describe('an inbound stream', () => {
+  test('that stays unauthenticated is evicted by newer ones, the oldest first', () => {
     const { stream } = door()
-    const idle = Array.from({ length: 3 * STRANGERS_MAX }, () => stream())
+    const idle = Array.from({ length: 3 * UNAUTHENTICATED_MAX }, () => stream())
     const gone = idle.filter(({ reason }) => reason === 'too-many-strangers')
-    assert.deepEqual(gone, idle.slice(0, 2 * STRANGERS_MAX))
+    assert.deepEqual(gone, idle.slice(0, 2 * UNAUTHENTICATED_MAX))
   })
 
-  test('and shows the key stays, however many strangers come', () => {
+  test('that has authenticated survives any number of unauthenticated ones', () => {
     const { admission, stream } = door()
     const member = stream()
     admission.admit(member)
-    for (let stranger = 0; stranger < 3 * STRANGERS_MAX; stranger++) stream()
+    for (let stranger = 0; stranger < 3 * UNAUTHENTICATED_MAX; stranger++) stream()
     assert.equal(member.reason, '')
   })
 
-  test('finds a bound for one host, and one for all', () => {
+  test('is subject to a limit per host and a total limit', () => {
     const { admission, stream } = door()
     const reasons = (count: number, hostOf: (index: number) => string) =>
       Array.from({ length: count }, (_, index) => {

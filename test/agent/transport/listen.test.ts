@@ -1,4 +1,4 @@
-/** A port for datagrams and streams alike, or an error that says which of them is in the way. */
+/** Binding gives one port for both UDP and TCP, or an error that names the protocol whose port is in use. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -31,7 +31,7 @@ for (const kind of KINDS) {
       await refusedAs(kind, 'cannot-bind', /192\.0\.2\.1.*address of this machine/, 0, '192.0.2.1')
     })
 
-    test('is its own: nobody shares it', async (t) => {
+    test('is exclusive', async (t) => {
       const transport = await kind.open('127.0.0.1', 0)
       t.after(() => transport.close())
       for (const host of ['127.0.0.1', '0.0.0.0']) {
@@ -39,7 +39,7 @@ for (const kind of KINDS) {
       }
     })
 
-    test('of both families is two ports: IPv6 does not take that of IPv4', async (t) => {
+    test('is separate for IPv4 and IPv6', async (t) => {
       const wide = await kind.open('::', 0)
       t.after(() => wide.close())
       const other = await kind.open('0.0.0.0', wide.port)

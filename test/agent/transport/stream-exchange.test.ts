@@ -1,10 +1,10 @@
-/** One request and one answer, between members only; every way of not getting there ends as a reason. */
+/** Tests one request and reply between authenticated members. Every failure is reported with a reason. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { describe, type TestContext, test } from 'node:test'
 import { AddressBook } from '../../../agent/transport/address-book.ts'
-import { STRANGERS_MAX } from '../../../agent/transport/admission.ts'
+import { UNAUTHENTICATED_MAX } from '../../../agent/transport/admission.ts'
 import { SealedStream } from '../../../agent/transport/sealed-stream.ts'
 import { StreamExchange } from '../../../agent/transport/stream-exchange.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
@@ -21,7 +21,7 @@ type Side = {
 
 async function side(t: TestContext, { deadlineMs = 5000, key = KEY } = {}): Promise<Side> {
   const told = new RecordingReceiver()
-  // The exchange is told its port, as the transport does after binding datagrams.
+  // The exchange is given its port, as the transport does after binding UDP.
   const port = await freePort()
   const addresses = new AddressBook()
   const streams = await StreamExchange.listen('127.0.0.1', port, { addresses, key, deadlineMs })
@@ -70,7 +70,7 @@ describe('an exchange', () => {
     assert.deepEqual([...answer.state], [1, 2, 3])
   })
 
-  test('with nobody there fails by code', async (t) => {
+  test('with a closed port fails with the error code', async (t) => {
     const a = await side(t)
     a.streams.exchange(`127.0.0.1:${await freePort()}`, Uint8Array.of(1))
     const [failed] = await a.told.until('exchangeFailed')
@@ -93,7 +93,7 @@ describe('an exchange', () => {
     assert.equal(failed?.reason, 'deadline')
   })
 
-  test('with somebody of another key fails, and nobody tells what they know', async (t) => {
+  test('with a peer that has another key fails, and neither side reveals its state', async (t) => {
     const [a, b] = [await side(t), await side(t, { key: OTHER_KEY })]
     a.streams.exchange(`127.0.0.1:${b.port}`, Uint8Array.of(1))
     const [failed] = await a.told.until('exchangeFailed')
@@ -101,11 +101,11 @@ describe('an exchange', () => {
     assert.deepEqual(b.told.told, [{ kind: 'streamMalformed', reason: 'stream-wrong-key' }])
   })
 
-  test('tells nothing to who repeats what a member once answered', async (t) => {
+  test('does not reveal state to a replayed response', async (t) => {
     const member = await side(t)
     member.told.onRequest = (stream) => member.streams.reply(stream, Uint8Array.of(2))
     let greeting: Buffer | undefined
-    // Stands where the member was, and has kept what it said.
+    // Listens on the member's former port, and replays its recorded response.
     const impostor = createServer((socket) => {
       socket.on('error', () => {})
       const relayed = connect(member.port, '127.0.0.1').on('error', () => {})
@@ -132,7 +132,7 @@ describe('an exchange', () => {
 })
 
 describe('an inbound stream', () => {
-  test('of somebody without the key is closed without a word, and counted', async (t) => {
+  test('from a peer without the key is closed without a response, and counted', async (t) => {
     const b = await side(t)
     const socket = await stranger(t, b.port)
     socket.write(Buffer.alloc(1_100_000, 0xf5))
@@ -140,10 +140,10 @@ describe('an inbound stream', () => {
     assert.deepEqual(b.told.told, [{ kind: 'streamMalformed', reason: 'stream-wrong-key' }])
   })
 
-  test('that repeats what a member once sent gets no further than a greeting', async (t) => {
+  test('that replays a member’s request gets no further than the handshake', async (t) => {
     const b = await side(t)
     b.told.onRequest = (stream) => b.streams.reply(stream, Uint8Array.of(2))
-    // Everything a member says in an exchange, kept on the way.
+    // Records everything that a member sends in an exchange.
     const kept: Buffer[] = []
     const relay = createServer((socket) => {
       const onward = connect(b.port, '127.0.0.1')
@@ -165,12 +165,12 @@ describe('an inbound stream', () => {
     assert.equal(b.told.of('streamMalformed')[0]?.reason, 'stream-wrong-key')
   })
 
-  test('of a member that announces far more than is known here is closed at once', async (t) => {
+  test('that announces a state far larger than the local one is closed at once', async (t) => {
     const b = await side(t)
     const stream = new SealedStream(await stranger(t, b.port), KEY, 5000)
-    await stream.greet()
+    await stream.handshakeAsClient()
     stream.send(new Uint8Array(5_000_000))
-    await assert.rejects(stream.announced())
+    await assert.rejects(stream.receiveSize())
     const [malformed] = await b.told.until('streamMalformed')
     assert.equal(malformed?.reason, 'stream-state-too-long')
   })
@@ -183,11 +183,11 @@ describe('an inbound stream', () => {
     assert.equal(malformed?.reason, 'stream-closed')
   })
 
-  test('that is cut off by our own end is no fault of theirs', async (t) => {
+  test('that is cut off by the local shutdown is not counted as malformed', async (t) => {
     const b = await side(t)
     const socket = await stranger(t, b.port)
     const closed = heardBy(socket)
-    // Only when it is accepted there is something to cut off.
+    // The stream must have been accepted before it can be cut off.
     const a = await side(t)
     b.told.onRequest = (stream) => b.streams.reply(stream, Uint8Array.of(2))
     a.streams.exchange(`127.0.0.1:${b.port}`, Uint8Array.of(1))
@@ -197,14 +197,14 @@ describe('an inbound stream', () => {
     assert.deepEqual(b.told.of('streamMalformed'), [])
   })
 
-  test('that says nothing is closed at the deadline', async (t) => {
+  test('that sends nothing is closed at the deadline', async (t) => {
     const b = await side(t, { deadlineMs: 50 })
     const socket = await stranger(t, b.port)
     await once(socket, 'close')
     assert.deepEqual(b.told.told, [{ kind: 'streamMalformed', reason: 'stream-deadline' }])
   })
 
-  test('of a member comes through while hundreds of others only wait', async (t) => {
+  test('from a member succeeds while hundreds of idle connections are open', async (t) => {
     const [a, b] = [await side(t), await side(t)]
     const idle = 300
     for (let one = 0; one < idle; one++) await stranger(t, b.port)
@@ -212,7 +212,9 @@ describe('an inbound stream', () => {
     a.streams.exchange(`127.0.0.1:${b.port}`, Uint8Array.of(1))
     await a.told.until('answer')
     const sentAway = b.told.of('streamMalformed').map(({ reason }) => reason)
-    const expected = new Array<string>(idle + 1 - STRANGERS_MAX).fill('stream-too-many-strangers')
+    const expected = new Array<string>(idle + 1 - UNAUTHENTICATED_MAX).fill(
+      'stream-too-many-strangers',
+    )
     assert.deepEqual(sentAway, expected)
   })
 })

@@ -1,4 +1,4 @@
-/** Either transport on loopback: what one side sends the other gets, and nothing throws. */
+/** Tests both transports on loopback: the peer receives what was sent, and nothing throws. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -15,7 +15,7 @@ import {
   side,
 } from '../../support/transport-sides.ts'
 
-/** What the clocks of two readers may differ by. */
+/** The tolerance between two readers' clocks. */
 const CLOCK_ERROR_MS = 0.05
 
 for (const kind of KINDS) {
@@ -61,7 +61,7 @@ for (const kind of KINDS) {
       )
     })
 
-    test('are answered while they are delivered, each to whom it came from', async (t) => {
+    test('can be answered during delivery, each to its own sender', async (t) => {
       const [a, b, echo] = [await side(t, kind), await side(t, kind), await side(t, kind)]
       echo.told.onDatagram = (text, from) => send(echo, `${text} to you`, from)
       for (let round = 0; round < 20; round++) {
@@ -132,7 +132,7 @@ for (const kind of KINDS) {
       assert.deepEqual([...answer.state], [1, 2, 3])
     })
 
-    test('that are refused, or find nobody, fail by reason', async (t) => {
+    test('fail with a reason if they are refused or the port is closed', async (t) => {
       const [a, b, gone] = [await side(t, kind), await side(t, kind), await side(t, kind)]
       await gone.transport.close()
       a.transport.exchange(gone.address, Uint8Array.of(1))
@@ -220,8 +220,8 @@ for (const kind of KINDS) {
   })
 }
 
-describe('one transport and the other', { skip: FFI.skip }, () => {
-  test('understand each other', async (t) => {
+describe('the two transports', { skip: FFI.skip }, () => {
+  test('interoperate', async (t) => {
     const [portable, fast] = [await side(t, DGRAM), await side(t, FFI)]
     portable.told.onDatagram = (text, from) => send(portable, `${text}, portable`, from)
     send(fast, 'hello', portable.address)

@@ -8,7 +8,7 @@ const ipv4 = fc
   .tuple(fc.ipV4(), fc.integer({ min: 0, max: 0xffff }))
   .map(([host, port]) => `${host}:${port}`)
 
-test('what is remembered is what would be worked out', () => {
+test('a cached conversion equals the computed one', () => {
   fc.assert(
     fc.property(ipv4, (address) => {
       const bytes = addressBytes(address)
@@ -21,12 +21,12 @@ test('what is remembered is what would be worked out', () => {
   )
 })
 
-test('what is no address is no address the second time either', () => {
+test('an invalid address stays invalid on a second lookup', () => {
   assert.equal(bytesOf('localhost:1'), undefined)
   assert.equal(bytesOf('localhost:1'), undefined)
 })
 
-test('more addresses than are kept are all right', () => {
+test('conversions stay correct beyond the size of the cache', () => {
   for (let port = 0; port < 40_000; port++) {
     assert.equal(ipv4Address(0x7f00_0001 * 0x1_0000 + port), `127.0.0.1:${port}`)
   }

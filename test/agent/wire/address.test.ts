@@ -49,7 +49,7 @@ describe('an address', () => {
     )
   })
 
-  test('that is none is refused', () => {
+  test('that is invalid is rejected', () => {
     const none = ['', '127.0.0.1', 'localhost:9000', '127.0.0.1:', '127.0.0.1:70000', '1.2.3:4']
     for (const text of [
       ...none,

@@ -21,7 +21,7 @@ function encoded(one: Message, self = SELF): Uint8Array {
 }
 
 describe('a message', () => {
-  test('survives the way there', () => {
+  test('survives encoding and decoding', () => {
     fc.assert(
       fc.property(message, address, (one, self) => {
         const decoded = decodeMessage(encoded(one, self), self, KEY)
@@ -48,7 +48,7 @@ describe('a message', () => {
     )
   })
 
-  test('has a pinned form on the wire, so that versions meet', () => {
+  test('has a pinned encoding, so that versions interoperate', () => {
     const updates: MemberUpdate[] = [
       { member: SELF, status: 'alive', incarnation: 2, metadata: 'm' },
       { member: '10.0.0.2:9001', status: 'suspect', incarnation: 0, by: '[::1]:9000' },
@@ -78,7 +78,7 @@ describe('a message', () => {
     assert.equal(decoded.value.updates[0]?.member, SELF)
   })
 
-  test('is believed only from the address that sent it', () => {
+  test('is accepted only from the address that sent it', () => {
     fc.assert(
       fc.property(message, address, address, (one, self, other) => {
         fc.pre(self !== other)
@@ -89,7 +89,7 @@ describe('a message', () => {
   })
 })
 
-describe('bytes that are no message', () => {
+describe('invalid datagrams', () => {
   test('never throw, whatever they are', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
@@ -99,7 +99,7 @@ describe('bytes that are no message', () => {
     )
   })
 
-  test('are told from a message when one byte is changed, or the end is missing', () => {
+  test('are detected when one byte is changed or the end is missing', () => {
     fc.assert(
       fc.property(message, fc.nat(), fc.integer({ min: 1, max: 255 }), (one, at, by) => {
         const bytes = encoded(one)
@@ -113,7 +113,7 @@ describe('bytes that are no message', () => {
     )
   })
 
-  test('never throw nor read past the end with a check that is right', () => {
+  test('with a valid tag never throw or read past the end', () => {
     fc.assert(
       fc.property(message, fc.uint8Array({ maxLength: 60 }), fc.nat(), (one, tail, cut) => {
         // A forged message: the body of a true one, cut and continued with junk, sealed anew.
@@ -157,7 +157,7 @@ describe('bytes that are no message', () => {
     ['with a member of no form', sealed([0, 0, 0, 0, 0, 0x30, 0, 0, 0, 0]), 'bad-update'],
   ]
   for (const [what, bytes, kind] of cases) {
-    test(`${what} are named so`, () => {
+    test(`are classified correctly for ${what}`, () => {
       const decoded = decodeMessage(bytes, SELF, KEY)
       assert.equal(decoded.ok ? 'ok' : decoded.problem.kind, kind)
     })
@@ -175,7 +175,7 @@ test('the size of an update is what it takes on the wire', () => {
   )
 })
 
-/** A datagram of this content, which comes after the tag, with the right tag. */
+/** A datagram with this content after a valid tag. */
 function sealed(content: readonly number[]): Uint8Array {
   const bytes = Uint8Array.of(0xf5, 2, ...new Array<number>(8).fill(0), ...content)
   seal(bytes, bytes.length, originOf(SELF, KEY), KEY)

@@ -1,4 +1,4 @@
-/** Datagrams in captures are read without the key of their cluster, and nothing else is taken for one. */
+/** Captured datagrams are decoded without the cluster key, and other traffic is not mistaken for them. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -16,8 +16,8 @@ function datagram(one: Message): Uint8Array {
   return buffer.slice(0, encodeMessage(one, KEY, buffer, SELF))
 }
 
-describe('a datagram that somebody watched', () => {
-  test('is read, whatever it says', () => {
+describe('a captured datagram', () => {
+  test('is decoded for every kind of message', () => {
     fc.assert(
       fc.property(message, (one) => {
         const read = describeDatagram(datagram(one))
@@ -28,7 +28,7 @@ describe('a datagram that somebody watched', () => {
     )
   })
 
-  test('reads as what it is', () => {
+  test('is described in text', () => {
     const updates = [{ member: '10.0.0.1:1', status: 'suspect', incarnation: 0, by: SELF }] as const
     const target = '10.0.0.2:9001'
     const textOf = (one: Message) => describeDatagram(datagram(one))?.text
@@ -40,7 +40,7 @@ describe('a datagram that somebody watched', () => {
     assert.equal(textOf({ kind: 'gossip', updates }), 'gossip, 1 update')
   })
 
-  test('that the capture cut is read as far as it goes', () => {
+  test('that is truncated is decoded as far as possible', () => {
     const member = { status: 'alive', incarnation: 1, metadata: 'm'.repeat(20) } as const
     const updates = [1, 2, 3].map((port) => ({ ...member, member: `10.0.0.1:${port}` }))
     const bytes = datagram({ kind: 'ack', sequence: 5, updates })
@@ -50,7 +50,7 @@ describe('a datagram that somebody watched', () => {
     )
   })
 
-  test('that is not one of ours is nothing, and nothing throws', () => {
+  test('of another protocol yields undefined, and never throws', () => {
     const others = ['GET / HTTP/1.1\r\n\r\n', '\u0001'.repeat(40), 'ping 1 from somebody else']
     for (const text of others) assert.equal(describeDatagram(Buffer.from(text)), undefined)
     const bytes = fc.uint8Array({ maxLength: 100 })

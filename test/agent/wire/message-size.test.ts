@@ -8,7 +8,7 @@ import { address, message } from '../../support/arbitrary-messages.ts'
 
 const { datagrams } = clusterKeys('sizes', undefined)
 
-test('a message takes as many bytes as it is said to take', () => {
+test('the computed size of a message equals its encoded size', () => {
   const buffer = new Uint8Array(65_536)
   fc.assert(
     fc.property(message, address, (one, self) => {

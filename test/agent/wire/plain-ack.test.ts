@@ -1,4 +1,4 @@
-/** The short way from a ping to its ack comes to what the codec says, and to nothing for anything else. */
+/** The fast path from a plain ping to its ack agrees with the codec, and declines every other datagram. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -31,7 +31,7 @@ function answer(bytes: Uint8Array, by: SipHash, sender = PEER): Uint8Array | und
   return isWritten ? into.slice(0, HEADER_BYTES) : undefined
 }
 
-describe('the plain answer', () => {
+describe('a plain ack', () => {
   test('to every plain ping of the cluster is the ack that the codec would have made', () => {
     fc.assert(
       fc.property(key, u32, (by, sequence) => {
@@ -45,7 +45,7 @@ describe('the plain answer', () => {
     )
   })
 
-  test('is given to no other message: another kind, a context, news', () => {
+  test('is not written for another kind of message, or a ping with trace context or updates', () => {
     fc.assert(
       fc.property(message, (what) => {
         const isPlain =
@@ -56,7 +56,7 @@ describe('the plain answer', () => {
     )
   })
 
-  test('is given to no ping that was damaged, in whichever bit, nor to one that was cut or grew', () => {
+  test('is not written for a ping that has a flipped bit, or is truncated or extended', () => {
     fc.assert(
       fc.property(u32, (sequence) => {
         const ping = encoded({ kind: 'ping', sequence, updates: [] }, KEY)
@@ -73,7 +73,7 @@ describe('the plain answer', () => {
     )
   })
 
-  test('is given to no ping with another key, and to none that somebody else sends again', () => {
+  test('is not written for a ping with another key, or one replayed from another address', () => {
     fc.assert(
       fc.property(key, u32, address, (other, sequence, thief) => {
         fc.pre(thief !== PEER)
@@ -84,7 +84,7 @@ describe('the plain answer', () => {
     )
   })
 
-  test('is given to whatever bytes exactly when the codec reads a plain ping', () => {
+  test('is written for arbitrary bytes exactly when the codec reads them as a plain ping', () => {
     const plain = u32.map((sequence) => encoded({ kind: 'ping', sequence, updates: [] }, KEY))
     const bytes = fc.oneof(
       plain,

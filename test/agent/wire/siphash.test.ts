@@ -1,10 +1,10 @@
-/** SipHash-2-4 as its authors published it: their key, their messages, their tags. */
+/** Checks SipHash-2-4 against its authors' published test vectors. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { SipHash } from '../../../agent/wire/siphash.ts'
 
 const KEY = Uint8Array.from({ length: 16 }, (_, at) => at)
-/** Of the messages 00, 00 01, 00 01 02 …, from the reference implementation; the first is of eight bytes. */
+/** The reference tags of the messages 00, 00 01, 00 01 02 …, starting with the message of eight bytes. */
 const TAGS = [
   0x93f5f5799a932462n,
   0x9e0082df0ba9e4b0n,

@@ -7,7 +7,7 @@ import { address, member } from '../../support/arbitrary-messages.ts'
 
 const listening = address.filter((one) => parseAddress(one)?.port !== 0)
 
-test('a state survives the way there, and says who sent it', () => {
+test('a state survives encoding and decoding, and names its sender', () => {
   fc.assert(
     fc.property(fc.array(member, { maxLength: 40 }), listening, (members, self) => {
       const decoded = decodeState(encodeState(members, self))
@@ -16,7 +16,7 @@ test('a state survives the way there, and says who sent it', () => {
   )
 })
 
-test('a state never throws when it is damaged', () => {
+test('decoding a corrupted state never throws', () => {
   fc.assert(
     fc.property(fc.array(member), fc.uint8Array(), fc.nat(), (members, junk, at) => {
       const bytes = encodeState(members, '127.0.0.1:9000')
@@ -26,7 +26,7 @@ test('a state never throws when it is damaged', () => {
   )
 })
 
-test('a state of nobody, or of somebody who listens nowhere, is refused', () => {
+test('a state without a sender, or from port 0, is rejected', () => {
   for (const bytes of [new Uint8Array(), Uint8Array.of(0), encodeState([], '127.0.0.1:0')]) {
     const decoded = decodeState(bytes)
     assert.equal(decoded.ok ? 'ok' : decoded.problem.kind, 'bad-address')

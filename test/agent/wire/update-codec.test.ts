@@ -13,7 +13,7 @@ function read(...incarnation: readonly number[]): ReturnType<typeof readUpdate> 
   return readUpdate(new Reader(Uint8Array.of(HEAD, ...incarnation), 0), SELF)
 }
 
-test('any incarnation survives the way there, and the usual small ones take one byte', () => {
+test('any incarnation survives encoding and decoding, and small ones take one byte', () => {
   fc.assert(
     fc.property(fc.oneof(fc.nat({ max: 300 }), fc.maxSafeNat()), (incarnation) => {
       const update = { member: SELF, status: 'alive', incarnation } as const
@@ -27,7 +27,7 @@ test('any incarnation survives the way there, and the usual small ones take one 
   )
 })
 
-test('an incarnation that is too large, too long or cut is none', () => {
+test('an incarnation that is too large, overlong or truncated is rejected', () => {
   assert.equal(read(0x7f)?.incarnation, 127)
   assert.equal(read(0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f), undefined, 'beyond 2⁵³−1')
   assert.equal(read(0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01), undefined, 'nine bytes')

@@ -1,4 +1,4 @@
-/** A socket of the fast path, and what the system says when there can be none. */
+/** Tests binding a socket of the fast transport, and the errors when that fails. */
 import assert from 'node:assert/strict'
 import { readdirSync } from 'node:fs'
 import { describe, test } from 'node:test'
@@ -17,7 +17,7 @@ describe('a socket of the fast path', { skip: FAST_PATH_MISSING }, () => {
     }
   })
 
-  test('that cannot be had says so by code, and leaves nothing open', () => {
+  test('that cannot be bound throws with a code, and leaves nothing open', () => {
     const taken = bindUdp('127.0.0.1', 0, linuxThread())
     const descriptors = readdirSync('/proc/self/fd').length
     const cases: [host: string, port: number, code: string][] = [

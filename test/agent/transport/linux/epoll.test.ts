@@ -1,4 +1,4 @@
-/** Waiting: when it ends, and for whom. */
+/** Tests when a wait ends, and which descriptors it reports. */
 
 import assert from 'node:assert/strict'
 import { createRequire } from 'node:module'
@@ -16,7 +16,7 @@ const LONG_MS = 60
 const NINE_BYTES = new Uint8Array(9)
 
 describe('a wait', { skip: FAST_PATH_MISSING }, () => {
-  test('ends with nothing when time is up, and not before, short or long', () => {
+  test('returns nothing at its deadline and not before, whether short or long', () => {
     const { epoll, elapsedMs, wait } = opened()
     for (const timeoutMs of [0, 0.3, 2, LONG_MS, 1, LONG_MS, LONG_MS / 2]) {
       const tookMs = elapsedMs(() => assert.equal(wait(timeoutMs), 0))
@@ -25,13 +25,13 @@ describe('a wait', { skip: FAST_PATH_MISSING }, () => {
     epoll.close()
   })
 
-  test('that a datagram ended leaves no alarm behind for the next', () => {
+  test('that a datagram ended leaves no stale timer for the next', () => {
     const { epoll, elapsedMs, socket, send, read, wait } = opened()
     send()
     assert.equal(wait(LONG_MS), 1)
     assert.equal(epoll.ready(0), socket.fd)
     read()
-    // Its timer rings in one of these, and in that one only.
+    // The timer expires in exactly one of these waits.
     for (let waits = 0; waits < 2 * LONG_MS; waits++) assert.equal(wait(1), 0)
     const tookMs = elapsedMs(() => assert.equal(wait(2 * LONG_MS), 0))
     assert.ok(tookMs >= 2 * LONG_MS, `${tookMs} ms`)
@@ -39,7 +39,7 @@ describe('a wait', { skip: FAST_PATH_MISSING }, () => {
     epoll.close()
   })
 
-  test('for long that ends in time has what came meanwhile, and nothing else', () => {
+  test('that is long and reaches its deadline reports only the sockets that became ready', () => {
     const { epoll, socket, send, wait } = opened()
     assert.equal(wait(LONG_MS), 0)
     send()

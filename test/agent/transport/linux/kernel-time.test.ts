@@ -1,4 +1,4 @@
-/** Stamps of the wall clock as monotonic time: right now, exact among each other, and after a step. */
+/** Tests the conversion of wall-clock timestamps to monotonic time: accuracy, precision, and steps of the clock. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -8,7 +8,7 @@ import { type Libc, loadLibc } from '../../../../agent/transport/linux/libc.ts'
 import { Memory } from '../../../../agent/transport/linux/memory.ts'
 import { FAST_PATH_MISSING, linuxThread } from '../../../support/linux-thread.ts'
 
-/** What the two clocks' readings may be apart. */
+/** The tolerance between readings of the two clocks. */
 const CLOCK_ERROR_MS = 0.05
 
 function writeTimespec(memory: Memory, offset: number, seconds: number, ns: number): void {
@@ -16,7 +16,7 @@ function writeTimespec(memory: Memory, offset: number, seconds: number, ns: numb
   memory.setPointer(offset + 8, ns)
 }
 
-/** A wall clock and a monotonic one under the test's hand. */
+/** A fake wall clock and a fake monotonic clock. */
 class Clocks {
   nowMs = 1_000_000
   wallS = 1_790_000_000
@@ -45,13 +45,13 @@ class Clocks {
   }
 }
 
-describe('a stamp of the kernel', () => {
-  test('of now is now', { skip: FAST_PATH_MISSING }, () => {
+describe('a kernel timestamp', () => {
+  test('taken now converts to the current monotonic time', { skip: FAST_PATH_MISSING }, () => {
     const { libc, addressOf, nowMs } = linuxThread()
     assert.ok(loadLibc().ok)
     const stamp = new Memory(40, addressOf)
     const kernelTime = new KernelTime(libc, new Memory(16, addressOf), nowMs)
-    // The first measurement has to do even when something came between; later ones do not.
+    // The first measurement is accepted even if it was interrupted. Later ones are not.
     for (let round = 0; round < 100; round++) {
       const untilMs = nowMs() + 1.1
       while (nowMs() < untilMs);
@@ -98,7 +98,7 @@ describe('a stamp of the kernel', () => {
   })
 })
 
-describe('the distance of the clocks', () => {
+describe('the offset between the clocks', () => {
   test('is measured at most once a millisecond', () => {
     const clocks = new Clocks()
     for (let turn = 0; turn < 1000; turn++) {
@@ -108,7 +108,7 @@ describe('the distance of the clocks', () => {
     assert.ok(clocks.reads > 5 && clocks.reads <= 11)
   })
 
-  test('is not believed when something came between the readings', () => {
+  test('is discarded if the readings were interrupted', () => {
     const clocks = new Clocks()
     clocks.kernelTime.refresh()
     const before = clocks.monotonicMs(clocks.wallS, clocks.wallNs)
@@ -120,7 +120,7 @@ describe('the distance of the clocks', () => {
     assert.equal(clocks.monotonicMs(clocks.wallS, clocks.wallNs), before)
   })
 
-  test('is believed the first time whatever it is: any is better than none', () => {
+  test('is always accepted the first time, because any offset is better than none', () => {
     const clocks = new Clocks()
     clocks.readMs = 3
     clocks.kernelTime.refresh()

@@ -49,20 +49,20 @@ async function listening(t: TestContext): Promise<number> {
   return fd
 }
 
-describe('what libuv waits on', { skip: FAST_PATH_MISSING }, () => {
+describe('the epoll instance found for libuv', { skip: FAST_PATH_MISSING }, () => {
   test('is the instance that watches the sockets of this thread', async (t) => {
     const socket = await listening(t)
     assert.ok(watchedBy(await found()).includes(socket))
   })
 
-  test('is the same however often it is looked for, and looking leaves nothing open', async () => {
+  test('is the same on every search, and searching leaves nothing open', async () => {
     const epoll = await found()
     const descriptors = readdirSync('/proc/self/fd')
     for (let round = 0; round < 20; round++) assert.equal(await found(), epoll)
     assert.equal(readdirSync('/proc/self/fd').length, descriptors.length)
   })
 
-  test('is another one in every thread', async (t) => {
+  test('differs between threads', async (t) => {
     const code = `
       const { parentPort, workerData } = require('node:worker_threads')
       Promise.all(workerData.map((module) => import(module))).then(async (modules) => {

@@ -1,19 +1,19 @@
-/** What only the fast path promises: the steps of a datagram in time, batches, and many sockets in a thread. */
+/** Tests the features specific to the fast transport: arrival times, batches, and many sockets in one thread. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { linuxThread } from '../../../support/linux-thread.ts'
 import { FFI, give, nowMs, type Side, send, side } from '../../../support/transport-sides.ts'
 
-/** What the kernel's stamp and the thread's clock may differ by. */
+/** The tolerance between kernel timestamps and the thread's clock. */
 const CLOCK_ERROR_MS = 0.05
 
-/** Holds the thread up: nothing is read meanwhile. */
+/** Blocks the thread, so that nothing is read meanwhile. */
 function stall(durationMs: number): void {
   const untilMs = nowMs() + durationMs
   while (nowMs() < untilMs);
 }
 
-/** Datagrams that lie in the socket together, and so come in one batch. */
+/** Sends datagrams that wait in the socket together, and so are received in one batch. */
 function sendTogether(from: Side, texts: readonly string[], to: string): void {
   for (const text of texts) give(from, text, to)
   from.transport.flush()
@@ -22,7 +22,7 @@ function sendTogether(from: Side, texts: readonly string[], to: string): void {
 const numbered = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => `message ${index}`)
 
-describe('the steps of a datagram', { skip: FFI.skip }, () => {
+describe('the arrival times of a datagram', { skip: FFI.skip }, () => {
   test('are known and in order', async (t) => {
     for (const host of ['127.0.0.1', '::1']) {
       const [a, b] = [await side(t, FFI, host), await side(t, FFI, host)]
@@ -40,7 +40,7 @@ describe('the steps of a datagram', { skip: FFI.skip }, () => {
     }
   })
 
-  test('tell a wait in the kernel from one in the thread', async (t) => {
+  test('distinguish a wait in the kernel from one in the thread', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
     send(a, 'hello', b.address)
     const sentMs = nowMs()
@@ -66,7 +66,7 @@ describe('a burst', { skip: FFI.skip }, () => {
       texts,
     )
     assert.ok(a.told.of('sent').length <= 50)
-    // What one call received was received at one time.
+    // The datagrams of one receive call share a receive time.
     assert.ok(new Set(got.map(({ atMs }) => atMs)).size <= 50)
   })
 
@@ -88,7 +88,7 @@ describe('a burst', { skip: FFI.skip }, () => {
     assert.equal(echo.told.of('sent').length, 1)
   })
 
-  test('may be answered with more than there is room for', async (t) => {
+  test('may be answered with more datagrams than a send batch holds', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
     b.told.onDatagram = (_, from) => {
       for (const text of numbered(40)) give(b, text, from)
@@ -102,7 +102,7 @@ describe('a burst', { skip: FFI.skip }, () => {
     )
   })
 
-  test('that the system refuses in part loses nothing else', async (t) => {
+  test('loses only those datagrams that the kernel refuses', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
     const texts = numbered(20)
     for (const text of texts) {
@@ -122,8 +122,8 @@ describe('a burst', { skip: FFI.skip }, () => {
   })
 })
 
-describe('what alarms send', { skip: FFI.skip }, () => {
-  test('leaves from the socket of whoever sent it, when several ring at once', async (t) => {
+describe('a datagram sent by an alarm', { skip: FFI.skip }, () => {
+  test('leaves from its sender’s socket when several alarms fire at once', async (t) => {
     const [a, b, c] = [await side(t, FFI), await side(t, FFI), await side(t, FFI)]
     const { loop } = linuxThread()
     const dueMs = nowMs() + 2
@@ -168,7 +168,7 @@ describe('what alarms send', { skip: FFI.skip }, () => {
     await closed
   })
 
-  test('is told of before the answer to it', async (t) => {
+  test('is reported as sent before its reply is delivered', async (t) => {
     const [a, echo] = [await side(t, FFI), await side(t, FFI)]
     echo.told.onDatagram = (text, from) => send(echo, text, from)
     for (let round = 1; round <= 20; round++) {
@@ -193,7 +193,7 @@ describe('an early answer', { skip: FFI.skip }, () => {
     return Buffer.from(into.buffer, into.byteOffset).write(text.replace('ping', 'pong'))
   }
 
-  test('answers before the datagram is told of', async (t) => {
+  test('is sent before the datagram is delivered', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
     b.told.answerEarly = pong
     send(a, 'ping 1', b.address)
@@ -205,7 +205,7 @@ describe('an early answer', { skip: FFI.skip }, () => {
     )
   })
 
-  test('that has no answer leaves it to others', async (t) => {
+  test('that is declined leaves the datagram to normal delivery', async (t) => {
     const [a, b] = [await side(t, FFI), await side(t, FFI)]
     b.told.answerEarly = pong
     b.told.onDatagram = (text, from) => send(b, `${text} back`, from)
@@ -214,7 +214,7 @@ describe('an early answer', { skip: FFI.skip }, () => {
     assert.equal(b.told.of('datagram')[0]?.early, 'none')
   })
 
-  test('at a burst answers each, to whom it came from, and all at once', async (t) => {
+  test('to each datagram of a burst goes to its sender, all in one batch', async (t) => {
     const [a, b, c] = [await side(t, FFI), await side(t, FFI), await side(t, FFI)]
     b.told.answerEarly = pong
     for (let round = 0; round < 10; round++) {
@@ -233,7 +233,7 @@ describe('an early answer', { skip: FFI.skip }, () => {
     assert.equal(b.told.of('sent').length, 1)
   })
 
-  test('is not taken at what came over IPv6', async (t) => {
+  test('is not attempted over IPv6', async (t) => {
     const [a, b] = [await side(t, FFI, '::1'), await side(t, FFI, '::1')]
     b.told.answerEarly = pong
     send(a, 'ping', b.address)
@@ -243,7 +243,7 @@ describe('an early answer', { skip: FFI.skip }, () => {
 })
 
 describe('closing', { skip: FFI.skip }, () => {
-  test('while datagrams wait delivers none of them, and others live on', async (t) => {
+  test('delivers none of the waiting datagrams, and leaves other sockets working', async (t) => {
     const [a, b, c] = [await side(t, FFI), await side(t, FFI), await side(t, FFI)]
     const closing = Promise.withResolvers<void>()
     b.told.onDatagram = () => closing.resolve(b.transport.close())

@@ -1,4 +1,4 @@
-/** The thread's own loop: sockets, alarms and libuv all get their turn, and nothing rings early. */
+/** Tests the native loop: sockets, alarms and libuv all get their turn, and no alarm fires early. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -10,7 +10,7 @@ import { FAST_PATH_MISSING, linuxThread } from '../../../support/linux-thread.ts
 
 type Watched = {
   readonly port: number
-  /** When the thread was awake for what was read. */
+  /** When the thread woke for each read. */
   readonly awakeMs: number[]
   readonly send: () => void
 }
@@ -38,7 +38,7 @@ function watched(t: TestContext, readable: () => void = () => {}): Watched {
   return { port: socket.port, awakeMs, send: () => sender.send('x', socket.port, '127.0.0.1') }
 }
 
-/** When an alarm rang that was set to `dueMs`. */
+/** Sets an alarm to `dueMs`, and resolves with the time at which it fired. */
 function rung(dueMs: number): Promise<number> {
   const { loop } = linuxThread()
   return new Promise((resolve) => {
@@ -51,7 +51,7 @@ function rung(dueMs: number): Promise<number> {
 }
 
 describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
-  test('never rings early, at whatever fraction of a millisecond', async (t) => {
+  test('never fires early, at any fraction of a millisecond', async (t) => {
     watched(t)
     for (const waitMs of [0, 0.0001, 0.05, 0.3, 0.999, 1.5, 2.2, 7.7, 30.1]) {
       const dueMs = nowMs() + waitMs
@@ -59,7 +59,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     }
   })
 
-  test('set to a time that has passed rings, but not before the caller is done', async (t) => {
+  test('fires for a time in the past, but not synchronously', async (t) => {
     watched(t)
     let isDone = false
     const { loop } = linuxThread()
@@ -74,7 +74,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     assert.equal(await ringing, true)
   })
 
-  test('that was moved rings at the new time only', async (t) => {
+  test('fires only at the new time after rescheduling', async (t) => {
     watched(t)
     const rings: number[] = []
     const startMs = nowMs()
@@ -89,7 +89,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     assert.ok(soon >= 2 && later >= 30)
   })
 
-  test('that was taken off stays silent, and can be set again', async (t) => {
+  test('does not fire after cancellation, and can be set again', async (t) => {
     watched(t)
     let rings = 0
     const alarm = linuxThread().loop.alarm(() => rings++)
@@ -102,7 +102,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     assert.equal(rings, 1)
   })
 
-  test('rings in the order of what is due, and may set itself while it rings', async (t) => {
+  test('fires in order of due time, and may set itself while firing', async (t) => {
     watched(t)
     const { loop } = linuxThread()
     const order: string[] = []
@@ -120,7 +120,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
     assert.deepEqual(order, ['first', 'second', 'third', 'again', 'again', 'again'])
   })
 
-  test('that is late lets the datagrams go first that came before it', async (t) => {
+  test('that is late fires after the datagrams that arrived before it', async (t) => {
     const order: string[] = []
     const { send } = watched(t, () => order.push('datagram'))
     const alarm = linuxThread().loop.alarm(() => order.push('alarm'))
@@ -137,17 +137,17 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
 })
 
 describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
-  /** One that writes down what happens to it. */
+  /** A `HeldSend` that records the calls made to it. */
   const noted = (order: string[], name: string) => ({
     send: () => void order.push(`${name} sent`),
     report: () => void order.push(`${name} reported`),
   })
 
-  test('are held back only while alarms ring', () => {
+  test('are held back only while alarms fire', () => {
     assert.equal(linuxThread().loop.holdBack(noted([], 'a')), false)
   })
 
-  test('leave when all alarms have rung, and once', async (t) => {
+  test('are sent once, after all alarms have fired', async (t) => {
     watched(t)
     const { loop } = linuxThread()
     const order: string[] = []
@@ -199,7 +199,7 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
     assert.deepEqual(order, ['a sent', 'a reported', 'libuv'])
   })
 
-  test('put off what is deferred until something comes', async (t) => {
+  test('postpone deferred work until a datagram arrives', async (t) => {
     const order: string[] = []
     const { port } = watched(t, () => order.push('datagram'))
     const thread = linuxThread()
@@ -225,7 +225,7 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
     assert.deepEqual(order, ['sent', 'datagram', 'deferred'])
   })
 
-  test('put it off for a moment when nothing comes', async (t) => {
+  test('postpone deferred work only briefly if nothing arrives', async (t) => {
     watched(t)
     const order: string[] = []
     const { loop } = linuxThread()
@@ -243,11 +243,11 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
       alarm.set(nowMs() + 2)
     })
     assert.deepEqual(order, ['a sent', 'a reported', 'deferred'])
-    // Were it not for that moment, libuv's next turn would come first, after seconds.
+    // Without that limit, the work would wait seconds for libuv's next turn.
     assert.ok(nowMs() - beganMs < 4000)
   })
 
-  test('do not put it off again', async (t) => {
+  test('postpone deferred work only once', async (t) => {
     watched(t)
     const { loop } = linuxThread()
     const order: string[] = []
@@ -275,7 +275,7 @@ describe('the loop', { skip: FAST_PATH_MISSING }, () => {
       while (awakeMs.length < round) await nextTurn()
     }
     assert.ok(awakeMs.every((atMs) => startMs <= atMs && atMs <= nowMs()))
-    // Were it for libuv's turns alone, each round would take seconds.
+    // If only libuv's turns woke the loop, each round would take seconds.
     assert.ok(nowMs() - startMs < 10_000)
   })
 
@@ -294,7 +294,7 @@ describe('the loop', { skip: FAST_PATH_MISSING }, () => {
     assert.ok(nowMs() - startMs < 8000)
   })
 
-  test('lets timers of libuv ring, if some seconds late', async (t) => {
+  test('lets libuv’s timers fire, although seconds late', async (t) => {
     watched(t)
     const startMs = nowMs()
     await sleep(10)
@@ -302,7 +302,7 @@ describe('the loop', { skip: FAST_PATH_MISSING }, () => {
     assert.ok(waitedMs >= 9 && waitedMs < 20_000, `${waitedMs} ms`)
   })
 
-  test('does what is deferred once everything at hand is done', async (t) => {
+  test('runs deferred work after the pending datagrams and alarms', async (t) => {
     const { loop } = linuxThread()
     const order: string[] = []
     const read = (name: string) => (): void => {

@@ -1,4 +1,4 @@
-/** The kernel's form of an address says what our text says, both ways. */
+/** Tests the conversions between kernel socket addresses and their text form. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -26,7 +26,7 @@ function received(bytes: Uint8Array, offset: number): Memory {
 }
 
 describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
-  test('of any address, received, is that address again', () => {
+  test('converts back to the address that it was built from', () => {
     const known = addresses()
     fc.assert(
       fc.property(address, fc.nat(8), (text, eights) => {
@@ -42,7 +42,7 @@ describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
     )
   })
 
-  test('is laid out as the kernel wants it', () => {
+  test('has the kernel’s layout', () => {
     fc.assert(
       fc.property(address, (text) => {
         const wire = addressBytes(text) ?? new Uint8Array()
@@ -68,13 +68,13 @@ describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
     assert.equal(known.of('127.0.0.1:9000'), known.of('127.0.0.1:9000'))
   })
 
-  test('of what is no numeric address does not exist', () => {
+  test('is undefined for text that is not a numeric address', () => {
     for (const text of ['', 'localhost:9', '127.0.0.1', '[::1%lo]:9', '1.2.3.4:65536']) {
       assert.equal(addresses().of(text), undefined, text)
     }
   })
 
-  test('of a link-local peer, or of another family, is no address of ours', () => {
+  test('of a link-local peer or another family reads as empty', () => {
     const known = addresses()
     const { memory, sizeBytes } = known.of('[fe80::1]:9000') ?? assert.fail()
     const bytes = memory.bytes.slice(0, sizeBytes)
@@ -83,7 +83,7 @@ describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
     assert.equal(known.read(received(new Uint8Array(28), 0), 0), '')
   })
 
-  test('that was given out stays while thousands of others are', () => {
+  test('stays valid while thousands of others are built', () => {
     const known = addresses()
     const first = known.of('127.0.0.1:9000')
     for (let number = 0; number < 16_400; number++) {
@@ -92,7 +92,7 @@ describe('a socket address', { skip: FAST_PATH_MISSING }, () => {
     assert.equal(known.of('127.0.0.1:9000'), first)
   })
 
-  test('of strangers from everywhere does not break what is known', () => {
+  test('is still read correctly after a flood of unknown addresses', () => {
     const known = addresses()
     const own = known.of('127.0.0.1:9000')?.memory.bytes ?? assert.fail()
     for (let number = 0; number < 40_000; number++) {

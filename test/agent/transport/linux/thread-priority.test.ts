@@ -1,4 +1,4 @@
-/** What a thread asks of the scheduler is what the kernel then says of it, and of the one that stands back. */
+/** The kernel reports the requested scheduling for the calling thread and for the background thread. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { Worker } from 'node:worker_threads'
 import { FAST_PATH_MISSING } from '../../../support/linux-thread.ts'
 
-/** From proc_pid_stat(5): the nineteenth, counted from behind the name, which may hold anything. */
+/** Field 19 of proc_pid_stat(5), counted from the end of the name, which may contain any character. */
 function niceOf(stat: string): number {
   return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[16])
 }
@@ -18,9 +18,9 @@ test('a thread gets exact timers, and the background thread a lower priority', {
     const { parentPort, workerData } = require('node:worker_threads')
     const { readFileSync, readlinkSync } = require('node:fs')
     Promise.all(workerData.modules.map((module) => import(module))).then((modules) => {
-      const [{ loadLibc }, { askForPriority }] = modules
+      const [{ loadLibc }, { requestPriority }] = modules
       const { libc, addressOf } = loadLibc()
-      askForPriority(libc, addressOf, { backgroundThread: workerData.mainThread, isRealtime: false })
+      requestPriority(libc, addressOf, { backgroundThread: workerData.mainThread, isRealtime: false })
       const thread = readlinkSync('/proc/thread-self').split('/').at(-1)
       const slackNs = Number(readFileSync('/proc/' + thread + '/timerslack_ns', 'utf8'))
       parentPort.postMessage({ slackNs, stat: readFileSync('/proc/thread-self/stat', 'utf8') })
