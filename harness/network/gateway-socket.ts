@@ -1,4 +1,4 @@
-/** Runs in the gateway's host for a moment: opens a socket there and hands it to the harness. */
+/** A short-lived program that opens a listening socket in the gateway's namespace and passes it to the harness. */
 import { createServer } from 'node:net'
 
 const server = createServer()

@@ -1,6 +1,6 @@
 /**
- * Lets members reach a port of this machine's loopback, such as the receiver of their telemetry. The socket is
- * opened by a process inside the network and handed over: it stays a socket of that network wherever it is used.
+ * Lets members reach a port on this machine's loopback, such as their telemetry receiver. A process inside the virtual
+ * network opens the socket and passes it to the harness. A socket stays in the namespace in which it was created.
  */
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { extname } from 'node:path'
@@ -11,7 +11,7 @@ import type { VirtualHost } from './wire.ts'
 const ENTRY = fileURLToPath(new URL(`./gateway-socket${extname(import.meta.url)}`, import.meta.url))
 
 export type Gateway = AsyncDisposable & {
-  /** Where members find the port. */
+  /** The address and port to which members connect. */
   readonly address: string
 }
 
@@ -28,7 +28,7 @@ export async function openGateway(host: VirtualHost, port: number): Promise<Gate
     ] as const) {
       connections.add(one)
       one.pipe(other)
-      // Whatever ends one side ends the other.
+      // When either side closes, for any reason, close the other.
       one
         .on('error', () => {})
         .on('close', () => {

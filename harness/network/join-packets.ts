@@ -1,49 +1,49 @@
 /**
- * Puts together what several wires tell of packets, so that it reads as if one had seen them all: nothing is told
- * before what led to it. Their clocks are not exact enough for that. But a wire tells of a packet that has come from
- * another one before it tells of any answer: what it says next has to wait for that packet.
+ * Merges the packet streams of several virtual switches into one causal order: no packet is emitted before the packet
+ * that caused it. The machines' clocks are too inexact to sort by time alone. But a switch reports a packet's arrival
+ * from another switch before any reply to it, so its later packets are held until that packet has been emitted.
  */
 import type { Crossing } from './wire/pcapng.ts'
 
-/** Times are of one clock. */
+/** A captured packet. All switches' times have been converted to one clock. */
 export type SentPacket = {
   readonly sentNs: number
   /** Null when it never arrives. */
   readonly arrivesNs: number | null
-  /** Its number among those of its wire that go to others; undefined when it goes to none. */
+  /** Its number among the packets that its switch tunnels to other switches; undefined for a local packet. */
   readonly crossing?: number | undefined
 }
 
-/** What no other wire has seen after this time was lost between them. */
-const ON_ITS_WAY_NS = 500e6
-/** How far clocks may be apart, even where they are said to be closer. */
-const APART_NS = 5e6
-/** Who is so far behind the others is not waited for: packets are to be told within a second. */
-const PATIENCE_NS = 700e6
+/** A tunnelled packet that no other switch has reported after this long was lost between the machines. */
+const LOST_AFTER_NS = 500e6
+/** The minimum assumed offset between two clocks, even if their stated error bounds are smaller. */
+const CLOCK_OFFSET_NS_MIN = 5e6
+/** A switch this far behind the others is not waited for, because packets must be emitted within a second. */
+const SILENT_AFTER_NS = 700e6
 
-type Teller<Packet> = {
-  /** From `first` on; what is before it has been dealt with. */
+type Source<Packet> = {
+  /** The switch's queued reports. Those before index `first` have been processed. */
   readonly waiting: (Packet | Crossing)[]
   first: number
-  /** All that it has still to tell happened later. */
+  /** The switch's watermark: everything that it has yet to report happened after this time. */
   untilNs: number
-  /** How far its clock may be off. */
+  /** The error bound of its clock. */
   boundNs: number
-  /** The numbers of packets for other wires that wait here. */
+  /** The numbers of its tunnelled packets that are still queued. */
   readonly crossing: Set<number>
-  /** When packets of this wire that have not been told yet arrived on others. */
+  /** When its tunnelled packets that have not been emitted yet arrived at other switches, by number. */
   readonly arrivals: Map<number, number>
 }
 
 export class JoinedPackets<Packet extends SentPacket> {
-  readonly #tellers: readonly Teller<Packet>[]
-  readonly #tell: (packet: Packet, wire: number) => void
-  /** Until when the first word of any wire was, and the latest so far. */
+  readonly #sources: readonly Source<Packet>[]
+  readonly #emit: (packet: Packet, switchIndex: number) => void
+  /** The earliest and the latest watermark from any switch. */
   #beganNs = Number.POSITIVE_INFINITY
   #newestNs = Number.NEGATIVE_INFINITY
 
-  constructor(wires: number, tell: (packet: Packet, wire: number) => void) {
-    this.#tellers = Array.from({ length: wires }, () => ({
+  constructor(switchCount: number, emit: (packet: Packet, switchIndex: number) => void) {
+    this.#sources = Array.from({ length: switchCount }, () => ({
       waiting: [],
       first: 0,
       untilNs: Number.NEGATIVE_INFINITY,
@@ -51,99 +51,99 @@ export class JoinedPackets<Packet extends SentPacket> {
       crossing: new Set<number>(),
       arrivals: new Map<number, number>(),
     }))
-    this.#tell = tell
+    this.#emit = emit
   }
 
-  sent(wire: number, packet: Packet): void {
-    const teller = this.#teller(wire)
-    teller.waiting.push(packet)
-    if (packet.crossing !== undefined) teller.crossing.add(packet.crossing)
+  sent(switchIndex: number, packet: Packet): void {
+    const source = this.#source(switchIndex)
+    source.waiting.push(packet)
+    if (packet.crossing !== undefined) source.crossing.add(packet.crossing)
   }
 
-  crossed(wire: number, crossing: Crossing): void {
-    this.#teller(wire).waiting.push(crossing)
-    this.#teller(crossing.from).arrivals.set(crossing.number, crossing.arrivesNs)
+  crossed(switchIndex: number, crossing: Crossing): void {
+    this.#source(switchIndex).waiting.push(crossing)
+    this.#source(crossing.from).arrivals.set(crossing.number, crossing.arrivesNs)
   }
 
   /**
-   * This wire has told everything up to then; Infinity when it will tell nothing more. Its times are off by no more than
-   * `boundNs`.
+   * Records that a switch has reported everything up to `untilNs`, which is Infinity at the end of its stream.
+   * `boundNs` is the error bound of its times.
    */
-  told(wire: number, untilNs: number, boundNs = 0): void {
-    const teller = this.#teller(wire)
-    teller.untilNs = untilNs
-    teller.boundNs = Math.max(teller.boundNs, boundNs)
+  watermark(switchIndex: number, untilNs: number, boundNs = 0): void {
+    const source = this.#source(switchIndex)
+    source.untilNs = untilNs
+    source.boundNs = Math.max(source.boundNs, boundNs)
     this.#beganNs = Math.min(this.#beganNs, untilNs)
     if (untilNs < Number.POSITIVE_INFINITY) this.#newestNs = Math.max(this.#newestNs, untilNs)
   }
 
-  /** Tells what can be told by now. Call it when all wires have been heard, so that none counts as silent wrongly. */
-  tellDue(): void {
-    while (this.#tellNext());
+  /** Emits every packet that is ready. Read all switches' pending input first, or one may wrongly count as silent. */
+  emitDue(): void {
+    while (this.#emitNext());
   }
 
-  /** Tells the earliest packet, if nothing that is still to come can be earlier. */
-  #tellNext(): boolean {
+  /** Emits the earliest packet, unless an earlier one may still be reported. */
+  #emitNext(): boolean {
     let [first, firstNs, quietNs, untilNs] = [-1, Infinity, Infinity, Infinity]
-    for (const [wire, teller] of this.#tellers.entries()) {
-      const next = this.#nextOf(teller)
+    for (const [switchIndex, source] of this.#sources.entries()) {
+      const next = this.#nextOf(source)
       if (next !== undefined && !('from' in next) && next.sentNs < firstNs) {
-        ;[first, firstNs] = [wire, next.sentNs]
+        ;[first, firstNs] = [switchIndex, next.sentNs]
       }
-      if (this.#isSilent(teller)) continue
-      untilNs = Math.min(untilNs, teller.untilNs)
-      if (next === undefined) quietNs = Math.min(quietNs, teller.untilNs)
+      if (this.#isSilent(source)) continue
+      untilNs = Math.min(untilNs, source.untilNs)
+      if (next === undefined) quietNs = Math.min(quietNs, source.untilNs)
     }
-    const teller = this.#tellers[first]
-    const packet = teller?.waiting[teller.first] as Packet | undefined
-    if (teller === undefined || packet === undefined) return false
+    const source = this.#sources[first]
+    const packet = source?.waiting[source.first] as Packet | undefined
+    if (source === undefined || packet === undefined) return false
     if (quietNs < firstNs) return false
     const { crossing } = packet
-    const arrivesNs = crossing === undefined ? packet.arrivesNs : teller.arrivals.get(crossing)
-    if (arrivesNs === undefined && untilNs < firstNs + ON_ITS_WAY_NS) return false
-    this.#take(teller)
+    const arrivesNs = crossing === undefined ? packet.arrivesNs : source.arrivals.get(crossing)
+    if (arrivesNs === undefined && untilNs < firstNs + LOST_AFTER_NS) return false
+    this.#take(source)
     if (crossing !== undefined) {
-      teller.crossing.delete(crossing)
-      teller.arrivals.delete(crossing)
+      source.crossing.delete(crossing)
+      source.arrivals.delete(crossing)
     }
-    this.#tell({ ...packet, arrivesNs: arrivesNs ?? this.#arrivalUnheard(packet) }, first)
+    this.#emit({ ...packet, arrivesNs: arrivesNs ?? this.#unconfirmedArrival(packet) }, first)
     return true
   }
 
-  /** The first that it has to say, once it has not to wait for packets from other wires any more. */
-  #nextOf(teller: Teller<Packet>): Packet | Crossing | undefined {
+  /** A switch's next packet, or the arrival that blocks it until the sending switch's packet has been emitted. */
+  #nextOf(source: Source<Packet>): Packet | Crossing | undefined {
     for (;;) {
-      const next = teller.waiting[teller.first]
+      const next = source.waiting[source.first]
       if (next === undefined || !('from' in next)) return next
-      const from = this.#teller(next.from)
+      const from = this.#source(next.from)
       if (from.crossing.has(next.number)) return next
-      const apartNs = Math.max(APART_NS, from.boundNs + teller.boundNs)
-      const isToCome = from.arrivals.has(next.number) && from.untilNs < next.atNs + apartNs
-      if (isToCome && !this.#isSilent(from)) return next
-      this.#take(teller)
-      if (!isToCome) from.arrivals.delete(next.number)
+      const offsetNs = Math.max(CLOCK_OFFSET_NS_MIN, from.boundNs + source.boundNs)
+      const isPending = from.arrivals.has(next.number) && from.untilNs < next.atNs + offsetNs
+      if (isPending && !this.#isSilent(from)) return next
+      this.#take(source)
+      if (!isPending) from.arrivals.delete(next.number)
     }
   }
 
-  /** Lost, unless it may have gone to a wire that is silent: then what its sender's wire expected counts. */
-  #arrivalUnheard({ arrivesNs }: Packet): number | null {
-    return this.#tellers.some((teller) => this.#isSilent(teller)) ? arrivesNs : null
+  /** An unconfirmed packet counts as lost. If a switch is silent, the sender's predicted arrival is used instead. */
+  #unconfirmedArrival({ arrivesNs }: Packet): number | null {
+    return this.#sources.some((source) => this.#isSilent(source)) ? arrivesNs : null
   }
 
-  #isSilent({ untilNs }: Teller<Packet>): boolean {
-    return Math.max(untilNs, this.#beganNs) < this.#newestNs - PATIENCE_NS
+  #isSilent({ untilNs }: Source<Packet>): boolean {
+    return Math.max(untilNs, this.#beganNs) < this.#newestNs - SILENT_AFTER_NS
   }
 
-  #take(teller: Teller<Packet>): void {
-    // To move all that are left each time would take long where they are many.
-    if (++teller.first * 2 <= teller.waiting.length) return
-    teller.waiting.splice(0, teller.first)
-    teller.first = 0
+  #take(source: Source<Packet>): void {
+    // Compact only once half is consumed, because shifting a long array on every call would be slow.
+    if (++source.first * 2 <= source.waiting.length) return
+    source.waiting.splice(0, source.first)
+    source.first = 0
   }
 
-  #teller(wire: number): Teller<Packet> {
-    const teller = this.#tellers[wire]
-    if (teller === undefined) throw new Error(`unknown virtual switch ${wire}`)
-    return teller
+  #source(switchIndex: number): Source<Packet> {
+    const source = this.#sources[switchIndex]
+    if (source === undefined) throw new Error(`unknown virtual switch ${switchIndex}`)
+    return source
   }
 }

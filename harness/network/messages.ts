@@ -1,40 +1,40 @@
-/** What the harness and the wire's process say to each other: lines of JSON, one reply to each request, in order. */
+/** The control protocol between the harness and a virtual switch: JSON lines, with one reply per request, in order. */
 import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
 
 export type WireOptions = {
   readonly seed: number
-  /** How many bytes of packets are written to descriptor 3, as pcapng, to be kept in a file; null for none. */
+  /** How many bytes of pcapng written to descriptor 3 are kept in the capture file; null disables the capture. */
   readonly packetBytesMax: number | null
-  /** Whether the others are written there as well, marked as not to be kept. */
+  /** Whether packets beyond that limit are written too, marked as not for the file. */
   readonly isWatched: boolean
-  /** Where it hears other wires, in the network of the machine that it is on; null where it is the only one. */
-  readonly listensAt: WireAddress | null
+  /** Where it listens for other switches, on its machine's real network; null if it is the only switch. */
+  readonly listensAt: TunnelAddress | null
 }
 
 /** An IPv4 address, and a port for UDP. */
-export type WireAddress = { readonly address: string; readonly port: number }
+export type TunnelAddress = { readonly address: string; readonly port: number }
 
-/** A namespace that a process on the wire's machine can enter. */
+/** A virtual host's network namespace, which a process on the switch's machine can enter. */
 export type HostNamespace = {
   readonly pid: number
-  /** What that process has it open as. */
+  /** The descriptor under which process `pid` holds the namespace open. */
   readonly descriptor: number
-  /** Others have to take over the rights of that process first. */
+  /** Whether that process runs as root. If not, callers must enter its user namespace first. */
   readonly isRoot: boolean
 }
 
 export type Request =
-  | { readonly ask: 'host'; readonly address: string; readonly isAside: boolean }
-  /** All wires, this one among them at `own`, and in hex the key that they share. */
+  | { readonly ask: 'host'; readonly address: string; readonly isExempt: boolean }
+  /** Connects the switches: their addresses, this switch's index `own`, and their shared key in hex. */
   | {
       readonly ask: 'join'
-      readonly wires: readonly WireAddress[]
+      readonly wires: readonly TunnelAddress[]
       readonly own: number
       readonly key: string
     }
-  /** A host that another wire has made. */
+  /** Announces a host that is attached to another switch. */
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
   | { readonly ask: 'begin'; readonly conditions: Conditions }
   | { readonly ask: 'end'; readonly id: number }
@@ -47,7 +47,7 @@ export type Replies = {
   readonly join: null
   readonly neighbour: null
   readonly begin: { readonly id: number; readonly atNs: number }
-  /** When they ended, as `atNs` in nanoseconds of CLOCK_MONOTONIC. */
+  /** When the conditions ended, in nanoseconds of CLOCK_MONOTONIC like `atNs`. */
   readonly end: number
   readonly counts: FaultCounts
   /** Cumulative, by host address. */
@@ -59,31 +59,31 @@ export type Reply<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly problem: string }
 
-/** What the network carried in a span of time, and what that cost. */
+/** The traffic that the network carried in a period, and the switch's overhead. */
 export type NetworkUsage = {
   readonly durationS: number
   readonly packets: number
   readonly bytes: number
-  /** By the conditions: lost, cut off, or too many for a limited rate. */
+  /** Dropped by the conditions: random loss, a cut link, or a full rate-limit queue. */
   readonly lost: number
-  /** By the conditions, a starved receiver included. */
+  /** Delayed by the conditions, including a slow receiver. */
   readonly delayed: number
   /** Sent to addresses that no host has. */
   readonly unreachable: number
-  /** Lost because packets came faster than the wire could carry them. */
+  /** Lost because packets arrived faster than the switch could forward them. */
   readonly overrun: number
-  /** Carried, but not in the file of packets, or without word of their arrival on another machine. */
+  /** Forwarded, but missing from the capture, or without a record of their arrival on another machine. */
   readonly unrecorded: number
   readonly cpuS: number
   /**
-   * How long packets were in the wire's hands, beyond the delay that the conditions asked for. A round trip has
-   * two packets, so that twice the median is what the wire adds to it. Null when nothing was carried.
+   * The time that packets spent in the switch, beyond the delay that the conditions specified. A round trip has two
+   * packets, so the switch adds twice the median to an RTT. Null if no packet was forwarded.
    */
   readonly heldMs: { readonly p50: number; readonly p99: number; readonly max: number } | null
 }
 
-/** Of several wires at the same time; how long packets were held is that of the slowest. */
-export function togetherUsed(usages: readonly NetworkUsage[]): NetworkUsage {
+/** Combines several switches' usage over the same period. `heldMs` is that of the slowest switch. */
+export function combineUsage(usages: readonly NetworkUsage[]): NetworkUsage {
   const sum = (name: Exclude<keyof NetworkUsage, 'heldMs'>) =>
     usages.reduce((total, usage) => total + usage[name], 0)
   const held = usages.flatMap(({ heldMs }) => heldMs ?? [])
@@ -102,10 +102,10 @@ export function togetherUsed(usages: readonly NetworkUsage[]): NetworkUsage {
   }
 }
 
-/** Far more than it takes when there is a core for it, and still little beside time-outs. */
+/** Far more than forwarding takes when a core is free, but still small compared with protocol timeouts. */
 const BEHIND_MS = 5
 
-/** Whether figures of this time say more about the wire than about the members. */
+/** Whether the switch was overloaded, so that the period's metrics reflect it more than the members. */
 export function fellBehind({ overrun, heldMs }: NetworkUsage): boolean {
   return overrun > 0 || (heldMs !== null && BEHIND_MS < heldMs.p99)
 }

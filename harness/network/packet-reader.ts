@@ -1,5 +1,5 @@
-/** Reads the packets that the wire tells of, while it does or from their file. It reads no other pcapng files. */
-import { underWayMs } from './conditions/describe-fate.ts'
+/** Parses the virtual switch's pcapng stream, live or from a file. It does not read other pcapng files. */
+import { transitMs } from './conditions/describe-fate.ts'
 import {
   CROSSED,
   type Crossing,
@@ -8,57 +8,57 @@ import {
   readCrossed,
   SECTION,
   STATISTICS,
-  TOLD,
   UNKEPT_PACKET,
+  WATERMARK,
 } from './wire/pcapng.ts'
 
 /** Times are nanoseconds of CLOCK_MONOTONIC. */
 export type SeenPacket = {
   /** When its sender's kernel sent it. */
   readonly sentNs: number
-  /** When the wire hands it over to its receiver's; null when it never does. */
+  /** When the switch delivers it to the receiver's kernel; null if it never does. */
   readonly arrivesNs: number | null
-  /** Its number, if it goes to another wire: that one knows when it arrives. */
+  /** Its number, if it is tunnelled to another switch, which then reports its arrival time. */
   readonly crossing?: number
-  /** From its IP header on; only to be read until the next packet comes. */
+  /** The packet from its IP header on. Valid only until the next packet is read. */
   readonly bytes: Buffer
 }
 
-/** How a packet stands in its file. */
+/** A packet's entry in the capture file. */
 export type Kept = {
-  /** Undefined for one that is not to be in the file. */
+  /** Undefined if the packet is not kept in the file. */
   readonly interfaceId: number | undefined
-  /** What the conditions did to it. */
+  /** Describes how the conditions affected it. */
   readonly comment: string
 }
 
-export interface WireListener {
+export interface CaptureListener {
   packet?(packet: SeenPacket, kept: Kept): void
-  /** The block of an interface: they are numbered as they come. */
+  /** An interface description block. Interfaces are numbered in the order of these blocks. */
   interface?(block: Buffer): void
-  /** How many packets of an interface were left out. */
+  /** A block with the number of an interface's packets that were omitted. */
   statistics?(block: Buffer): void
-  /** One that another wire has sent. */
+  /** A packet has arrived from another switch. */
   crossed?(crossing: Crossing): void
-  /** Everything that happened until then has been told. */
-  told?(untilNs: number): void
+  /** The switch has reported everything up to this time. */
+  watermark?(untilNs: number): void
 }
 
 const HEADER_BYTES = 8
-/** Type and length, the length again, and not even a body between them. */
+/** An empty block: its type, its length, and the length again. */
 const BLOCK_BYTES_MIN = 12
 const BLOCK_BYTES_MAX = 2 ** 17
 const WORD = 2 ** 32
-const NOT_FOR_FILES: ReadonlySet<number> = new Set([UNKEPT_PACKET, CROSSED, TOLD])
+const NOT_FOR_FILES: ReadonlySet<number> = new Set([UNKEPT_PACKET, CROSSED, WATERMARK])
 
 export class PacketReader {
-  /** The beginning of a block. */
+  /** The start of an incomplete block. */
   #rest: Buffer = Buffer.alloc(0)
-  /** When CLOCK_MONOTONIC was 0, in words of 32 bits: as a number it would lose its last digits. */
+  /** The wall-clock time at which CLOCK_MONOTONIC was 0, as two 32-bit words, because a double would lose digits. */
   #epoch = { high: 0, low: 0 }
 
-  /** Takes the next bytes, wherever they end. Returns those that belong into a file. */
-  take(piece: Buffer, listener: WireListener = {}): Buffer {
+  /** Parses the next chunk, which may end anywhere. Returns the blocks that belong in a capture file. */
+  take(piece: Buffer, listener: CaptureListener = {}): Buffer {
     const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece])
     const kept: Buffer[] = []
     let start = 0
@@ -79,7 +79,7 @@ export class PacketReader {
         listener.packet?.(...this.#packet(block, type === PACKET))
       }
       if (type === CROSSED) listener.crossed?.(readCrossed(block))
-      if (type === TOLD) listener.told?.(block.readDoubleLE(HEADER_BYTES))
+      if (type === WATERMARK) listener.watermark?.(block.readDoubleLE(HEADER_BYTES))
     }
     this.#rest = bytes.subarray(start)
     return Buffer.concat(kept)
@@ -95,7 +95,7 @@ export class PacketReader {
     const afterHeld = options + (isCrossing ? 12 : 8)
     const commentBytes = block.readUInt16LE(afterHeld + 2)
     const comment = block.toString('latin1', afterHeld + 4, afterHeld + 4 + commentBytes)
-    const wayMs = underWayMs(comment)
+    const wayMs = transitMs(comment)
     const packet = {
       sentNs,
       arrivesNs: wayMs === null ? null : sentNs + Math.max(heldNs, Math.round(wayMs * 1e6)),

@@ -1,63 +1,63 @@
-/** Keeps the packets of a network in a file, and tells of each to whoever wants to know. */
-import { setImmediate as othersHeard } from 'node:timers/promises'
+/** Writes a virtual network's packets to a capture file, and passes each to an optional callback. */
+import { setImmediate as pendingInputRead } from 'node:timers/promises'
 import { Capture } from '../machine/files/capture.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { JoinedPackets } from './join-packets.ts'
-import { type Kept, PacketReader, type SeenPacket, type WireListener } from './packet-reader.ts'
+import { type CaptureListener, type Kept, PacketReader, type SeenPacket } from './packet-reader.ts'
 import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './wire/pcapng.ts'
 import type { Wire } from './wire.ts'
 
 export type PacketOptions = {
-  /** Where all packets are kept, as pcapng. */
+  /** The path of the pcapng file. */
   readonly packetsPath?: string | undefined
   /**
-   * Called for every packet, whether it is kept or not: a tenth of a second after it was sent, or a second where it
-   * may have come from another machine.
+   * Called for every packet, whether or not it is kept in the file. The call comes within a tenth of a second of the
+   * send, or within a second if the network spans several machines.
    */
   readonly onPacket?: ((packet: SeenPacket) => void) | undefined
 }
 
 const LOST_BETWEEN = 'lost between the machines'
 const HELD_NS_MAX = 0xffff_ffff
-/** Where a block of statistics has the number of its interface. */
+/** The offset of the interface number in a statistics block. */
 const INTERFACE_AT = 8
-const NOTHING = Buffer.alloc(0)
+const EMPTY = Buffer.alloc(0)
 
 export async function recordPackets(
-  wires: readonly Wire[],
+  switches: readonly Wire[],
   { packetsPath, onPacket }: PacketOptions,
 ): Promise<void> {
   await using capture = packetsPath === undefined ? undefined : new Capture(packetsPath)
-  if (wires.length === 1 && wires[0]?.isHere) {
+  if (switches.length === 1 && switches[0]?.isHere) {
     const reader = new PacketReader()
     const listener = onPacket && { packet: onPacket }
-    await read(wires, (_, piece = NOTHING) => reader.take(piece, listener), capture)
+    await read(switches, (_, piece = EMPTY) => reader.take(piece, listener), capture)
     return
   }
-  const joined = new JoinedRecord(wires, onPacket)
-  await read(wires, (wire, piece) => joined.take(wire, piece), capture)
+  const joined = new JoinedRecord(switches, onPacket)
+  await read(switches, (index, piece) => joined.take(index, piece), capture)
 }
 
-/** Writes what `take` returns. When that fails, it reads on, because wires wait for it in the end. */
+/** Writes what `take` returns. After a failure it keeps draining, because a switch blocks on its pipe at exit. */
 async function read(
-  wires: readonly Wire[],
-  take: (wire: number, piece: Buffer | undefined) => Buffer | Promise<Buffer>,
+  switches: readonly Wire[],
+  take: (index: number, piece: Buffer | undefined) => Buffer | Promise<Buffer>,
   capture: Capture | undefined,
 ): Promise<void> {
   let failure: unknown
-  const keep = async (wire: number, piece: Buffer | undefined) => {
+  const keep = async (index: number, piece: Buffer | undefined) => {
     try {
       if (failure !== undefined) return
-      const kept = await take(wire, piece)
+      const kept = await take(index, piece)
       await capture?.write(kept)
     } catch (error) {
       failure = error
     }
   }
   await Promise.all(
-    wires.map(async ({ packets }, wire) => {
-      for await (const piece of packets) await keep(wire, piece)
-      await keep(wire, undefined)
+    switches.map(async ({ packets }, index) => {
+      for await (const piece of packets) await keep(index, piece)
+      await keep(index, undefined)
     }),
   )
   if (failure !== undefined) throw failure
@@ -65,38 +65,38 @@ async function read(
 
 type Joined = SeenPacket & Kept
 
-/** Makes one record of those of several wires, with the times of our clock. */
+/** Merges the captures of several switches into one, with times on the harness's clock. */
 class JoinedRecord {
-  readonly #wires: readonly Wire[]
+  readonly #switches: readonly Wire[]
   readonly #onPacket: PacketOptions['onPacket']
   readonly #readers: readonly PacketReader[]
   readonly #epochNs = monotonicEpochNs()
   readonly #packets: JoinedPackets<Joined>
-  /** By wire, what the numbers of its interfaces are in the joined record. */
+  /** For each switch, the numbers of its interfaces in the merged capture. */
   readonly #interfaces: readonly number[][]
   #interfaceCount = 0
   #written: Buffer[] = [sectionBlock('swimbench', this.#epochNs)]
 
-  constructor(wires: readonly Wire[], onPacket: PacketOptions['onPacket']) {
-    this.#wires = wires
+  constructor(switches: readonly Wire[], onPacket: PacketOptions['onPacket']) {
+    this.#switches = switches
     this.#onPacket = onPacket
-    this.#readers = wires.map(() => new PacketReader())
-    this.#interfaces = wires.map(() => [])
-    this.#packets = new JoinedPackets(wires.length, (packet, wire) => this.#tell(packet, wire))
+    this.#readers = switches.map(() => new PacketReader())
+    this.#interfaces = switches.map(() => [])
+    this.#packets = new JoinedPackets(switches.length, (packet, index) => this.#emit(packet, index))
   }
 
-  /** Takes what a wire tells, or its end. Returns what is to be written. */
-  async take(wire: number, piece: Buffer | undefined): Promise<Buffer> {
-    if (piece === undefined) this.#packets.told(wire, Number.POSITIVE_INFINITY)
-    else this.#readers[wire]?.take(piece, this.#listener(wire))
-    // After this process has been held up, there is something to hear from every wire.
-    await othersHeard()
-    this.#packets.tellDue()
+  /** Takes a chunk of a switch's stream, or undefined at its end. Returns the bytes to write. */
+  async take(index: number, piece: Buffer | undefined): Promise<Buffer> {
+    if (piece === undefined) this.#packets.watermark(index, Number.POSITIVE_INFINITY)
+    else this.#readers[index]?.take(piece, this.#listener(index))
+    // If this process has stalled, every switch has pending input. Read it first, so that none appears silent.
+    await pendingInputRead()
+    this.#packets.emitDue()
     return Buffer.concat(this.#written.splice(0))
   }
 
-  #listener(number: number): WireListener {
-    const wire = this.#wires[number] as Wire
+  #listener(number: number): CaptureListener {
+    const vswitch = this.#switches[number] as Wire
     return {
       interface: (block) => {
         this.#interfaces[number]?.push(this.#interfaceCount++)
@@ -112,23 +112,27 @@ class JoinedRecord {
         this.#packets.sent(number, {
           ...packet,
           ...kept,
-          sentNs: wire.toOurs(sentNs),
-          arrivesNs: arrivesNs === null ? null : wire.toOurs(arrivesNs),
+          sentNs: vswitch.toOurs(sentNs),
+          arrivesNs: arrivesNs === null ? null : vswitch.toOurs(arrivesNs),
           bytes: Buffer.from(bytes),
         }),
       crossed: (crossing) => {
-        const [atNs, arrivesNs] = [wire.toOurs(crossing.atNs), wire.toOurs(crossing.arrivesNs)]
+        const [atNs, arrivesNs] = [
+          vswitch.toOurs(crossing.atNs),
+          vswitch.toOurs(crossing.arrivesNs),
+        ]
         this.#packets.crossed(number, { ...crossing, atNs, arrivesNs })
       },
-      told: (untilNs) => this.#packets.told(number, wire.toOurs(untilNs), wire.clockBoundNs),
+      watermark: (untilNs) =>
+        this.#packets.watermark(number, vswitch.toOurs(untilNs), vswitch.clockBoundNs),
     }
   }
 
-  #tell(packet: Joined, wire: number): void {
+  #emit(packet: Joined, index: number): void {
     this.#onPacket?.(packet)
     const { interfaceId, sentNs, arrivesNs, bytes, crossing, comment } = packet
     if (interfaceId === undefined) return
-    const words = crossing !== undefined && arrivesNs === null ? LOST_BETWEEN : comment
+    const finalComment = crossing !== undefined && arrivesNs === null ? LOST_BETWEEN : comment
     const sentAt = this.#epochNs + BigInt(sentNs)
     const captured = {
       bytes,
@@ -138,8 +142,10 @@ class JoinedRecord {
       sentNs: Number(sentAt % 1_000_000_000n),
     }
     const heldNs = Math.min(HELD_NS_MAX, Math.max(0, (arrivesNs ?? sentNs) - sentNs))
-    const block = Buffer.alloc(bytes.length + words.length + PACKET_OVERHEAD_BYTES)
-    const number = this.#interfaces[wire]?.[interfaceId] ?? 0
-    this.#written.push(block.subarray(0, writePacket(block, 0, number, captured, heldNs, words)))
+    const block = Buffer.alloc(bytes.length + finalComment.length + PACKET_OVERHEAD_BYTES)
+    const number = this.#interfaces[index]?.[interfaceId] ?? 0
+    this.#written.push(
+      block.subarray(0, writePacket(block, 0, number, captured, heldNs, finalComment)),
+    )
   }
 }

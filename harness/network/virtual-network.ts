@@ -1,8 +1,7 @@
 /**
- * A network of our own between members: each is a host with an address and all ports, and everything that they
- * say to each other passes through our hands. It needs neither root nor any change to a member. When this process
- * is gone, however it ended, so are the network and everything that runs in it. It may lie across several machines,
- * with a wire on each.
+ * A virtual network between members. Each member is a host with its own address and ports, and all traffic between
+ * them passes through a virtual switch. It needs neither root nor any change to a member. When this process ends, for
+ * any reason, the network and everything in it end too. It can span several machines, with one switch on each.
  */
 import { isIPv4 } from 'node:net'
 import { platform } from 'node:os'
@@ -10,7 +9,7 @@ import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
-import { type NetworkUsage, togetherUsed, type WireOptions } from './messages.ts'
+import { combineUsage, type NetworkUsage, type WireOptions } from './messages.ts'
 import { type PacketOptions, recordPackets } from './record-packets.ts'
 import { type VirtualHost, virtualHost, type Wire } from './wire.ts'
 import { WireProcess } from './wire-process.ts'
@@ -18,14 +17,14 @@ import { WireProcess } from './wire-process.ts'
 export type NetworkOptions = PacketOptions & {
   /** The same seed gives the n-th packet between two members the same fate. */
   readonly seed: number
-  /** How large the file of packets may become; what comes later is left out and counted. */
+  /** The size limit of the capture file. Later packets are omitted and counted. */
   readonly packetBytesMax?: number | undefined
 }
 
-/** Starts a wire on each machine that the network is to lie across. */
+/** Starts a switch on each machine that the network spans. */
 export type StartWires = (options: Omit<WireOptions, 'listensAt'>) => Promise<readonly Wire[]>
 
-/** Conditions that hold. */
+/** A handle on active conditions. */
 export type Disturbance = {
   /** When they began, CLOCK_MONOTONIC. */
   readonly atNs: number
@@ -35,7 +34,7 @@ export type Disturbance = {
 }
 
 const PACKET_BYTES_MAX = 256 * 2 ** 20
-const EVERYTHING = Number.MAX_SAFE_INTEGER
+const UNLIMITED = Number.MAX_SAFE_INTEGER
 /** Hosts are 10.77.0.1, 10.77.0.2 and so on. */
 const NETWORK = '10.77'
 
@@ -44,51 +43,55 @@ const onThisMachine: StartWires = async (options) => [
 ]
 
 export class VirtualNetwork implements AsyncDisposable {
-  /** Rejects when the network breaks down, or its packets cannot be written any more; never resolves. */
+  /** Rejects if the network fails or its packets can no longer be written. Never resolves. */
   readonly failed: Promise<never>
-  readonly #wires: readonly Wire[]
-  /** When all packets are in their file. */
+  readonly #switches: readonly Wire[]
+  /** Resolves when all packets have been written to the capture file. */
   readonly #recorded: Promise<void>
-  /** By address, the number of the wire that it is on. */
+  /** The index of each host's switch, by address. */
   readonly #hosts = new Map<string, number>()
 
   static async open(
     options: NetworkOptions,
-    startWires: StartWires = onThisMachine,
+    startSwitches: StartWires = onThisMachine,
   ): Promise<VirtualNetwork> {
     if (platform() !== 'linux') throw new UserError('a virtual network needs Linux')
     const { seed, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
     const isWatched = onPacket !== undefined
-    const wires = await startWires({
+    const switches = await startSwitches({
       seed,
-      packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? EVERYTHING : null,
+      packetBytesMax: packetsPath !== undefined ? packetBytesMax : isWatched ? UNLIMITED : null,
       isWatched,
     })
-    return new VirtualNetwork(wires, options)
+    return new VirtualNetwork(switches, options)
   }
 
-  private constructor(wires: readonly Wire[], options: NetworkOptions) {
-    this.#wires = wires
-    this.#recorded = recordPackets(wires, options)
+  private constructor(switches: readonly Wire[], options: NetworkOptions) {
+    this.#switches = switches
+    this.#recorded = recordPackets(switches, options)
     this.failed = new Promise((_, reject) => {
-      for (const wire of wires) wire.failed.catch(reject)
+      for (const vswitch of switches) vswitch.failed.catch(reject)
       this.#recorded.catch(reject)
     })
     this.failed.catch(() => {})
   }
 
   /**
-   * Adds a host, on each wire in turn; without an address it gets the next one that is free. While it is made,
-   * packets wait for two to three milliseconds.
+   * Adds a host, assigning switches round robin. The default address is the next free one. Creating a host stalls
+   * forwarding for two to three milliseconds.
    */
   async addHost(address = this.#nextAddress()): Promise<VirtualHost> {
     if (!isIPv4(address)) throw new UserError(`${address} is not a valid IPv4 host address`)
     if (this.#hosts.has(address)) throw new UserError(`host ${address} already exists`)
-    const number = this.#hosts.size % this.#wires.length
+    const number = this.#hosts.size % this.#switches.length
     this.#hosts.set(address, number)
-    const [made] = await this.#ofAll(async (wire, other) => {
-      if (other !== number) return await wire.ask({ ask: 'neighbour', address, wire: number })
-      return virtualHost(address, await wire.ask({ ask: 'host', address, isAside: false }), number)
+    const [made] = await this.#askAll(async (vswitch, other) => {
+      if (other !== number) return await vswitch.ask({ ask: 'neighbour', address, wire: number })
+      return virtualHost(
+        address,
+        await vswitch.ask({ ask: 'host', address, isExempt: false }),
+        number,
+      )
     })
     if (made === undefined)
       throw new UserError(`lost the connection to the machine that runs host ${address}`)
@@ -97,36 +100,38 @@ export class VirtualNetwork implements AsyncDisposable {
 
   /** The switch processes on this machine. */
   get pids(): number[] {
-    return this.#wires.flatMap(({ pid }) => pid ?? [])
+    return this.#switches.flatMap(({ pid }) => pid ?? [])
   }
 
-  /** The number of the wire that a host is on. */
+  /** The index of the switch that a host is attached to. */
   wireOf(address: string): number | undefined {
     return this.#hosts.get(address)
   }
 
-  /** From now on packets fare like this as well. Members go by their hosts' addresses. */
+  /** Applies these conditions in addition to those already active. Members are named by their hosts' addresses. */
   async disturb(conditions: Conditions): Promise<Disturbance> {
     const problems = conditionsProblems(conditions)
-    const strangers = [conditions.from ?? [], conditions.to ?? []]
+    const unknownHosts = [conditions.from ?? [], conditions.to ?? []]
       .flat()
       .filter((address) => !this.#hosts.has(address))
       .map((address) => `there is no host ${address}`)
-    const [problem] = [...problems, ...strangers]
+    const [problem] = [...problems, ...unknownHosts]
     if (problem !== undefined) throw new UserError(problem)
     const ids = new Map<Wire, number>()
-    const beganNs = await this.#ofAll(async (wire) => {
-      const { id, atNs } = await wire.ask({ ask: 'begin', conditions })
-      ids.set(wire, id)
-      return wire.toOurs(atNs)
+    const beganNs = await this.#askAll(async (vswitch) => {
+      const { id, atNs } = await vswitch.ask({ ask: 'begin', conditions })
+      ids.set(vswitch, id)
+      return vswitch.toOurs(atNs)
     })
-    const end = async (wire: Wire) =>
-      wire.toOurs(await wire.ask({ ask: 'end', id: ids.get(wire) ?? 0 }))
+    const end = async (vswitch: Wire) =>
+      vswitch.toOurs(await vswitch.ask({ ask: 'end', id: ids.get(vswitch) ?? 0 }))
     return {
       atNs: Math.min(...beganNs),
-      end: async () => Math.max(...(await this.#ofAll(end))),
+      end: async () => Math.max(...(await this.#askAll(end))),
       counts: async () => {
-        const all = await this.#ofAll((wire) => wire.ask({ ask: 'counts', id: ids.get(wire) ?? 0 }))
+        const all = await this.#askAll((vswitch) =>
+          vswitch.ask({ ask: 'counts', id: ids.get(vswitch) ?? 0 }),
+        )
         const sum = (name: keyof FaultCounts) => all.reduce((total, one) => total + one[name], 0)
         return { cut: sum('cut'), lost: sum('lost'), held: sum('held') }
       },
@@ -135,41 +140,41 @@ export class VirtualNetwork implements AsyncDisposable {
 
   /** What each host has sent so far. */
   async traffic(): Promise<MemberTraffic[]> {
-    return (await this.#ofAll((wire) => wire.ask({ ask: 'traffic' }))).flat()
+    return (await this.#askAll((vswitch) => vswitch.ask({ ask: 'traffic' }))).flat()
   }
 
-  /** What has happened since this was last called, or since the network was opened. */
+  /** The usage since the last call, or since the network was opened. */
   async usage(): Promise<NetworkUsage> {
-    return togetherUsed(await this.#ofAll((wire) => wire.ask({ ask: 'usage' })))
+    return combineUsage(await this.#askAll((vswitch) => vswitch.ask({ ask: 'usage' })))
   }
 
   /**
-   * Lets members reach a port of this machine's loopback, free of conditions and not in the figures. Returns where
-   * they find it, as address and port.
+   * Lets members reach a port on this machine's loopback. That traffic is exempt from conditions and is not counted.
+   * Returns the address and port to which members connect.
    */
   async forward(port: number): Promise<string> {
-    const [address = ''] = await this.#ofAll((wire) => wire.forward(port, NETWORK))
+    const [address = ''] = await this.#askAll((vswitch) => vswitch.forward(port, NETWORK))
     return address
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#wires.map((wire) => wire[Symbol.asyncDispose]()))
-    // Whoever wants to know of a failure hears it from `failed`.
+    await Promise.all(this.#switches.map((vswitch) => vswitch[Symbol.asyncDispose]()))
+    // A recording failure is reported through `failed`.
     await this.#recorded.catch(() => {})
   }
 
-  /** What all wires answer but for those whose machine is lost. */
-  async #ofAll<T>(ask: (wire: Wire, number: number) => Promise<T>): Promise<NonNullable<T>[]> {
-    const asked = this.#wires.map(async (wire, number) => {
+  /** Runs a request on every switch and collects the replies, skipping switches whose machine is lost. */
+  async #askAll<T>(ask: (vswitch: Wire, number: number) => Promise<T>): Promise<NonNullable<T>[]> {
+    const asked = this.#switches.map(async (vswitch, number) => {
       try {
-        return (await ask(wire, number)) ?? []
+        return (await ask(vswitch, number)) ?? []
       } catch (error) {
-        if (wire.isLost) return []
+        if (vswitch.isLost) return []
         throw error
       }
     })
     const answers = (await Promise.all(asked)).flat() as NonNullable<T>[]
-    if (this.#wires.some(({ isLost }) => !isLost)) return answers
+    if (this.#switches.some(({ isLost }) => !isLost)) return answers
     throw new UserError('lost the connection to every machine in the virtual network')
   }
 

@@ -1,4 +1,4 @@
-/** The end of the process that is the wire, on its machine: starts it, asks it, and hears when it is gone. */
+/** The harness's handle on a local virtual switch process: starts it, sends it requests, and detects its exit. */
 import { extname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
@@ -11,13 +11,13 @@ import { type Gateway, openGateway } from './gateway.ts'
 import type { Replies, Reply, Request, WireOptions } from './messages.ts'
 import { virtualHost, type Wire } from './wire.ts'
 
-const ENTRY = fileURLToPath(new URL(`./wire/main${extname(import.meta.url)}`, import.meta.url))
-/** How long it may take to hand over the last packets of its record. */
+const ENTRY = fileURLToPath(new URL(`./vswitch/main${extname(import.meta.url)}`, import.meta.url))
+/** How long the switch may take to flush its last captured packets. */
 const END_MS = 5000
-/** Hosts through which members reach ports of the machine, from the last one down. */
+/** The last octet of the first gateway's address. Further gateways count down from it. */
 const LAST_GATEWAY = 254
 
-type Waiting = { resolve(value: never): void; reject(error: Error): void }
+type PendingRequest = { resolve(value: never): void; reject(error: Error): void }
 
 export class WireProcess implements Wire {
   readonly failed: Promise<never>
@@ -25,8 +25,8 @@ export class WireProcess implements Wire {
   readonly isLost = false
   readonly clockBoundNs = 0
   readonly #command: RunningCommand
-  /** In the order in which they asked, as replies come. */
-  readonly #waiting: Waiting[] = []
+  /** Requests that await a reply, in the order sent, which is also the order of the replies. */
+  readonly #pending: PendingRequest[] = []
   readonly #gateways: Gateway[] = []
   #isEnding = false
   #fail: (error: Error) => void
@@ -43,16 +43,16 @@ export class WireProcess implements Wire {
       fourth: 'pipe',
       install: 'sudo apt-get install util-linux',
     })
-    const wire = new WireProcess(command)
+    const vswitch = new WireProcess(command)
     try {
-      await wire.ask({ ask: 'usage' })
+      await vswitch.ask({ ask: 'usage' })
     } catch (error) {
-      throw new UserError(`cannot create a virtual network (${wire.#lastWords})`, {
+      throw new UserError(`cannot create a virtual network (${vswitch.#exitReason})`, {
         suggestion: namespaceAdvice(thisMachine().read),
         cause: error,
       })
     }
-    return wire
+    return vswitch
   }
 
   private constructor(command: RunningCommand) {
@@ -77,14 +77,14 @@ export class WireProcess implements Wire {
   ): Promise<Replies[Ask]> {
     if (this.#isEnding || this.#command.exit !== undefined) throw this.#ended()
     const reply = Promise.withResolvers<Replies[Ask]>()
-    this.#waiting.push(reply)
+    this.#pending.push(reply)
     this.#command.stdin?.write(`${JSON.stringify(request)}\n`)
     return reply.promise
   }
 
   async forward(port: number, network: string): Promise<string> {
     const address = `${network}.255.${LAST_GATEWAY - this.#gateways.length}`
-    const namespace = await this.ask({ ask: 'host', address, isAside: true })
+    const namespace = await this.ask({ ask: 'host', address, isExempt: true })
     const gateway = await openGateway(virtualHost(address, namespace), port)
     this.#gateways.push(gateway)
     return gateway.address
@@ -104,23 +104,23 @@ export class WireProcess implements Wire {
   async #listen(): Promise<void> {
     for await (const line of this.#command.lines()) {
       const reply = JSON.parse(line) as Reply<never>
-      const waiting = this.#waiting.shift()
-      if (reply.ok) waiting?.resolve(reply.value)
-      else waiting?.reject(new Error(`virtual network error: ${reply.problem}`))
+      const pending = this.#pending.shift()
+      if (reply.ok) pending?.resolve(reply.value)
+      else pending?.reject(new Error(`virtual network error: ${reply.problem}`))
     }
     await this.#command.exited
-    for (const { reject } of this.#waiting.splice(0)) reject(this.#ended())
+    for (const { reject } of this.#pending.splice(0)) reject(this.#ended())
     if (!this.#isEnding) this.#fail(this.#ended())
   }
 
-  /** What it wrote before it ended, to say why: of an exception only that, and not where it was. */
-  get #lastWords(): string {
+  /** The reason for its exit, from stderr. For an exception this is the message, without the stack trace. */
+  get #exitReason(): string {
     const written = this.#command.stderrTail.trim()
     const [, reason] = /^\w*Error: (.+)$/m.exec(written) ?? []
     return reason ?? (written.split('\n').at(-1) || 'no error output')
   }
 
   #ended(): UserError {
-    return new UserError(`the virtual switch exited: ${this.#lastWords}`)
+    return new UserError(`the virtual switch exited: ${this.#exitReason}`)
   }
 }

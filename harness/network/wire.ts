@@ -1,37 +1,37 @@
-/** What carries packets between the hosts of one machine, and to the wires of others. */
+/** The interface of a virtual switch, which forwards packets among one machine's hosts and to other switches. */
 import { type CommandLine, inNetworkOf } from '../machine/namespaces.ts'
 import type { HostNamespace, Replies, Request } from './messages.ts'
 
 export interface Wire extends AsyncDisposable {
-  /** Rejects when it ends without being told to; never resolves. */
+  /** Rejects if the switch exits unexpectedly. Never resolves. */
   readonly failed: Promise<never>
   /** The packets that it carries, as pcapng. */
   readonly packets: AsyncIterable<Buffer>
-  /** Whether its machine is this one, and its clock ours. */
+  /** Whether it runs on this machine, and so shares the harness's clock. */
   readonly isHere: boolean
   /** Its process, if that is on this machine. */
   readonly pid?: number
-  /** Its machine is out of reach for good, and whatever ran there is gone: the others go on. */
+  /** Its machine is permanently unreachable, and its hosts are gone. The other switches continue. */
   readonly isLost: boolean
   ask<Ask extends Request['ask']>(request: Extract<Request, { ask: Ask }>): Promise<Replies[Ask]>
   /**
-   * Lets its members reach a port of the harness's loopback. Returns where they find it, as address and port; `network`
-   * is how all addresses begin.
+   * Lets its members reach a port on the harness's loopback, and returns the address and port to which they connect.
+   * `network` is the prefix of all addresses in the virtual network.
    */
   forward(port: number, network: string): Promise<string>
-  /** Its times on our clock. */
+  /** Converts one of its times to the harness's clock. */
   toOurs(timeNs: number): number
-  /** How far these may be off. */
+  /** The error bound of that conversion. */
   readonly clockBoundNs: number
 }
 
 export type VirtualHost = {
   readonly address: string
-  /** The number of its wire. */
+  /** The index of its switch. */
   readonly wire: number
   /**
-   * The command line that runs a program in this host, as the same process. Start it with `bound`, as any member:
-   * it then ends with us.
+   * The command line that runs a program in this host, without an intermediate process. Start it with `bound`, like
+   * any member, so that it ends with the harness.
    */
   enter(file: string, args: readonly string[]): CommandLine
 }

@@ -1,14 +1,14 @@
 /**
- * What a network does to packets, as plain values: the same for real packets and for simulated ones. Several may
- * hold at once, and add up: a link that loses 5 % and then 10 % of what is left, one that is cut by either of two.
+ * Network conditions as plain values, shared by real and simulated packets. Several can be active at once, and they
+ * combine: a link may lose 5 % and then 10 % of the remainder, and it is cut if any active condition cuts it.
  *
- *     { loss: 0.05, delayMs: 20, jitterMs: 5 }      everywhere
- *     { from: a, to: [b, c], cut: true }            b and c hear nothing of a
- *     { to: a, starvedMs: 200 }                     a reads its packets late
+ *     { loss: 0.05, delayMs: 20, jitterMs: 5 }      applies to every link
+ *     { from: a, to: [b, c], cut: true }            b and c receive nothing from a
+ *     { to: a, starvedMs: 200 }                     a is a slow receiver
  *     { to: a, protocol: 'udp', cut: true }         a receives TCP only
  */
 
-/** One member, several, or, when left out, all: those that come later, too. */
+/** One member or several. Undefined means all members, including those that join later. */
 export type Members = string | readonly string[] | undefined
 
 export type Protocol = 'udp' | 'tcp'
@@ -27,30 +27,30 @@ export type Conditions = Partial<LinkConditions> & {
   /** Delivers packets as usual, and a copy of each when the fault ends. */
   readonly replay?: boolean
   /**
-   * The members in `to` get too little CPU to read packets, while their timers run on time: each packet waits for
-   * this long before its receiver sees it, and they keep their order. When it ends, all that wait are seen at once.
+   * Makes the members in `to` slow receivers, as if they lacked the CPU to read packets while their timers stay on time.
+   * Each packet waits this long, in order. When the fault ends, all waiting packets are delivered at once.
    */
   readonly starvedMs?: number
 }
 
-/** For one direction between two members. */
+/** The conditions of one direction between two members. */
 export type LinkConditions = {
-  /** Nothing gets through. What is on its way already still arrives. */
+  /** Drops every packet. Packets already in flight still arrive. */
   readonly cut: boolean
   /** The share of packets that are lost, from 0 to 1. */
   readonly loss: number
   readonly delayMs: number
-  /** Delays are spread evenly over `delayMs` ± this. Packets keep their order all the same. */
+  /** Delays are uniform within `delayMs` ± this. Packets still keep their order. */
   readonly jitterMs: number
   /** The share of packets that arrive twice. */
   readonly duplicates: number
-  /** The share of packets that are held back for 10 ms, while those behind them pass. */
+  /** The share of packets that are held back for 10 ms, so that later ones overtake them. */
   readonly reordering: number
-  /** Packets wait for their turn, and are lost when that is more than a second away. */
+  /** A rate limit. Packets queue, and one that would wait more than a second is dropped. */
   readonly bytesPerSecond: number
 }
 
-export const CALM: LinkConditions = {
+export const NO_FAULTS: LinkConditions = {
   cut: false,
   loss: 0,
   delayMs: 0,
@@ -60,8 +60,8 @@ export const CALM: LinkConditions = {
   bytesPerSecond: Number.POSITIVE_INFINITY,
 }
 
-/** What holds for a packet that meets one after the other. */
-export function together(one: LinkConditions, other: Partial<LinkConditions>): LinkConditions {
+/** The combined conditions for a packet that is subject to both. */
+export function combine(one: LinkConditions, other: Partial<LinkConditions>): LinkConditions {
   return {
     cut: one.cut || other.cut === true,
     loss: either(one.loss, other.loss),
@@ -69,11 +69,11 @@ export function together(one: LinkConditions, other: Partial<LinkConditions>): L
     jitterMs: one.jitterMs + (other.jitterMs ?? 0),
     duplicates: either(one.duplicates, other.duplicates),
     reordering: either(one.reordering, other.reordering),
-    bytesPerSecond: Math.min(one.bytesPerSecond, other.bytesPerSecond ?? CALM.bytesPerSecond),
+    bytesPerSecond: Math.min(one.bytesPerSecond, other.bytesPerSecond ?? NO_FAULTS.bytesPerSecond),
   }
 }
 
-/** How probable it is that at least one of two things happens. */
+/** The probability that at least one of two independent events occurs. */
 function either(one: number, other = 0): number {
   return one + other - one * other
 }
@@ -113,7 +113,7 @@ export function isFiltered({ protocol, largerThanBytes }: Conditions): boolean {
 
 /** Whether the conditions act on packets in transit, as opposed to a whole host. */
 export function affectsLinks(conditions: Conditions): boolean {
-  return Object.keys(conditions).some((name) => name in CALM)
+  return Object.keys(conditions).some((name) => name in NO_FAULTS)
 }
 
 /** Whether the conditions keep packets, or copies of them, until they end. */

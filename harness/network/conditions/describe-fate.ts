@@ -4,17 +4,17 @@
  */
 import type { Fate } from './packet-fate.ts'
 
-/** Less is what the order of packets costs. */
-const NOTHING_MS = 0.001
+/** Shorter delays come only from keeping packets in order, and are not reported. */
+const NEGLIGIBLE_MS = 0.001
 const ARRIVES = /^(?:delayed|held back|arrives|waits)/
 const DELAY = /(?:delayed by|waits) ([\d.]+) ms/g
 
 export function describeFate(fate: Fate, sentMs: number, starvedMs: number): string {
   if (!fate.arrives) return fate.because
   const delayMs = fate.atMs - sentMs
-  if (delayMs < NOTHING_MS && fate.copies === 1 && starvedMs === 0) return ''
+  if (delayMs < NEGLIGIBLE_MS && fate.copies === 1 && starvedMs === 0) return ''
   return [
-    delayMs < NOTHING_MS ? '' : `delayed by ${delayMs.toFixed(3)} ms`,
+    delayMs < NEGLIGIBLE_MS ? '' : `delayed by ${delayMs.toFixed(3)} ms`,
     fate.isHeldBack ? 'held back for others to pass' : '',
     fate.copies === 2 ? 'arrives twice' : '',
     starvedMs === 0 ? '' : `waits ${starvedMs} ms for its starved receiver`,
@@ -23,8 +23,8 @@ export function describeFate(fate: Fate, sentMs: number, starvedMs: number): str
     .join(', ')
 }
 
-/** How long a packet was under way by such words; null when it never arrived. */
-export function underWayMs(description: string): number | null {
+/** The transit time that a packet's comment describes, or null if the packet never arrived. */
+export function transitMs(description: string): number | null {
   if (description !== '' && !ARRIVES.test(description)) return null
   return [...description.matchAll(DELAY)].reduce((sum, [, ms]) => sum + Number(ms), 0)
 }

@@ -1,27 +1,27 @@
-/** Packets that are on their way or wait at their receiver's door, handed out when their time has come. */
+/** Holds packets that are in transit or queued for a slow receiver, and releases each when it is due. */
 import { Timers } from '../../../agent/protocol/timers.ts'
 
-/** A packet, and when its receiver sees it; behind a starved member's door, when it arrived there. */
+/** A packet and its delivery time. While it is in an `Inbox`, `atMs` is when it entered that queue. */
 export type Due<Packet> = { readonly packet: Packet; readonly atMs: number }
 
-/** What waits in front of one member. It lets packets in one by one, in the order in which they arrived. */
+/** One member's receive queue. It delivers packets one at a time, in order of arrival. */
 export class Inbox<Packet> {
   readonly #waiting: Due<Packet>[] = []
   #starvedMs = 0
   #starvedSinceMs = Number.NEGATIVE_INFINITY
 
-  /** How long each packet waits before the member sees it. */
+  /** How long each packet waits before it is delivered. */
   get starvedMs(): number {
     return this.#starvedMs
   }
 
-  /** Holds for those that wait already, too. */
+  /** Sets the wait, which also applies to packets that are already queued. */
   starve(starvedMs: number, nowMs: number): void {
     this.#starvedMs = starvedMs
     this.#starvedSinceMs = nowMs
   }
 
-  /** Whether a packet that arrives is seen at once. */
+  /** Whether an arriving packet is delivered at once. */
   get isOpen(): boolean {
     return this.#starvedMs === 0 && this.#waiting.length === 0
   }
@@ -30,14 +30,14 @@ export class Inbox<Packet> {
     this.#waiting.push(arrival)
   }
 
-  /** When the first of them is seen; Infinity when none waits. */
+  /** When the first queued packet is due; Infinity if the queue is empty. */
   nextMs(): number {
     const [first] = this.#waiting
     if (first === undefined) return Number.POSITIVE_INFINITY
     return Math.max(first.atMs + this.#starvedMs, this.#starvedSinceMs)
   }
 
-  /** Lets the first of them in, if it is time. */
+  /** Removes and returns the first packet, if it is due. */
   takeDue(nowMs: number): Due<Packet> | undefined {
     const atMs = this.nextMs()
     const first = atMs <= nowMs ? this.#waiting.shift() : undefined
@@ -49,26 +49,26 @@ type Arrival<Packet> = Due<Packet> & { readonly inbox: Inbox<Packet> }
 
 export class InFlight<Packet> {
   readonly #arrivals = new Timers<Arrival<Packet>>()
-  /** Those in front of which something waits. */
+  /** The inboxes that have queued packets. */
   readonly #inboxes = new Set<Inbox<Packet>>()
 
   add(packet: Packet, inbox: Inbox<Packet>, atMs: number): void {
     this.#arrivals.schedule(atMs, { packet, inbox, atMs })
   }
 
-  /** Whether anything waits in front of anybody. */
+  /** Whether any inbox has queued packets. */
   get isHeldUp(): boolean {
     return this.#inboxes.size > 0
   }
 
-  /** When `takeDue` has something next; Infinity when nothing is in flight. */
+  /** When the next packet is due; Infinity if none is in flight. */
   nextMs(): number {
     let nextMs = this.#arrivals.nextMs()
     for (const inbox of this.#inboxes) nextMs = Math.min(nextMs, inbox.nextMs())
     return nextMs
   }
 
-  /** One packet that its receiver sees by now; undefined when there is none. */
+  /** Removes and returns one packet that is due for delivery, if there is one. */
   takeDue(nowMs: number): Due<Packet> | undefined {
     for (;;) {
       const arrival = this.#arrivals.takeDue(nowMs)

@@ -1,19 +1,19 @@
 /**
- * The conditions of a whole network: a link for each direction between two members, an inbox for each member, and
- * one place where conditions begin and end. That takes effect at once, for every packet that is sent after it
- * and, of starved members, for those that wait already.
+ * The conditions of a whole network: a link for each direction between two members, an inbox for each member, and the
+ * set of active faults. A change takes effect at once, for every packet sent afterwards and for packets that are already
+ * queued for a slow receiver.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import {
   affectsLinks,
-  CALM,
   type Conditions,
+  combine,
   isFiltered,
   keepsPackets,
   type Members,
+  NO_FAULTS,
   type Protocol,
-  together,
 } from './conditions.ts'
 import { Inbox } from './in-flight.ts'
 import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.ts'
@@ -21,7 +21,7 @@ import { APART_MS, type Fate, Link, type PacketConditions } from './packet-fate.
 /** The packets that one set of conditions has dropped or kept. A drop counts for every fault that could have caused it. */
 export type FaultCounts = { cut: number; lost: number; held: number }
 
-/** What conditions select a packet by. */
+/** The fields by which conditions select a packet. */
 export type PacketHeader = {
   readonly from: string
   readonly to: string
@@ -32,30 +32,30 @@ export type PacketHeader = {
 /** Delivers a packet that was kept. */
 export type Release = (atMs: number) => void
 
-type Active = {
+type ActiveFault = {
   readonly counts: FaultCounts
   readonly kept: Release[]
   readonly conditions: Conditions
   readonly isEverywhere: boolean
-  readonly singlesOut: boolean
+  readonly delaysSelectively: boolean
   readonly isFrom: (member: string) => boolean
   readonly isTo: (member: string) => boolean
 }
 
 export class NetworkConditions<Packet> {
   readonly #seed: number
-  readonly #active = new Map<number, Active>()
+  readonly #active = new Map<number, ActiveFault>()
   /** Includes conditions that have ended. */
   readonly #counts = new Map<number, FaultCounts>()
   #newest = 0
-  /** What holds between all members, and the conditions that hold between some. */
-  #everywhere = CALM
-  #somewhere: readonly Active[] = []
-  #interfacesDown: readonly Active[] = []
-  #keeping: readonly Active[] = []
-  /** How long any packet is under way at most; Infinity while it can meet more than a delay. */
+  /** The combined conditions of all links, and the conditions that apply only to some links or packets. */
+  #everywhere = NO_FAULTS
+  #somewhere: readonly ActiveFault[] = []
+  #interfacesDown: readonly ActiveFault[] = []
+  #keeping: readonly ActiveFault[] = []
+  /** The longest transit time of any packet. Infinity while any fault other than a uniform delay is active. */
   longestMs = 0
-  /** Whether anybody reads packets late. */
+  /** Whether any member is a slow receiver. */
   isAnybodyStarved = false
   readonly #links = new Map<string, Link>()
   readonly #inboxes = new Map<string, Inbox<Packet>>()
@@ -64,12 +64,13 @@ export class NetworkConditions<Packet> {
     this.#seed = seed
   }
 
-  /** Returns the number to end them by. */
+  /** Activates the conditions, and returns the id to pass to `end`. */
   begin(conditions: Conditions, nowMs: number): number {
     const id = ++this.#newest
     const { from, to, delayMs, jitterMs, bytesPerSecond } = conditions
     const isEverywhere = from === undefined && to === undefined && !isFiltered(conditions)
-    const singlesOut = isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
+    const delaysSelectively =
+      isFiltered(conditions) && Boolean(delayMs || jitterMs || bytesPerSecond)
     const counts = { cut: 0, lost: 0, held: 0 }
     this.#counts.set(id, counts)
     this.#active.set(id, {
@@ -77,7 +78,7 @@ export class NetworkConditions<Packet> {
       kept: [],
       conditions,
       isEverywhere,
-      singlesOut,
+      delaysSelectively,
       isFrom: oneOf(from),
       isTo: oneOf(to),
     })
@@ -127,16 +128,16 @@ export class NetworkConditions<Packet> {
     return isHeld
   }
 
-  /** Always the same one for the same members. */
+  /** The link from one member to another. Repeated calls return the same object. */
   link(from: string, to: string): Link {
     const name = `${from} ${to}`
     const known = this.#links.get(name)
     if (known !== undefined) return known
-    // The n-th packet has the same luck in every run with the same seed, whatever others send.
-    const chance = seededRandom(this.#seed, numberOf(name))
+    // Each link has its own random sequence, so with one seed its n-th packet has the same fate whatever others send.
+    const random = seededRandom(this.#seed, hashOf(name))
     const link = new Link(
       (protocol, sizeBytes) => this.between(from, to, protocol, sizeBytes),
-      () => chance,
+      () => random,
     )
     this.#links.set(name, link)
     return link
@@ -153,14 +154,14 @@ export class NetworkConditions<Packet> {
 
   /** The current conditions for a packet. `protocol` is undefined if it is neither UDP nor TCP. */
   between(from: string, to: string, protocol?: Protocol, sizeBytes = 0): PacketConditions {
-    if (this.isInterfaceDown(from) || this.isInterfaceDown(to)) return { ...CALM, cut: true }
+    if (this.isInterfaceDown(from) || this.isInterfaceDown(to)) return { ...NO_FAULTS, cut: true }
     let conditions = this.#everywhere
     let isSingledOut = false
     for (const one of this.#somewhere) {
       if (!one.isFrom(from) || !one.isTo(to) || !selects(one.conditions, protocol, sizeBytes))
         continue
-      conditions = together(conditions, one.conditions)
-      isSingledOut ||= one.singlesOut
+      conditions = combine(conditions, one.conditions)
+      isSingledOut ||= one.delaysSelectively
     }
     return isSingledOut ? { ...conditions, isSingledOut } : conditions
   }
@@ -178,13 +179,13 @@ export class NetworkConditions<Packet> {
     this.#somewhere = active.filter(({ isEverywhere }) => !isEverywhere)
     this.#everywhere = active
       .filter(({ isEverywhere }) => isEverywhere)
-      .reduce((sum, { conditions }) => together(sum, conditions), CALM)
+      .reduce((sum, { conditions }) => combine(sum, conditions), NO_FAULTS)
     const { delayMs, jitterMs } = this.#everywhere
     const isDelayAlone =
       this.#somewhere.length === 0 &&
       this.#interfacesDown.length === 0 &&
       !this.isKeeping &&
-      isDeepStrictEqual(this.#everywhere, { ...CALM, delayMs, jitterMs })
+      isDeepStrictEqual(this.#everywhere, { ...NO_FAULTS, delayMs, jitterMs })
     this.longestMs = isDelayAlone ? delayMs + jitterMs : Number.POSITIVE_INFINITY
     this.isAnybodyStarved = all.some(({ conditions }) => conditions.starvedMs)
     for (const [member, inbox] of this.#inboxes) {
@@ -200,7 +201,7 @@ export class NetworkConditions<Packet> {
   }
 }
 
-function matches(one: Active, { from, to, protocol, sizeBytes }: PacketHeader): boolean {
+function matches(one: ActiveFault, { from, to, protocol, sizeBytes }: PacketHeader): boolean {
   return one.isFrom(from) && one.isTo(to) && selects(one.conditions, protocol, sizeBytes)
 }
 
@@ -215,8 +216,8 @@ function oneOf(members: Members): (member: string) => boolean {
   return (member) => set.has(member)
 }
 
-/** The same number for the same name on every machine (FNV-1a): chance does not depend on who came first. */
-function numberOf(name: string): number {
+/** Hashes a link's name (FNV-1a), so that its random sequence depends on neither the machine nor creation order. */
+function hashOf(name: string): number {
   let hash = 0x811c9dc5
   for (let at = 0; at < name.length; at++) {
     hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193)

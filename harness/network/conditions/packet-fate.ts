@@ -1,6 +1,6 @@
 /**
- * One direction between two members: what becomes of each packet, and when it arrives. It has no clock and no
- * chance of its own. Whatever the conditions are, and were for the packets before, a packet has the same luck.
+ * One direction between two members: decides whether each packet arrives, and when. The caller supplies the time and
+ * the randomness. A packet gets the same random numbers regardless of the current and earlier conditions.
  */
 import type { LinkConditions, Protocol } from './conditions.ts'
 
@@ -17,14 +17,14 @@ export type Fate =
       readonly arrives: true
       readonly atMs: number
       readonly copies: 1 | 2
-      /** Others may pass it. */
+      /** Later packets may overtake this one. */
       readonly isHeldBack: boolean
     }
 
-/** As much as a link with a limited rate has room for: what would leave later is lost. */
+/** The queue length of a rate-limited link. A packet that would wait longer is dropped. */
 export const QUEUE_MS_MAX = 1000
 const HELD_BACK_MS = 10
-/** Packets arrive this far apart, so that nobody has to keep the order of those with the same time. */
+/** Consecutive packets arrive at least this far apart, so that sorting by time preserves their order. */
 export const APART_MS = 0.00001
 
 /** The arrival time of a held packet is unknown when it is sent. */
@@ -33,36 +33,36 @@ const CUT: Fate = { arrives: false, because: 'cut' }
 const LOST: Fate = { arrives: false, because: 'lost' }
 const QUEUE_FULL: Fate = { arrives: false, because: 'queue full' }
 
-/** The fate of a packet that is sent at `nowMs` and waits for no other. */
-export function fateAlone(conditions: LinkConditions, chance: () => number, nowMs: number): Fate {
-  // Always as many numbers for a packet: this is what makes the luck of the n-th the same.
-  const lossLuck = chance()
-  const delayLuck = chance()
-  const copyLuck = chance()
-  const orderLuck = chance()
+/** The fate of a packet sent at `nowMs`, without queueing behind other packets. */
+export function fateAlone(conditions: LinkConditions, random: () => number, nowMs: number): Fate {
+  // Every packet draws four numbers, so that the n-th packet gets the same ones under any conditions.
+  const lossDraw = random()
+  const delayDraw = random()
+  const copyDraw = random()
+  const orderDraw = random()
   if (conditions.cut) return CUT
-  if (lossLuck < conditions.loss) return LOST
-  const spreadMs = conditions.jitterMs * (2 * delayLuck - 1)
-  const isHeldBack = orderLuck < conditions.reordering
+  if (lossDraw < conditions.loss) return LOST
+  const spreadMs = conditions.jitterMs * (2 * delayDraw - 1)
+  const isHeldBack = orderDraw < conditions.reordering
   const delayMs = Math.max(0, conditions.delayMs + spreadMs) + (isHeldBack ? HELD_BACK_MS : 0)
-  const copies = copyLuck < conditions.duplicates ? 2 : 1
+  const copies = copyDraw < conditions.duplicates ? 2 : 1
   return { arrives: true, atMs: nowMs + delayMs, copies, isHeldBack }
 }
 
 export class Link {
   readonly #conditions: ConditionsFor
-  readonly #chanceAt: (nowMs: number) => () => number
-  /** When the last packet with a limited rate has left. */
+  readonly #randomAt: (nowMs: number) => () => number
+  /** When the last rate-limited packet finishes transmitting. */
   #freeMs = Number.NEGATIVE_INFINITY
   #lastArrivalMs = Number.NEGATIVE_INFINITY
 
-  /** `chanceAt`: the chance of a packet that is sent then, uniform in [0, 1). It belongs to this link alone. */
-  constructor(conditions: ConditionsFor, chanceAt: (nowMs: number) => () => number) {
+  /** `randomAt` returns this link's own random source, uniform in [0, 1), for a packet sent at the given time. */
+  constructor(conditions: ConditionsFor, randomAt: (nowMs: number) => () => number) {
     this.#conditions = conditions
-    this.#chanceAt = chanceAt
+    this.#randomAt = randomAt
   }
 
-  /** Whether whatever it has carried has arrived: then it is as if it were new. */
+  /** Whether all its packets have arrived, in which case it is equivalent to a new link. */
   isIdle(nowMs: number): boolean {
     return this.#freeMs <= nowMs && this.#lastArrivalMs < nowMs
   }
@@ -70,7 +70,7 @@ export class Link {
   /** The fate of the next packet, which is sent at `nowMs`. */
   fate(sizeBytes: number, nowMs: number, protocol?: Protocol): Fate {
     const conditions = this.#conditions(protocol, sizeBytes)
-    const alone = fateAlone(conditions, this.#chanceAt(nowMs), nowMs)
+    const alone = fateAlone(conditions, this.#randomAt(nowMs), nowMs)
     if (!alone.arrives) return alone
     const waitsMs = this.#leavesMs(sizeBytes, nowMs, conditions.bytesPerSecond) - nowMs
     if (waitsMs > QUEUE_MS_MAX) return QUEUE_FULL

@@ -1,7 +1,7 @@
 /**
- * Makes a network namespace in which there is one host: loopback, `eth0` with the host's address, and a route
- * to everybody through it. The other end of `eth0` is in the namespace of the switch. Namespaces belong to
- * threads: ours is in the new one only until this returns, and nothing may run in between.
+ * Creates the network namespace of one host: loopback, `eth0` with the host's address, and a default route through it.
+ * The other end of `eth0` is in the switch's namespace. A namespace is a property of a thread, so these functions enter
+ * the host's namespace and leave it again synchronously, and no other code may run in between.
  */
 import { openSync } from 'node:fs'
 import {
@@ -33,7 +33,7 @@ import {
 } from './system-calls.ts'
 
 const INTERFACE = 'eth0'
-/** Above those that a new namespace may have already. */
+/** Higher than any interface index that a new namespace may already have. */
 const INTERFACE_INDEX = 100
 const NETLINK_ROUTE = 0
 const ANSWER_BYTES = 4096
@@ -43,9 +43,9 @@ const ETHTOOL_STXCSUM = 0x17
 export type HostLink = {
   readonly address: Uint8Array
   readonly hardwareAddress: Uint8Array
-  /** Of the switch's end of the link. */
+  /** The interface index of the switch's end of the link. */
   readonly switchIndex: number
-  /** How large its packets may be; 1500 bytes when undefined. */
+  /** Defaults to 1500 bytes. */
   readonly mtu: number | undefined
 }
 
@@ -60,15 +60,15 @@ export function makeHost(link: HostLink, switchNamespace: number): number {
   let namespace: number
   try {
     namespace = openNamespace()
-    ask(newLink({ name: INTERFACE, index: INTERFACE_INDEX, switchNamespace, ...link }))
-    ask(linkUp(LOOPBACK_INDEX))
-    ask(newAddress(INTERFACE_INDEX, link.address))
-    ask(defaultRoute(INTERFACE_INDEX))
-    sendWholePackets()
+    netlinkRequest(newLink({ name: INTERFACE, index: INTERFACE_INDEX, switchNamespace, ...link }))
+    netlinkRequest(linkUp(LOOPBACK_INDEX))
+    netlinkRequest(newAddress(INTERFACE_INDEX, link.address))
+    netlinkRequest(defaultRoute(INTERFACE_INDEX))
+    disableOffload()
   } finally {
     checked(setns(switchNamespace, CLONE_NEWNET), 'setns')
   }
-  ask(linkUp(link.switchIndex))
+  netlinkRequest(linkUp(link.switchIndex))
   return namespace
 }
 
@@ -76,16 +76,16 @@ export function makeHost(link: HostLink, switchNamespace: number): number {
 export function setInterface(namespace: number, isUp: boolean, switchNamespace: number): void {
   checked(setns(namespace, CLONE_NEWNET), 'setns')
   try {
-    ask(isUp ? linkUp(INTERFACE_INDEX) : linkDown(INTERFACE_INDEX))
+    netlinkRequest(isUp ? linkUp(INTERFACE_INDEX) : linkDown(INTERFACE_INDEX))
     // The kernel removes the routes of an interface that goes down.
-    if (isUp) ask(defaultRoute(INTERFACE_INDEX))
+    if (isUp) netlinkRequest(defaultRoute(INTERFACE_INDEX))
   } finally {
     checked(setns(switchNamespace, CLONE_NEWNET), 'setns')
   }
 }
 
-/** Asks the kernel for something in the current namespace. */
-function ask(message: Uint8Array): void {
+/** Sends a netlink request in the current namespace, and throws if it fails. */
+function netlinkRequest(message: Uint8Array): void {
   const fd = checked(socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE), 'socket')
   try {
     checked(send(fd, message, message.length, 0), 'send')
@@ -99,10 +99,10 @@ function ask(message: Uint8Array): void {
 }
 
 /**
- * Usually checksums are left to the network card, and large packets, too, to be cut there. Here nobody would do
- * it: without the first the kernel does both.
+ * Checksums and the segmentation of large packets are normally offloaded to the network card, but a virtual link has
+ * none. Disabling checksum offload makes the kernel do both itself.
  */
-function sendWholePackets(): void {
+function disableOffload(): void {
   const fd = checked(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), 'socket')
   const value = Buffer.alloc(8)
   value.writeUInt32LE(ETHTOOL_STXCSUM)

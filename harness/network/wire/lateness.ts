@@ -1,24 +1,24 @@
 /**
- * How long the switch had packets in its hands, beyond the delay that was asked for: from when the kernel got a
- * packet from its sender until the receiver's had it. Counted by the microsecond, so that it costs nothing.
+ * A histogram of the switch's forwarding delay: the time from the sender's kernel to the receiver's, minus the delay
+ * that the conditions specified. Buckets are one microsecond wide, so that recording a packet costs almost nothing.
  */
 import type { NetworkUsage } from '../messages.ts'
 
 const MICROSECONDS_MAX = 100_000
 
-export class Lateness {
+export class ForwardingDelay {
   readonly #counts = new Uint32Array(MICROSECONDS_MAX + 1)
   #count = 0
   #maxMs = 0
 
-  note(ms: number): void {
+  record(ms: number): void {
     const microseconds = Math.min(MICROSECONDS_MAX, Math.max(0, Math.round(ms * 1000)))
     this.#counts[microseconds] = (this.#counts[microseconds] as number) + 1
     this.#count++
     if (ms > this.#maxMs) this.#maxMs = ms
   }
 
-  /** Null when there was nothing. What was later than a tenth of a second counts as that in percentiles. */
+  /** Null if nothing was recorded. Percentiles are capped at a tenth of a second. */
   summary(): NetworkUsage['heldMs'] {
     if (this.#count === 0) return null
     return { p50: this.#percentileMs(0.5), p99: this.#percentileMs(0.99), max: this.#maxMs }

@@ -1,7 +1,7 @@
 /**
- * The wire as a process. The links of all hosts end in its network namespace, and it does one thing after the
- * other in one thread: first packets, then what the harness asks for. When the harness is gone, its stdin ends,
- * and so does the process; with it and the members go the namespaces.
+ * The virtual switch process. The links of all hosts end in its network namespace. Its single thread forwards packets
+ * first and then serves the harness's requests. When the harness exits, stdin closes and this process exits too. The
+ * namespaces disappear once it and the members are gone.
  */
 import { readSync, writeSync } from 'node:fs'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
@@ -22,38 +22,38 @@ import {
   unshare,
 } from './system-calls.ts'
 import { TUNNEL_MTU, Tunnel } from './tunnel.ts'
-import { Waiting } from './waiting.ts'
-import { WireClock } from './wire-clock.ts'
+import { Poller } from './waiting.ts'
+import { SwitchClock } from './wire-clock.ts'
 
 const REQUESTS = 0
 const REPLIES = 1
 const PACKETS = 3
-/** Those below are the namespace's own. */
+/** Lower interface indexes are reserved for the namespace's own interfaces. */
 const FIRST_INTERFACE = 10
 /** Sleeps end on time, and not up to 50 µs later. */
 const TIMER_SLACK_NS = 1
-/** Of real-time priorities: above all that have none. */
+/** The lowest real-time priority, which is still above every normal process. */
 const LOWEST_PRIORITY = 1
 
 const options = JSON.parse(process.argv[2] ?? '') as WireOptions
 const { seed, packetBytesMax, listensAt } = options
-// It stays in the network that this process comes from, and all else is in one of our own.
+// The tunnel is opened first, so that its socket stays in the machine's real network. The rest uses a new namespace.
 const tunnel = listensAt === null ? undefined : new Tunnel(listensAt)
 checked(unshare(CLONE_NEWNET), 'unshare')
 const namespace = openNamespace()
-const clock = new WireClock()
+const clock = new SwitchClock()
 const ring = new PacketRing()
 const log =
   packetBytesMax === null ? undefined : new PacketLog(PACKETS, clock, packetBytesMax, options)
-const wire = new Switch({ ring, clock, seed, log, tunnel })
-const waiting = new Waiting(REQUESTS, ring.fd, tunnel?.fd)
+const vswitch = new Switch({ ring, clock, seed, log, tunnel })
+const poller = new Poller(REQUESTS, ring.fd, tunnel?.fd)
 let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 
-type Asked<Ask extends Request['ask']> = Extract<Request, { ask: Ask }>
+type RequestOf<Ask extends Request['ask']> = Extract<Request, { ask: Ask }>
 
-const ANSWERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
-  host({ address, isAside }: Asked<'host'>): HostNamespace {
+const HANDLERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
+  host({ address, isExempt }: RequestOf<'host'>): HostNamespace {
     const bytes = Uint8Array.from(address.split('.'), Number)
     // Locally administered, and different for each host.
     const hardwareAddress = Uint8Array.of(2, 0, ...bytes)
@@ -61,40 +61,40 @@ const ANSWERS: { [Ask in Request['ask']]: (request: never) => Replies[Ask] } = {
     const mtu = tunnel && TUNNEL_MTU
     const descriptor = makeHost({ address: bytes, hardwareAddress, switchIndex, mtu }, namespace)
     const link = linkAddress(switchIndex, hardwareAddress)
-    wire.addHost({ address, interfaceIndex: switchIndex, link, isAside })
-    if (!isAside) hosts.push({ address, descriptor, isUp: true })
+    vswitch.addHost({ address, interfaceIndex: switchIndex, link, isExempt })
+    if (!isExempt) hosts.push({ address, descriptor, isUp: true })
     updateInterfaces()
     return { pid: process.pid, descriptor, isRoot: process.geteuid?.() === 0 }
   },
-  join({ wires, own, key }: Asked<'join'>) {
+  join({ wires, own, key }: RequestOf<'join'>) {
     tunnel?.join(wires, own, Buffer.from(key, 'hex'))
     log?.shareBudget(wires.length)
     return null
   },
-  neighbour({ address, wire: number }: Asked<'neighbour'>) {
-    wire.addNeighbour(address, number)
+  neighbour({ address, wire: number }: RequestOf<'neighbour'>) {
+    vswitch.addNeighbour(address, number)
     return null
   },
-  begin({ conditions }: Asked<'begin'>) {
+  begin({ conditions }: RequestOf<'begin'>) {
     const nowMs = clock.nowMs()
-    const id = wire.conditions.begin(conditions, nowMs)
+    const id = vswitch.conditions.begin(conditions, nowMs)
     updateInterfaces()
     return { id, atNs: nanoseconds(nowMs) }
   },
-  end({ id }: Asked<'end'>) {
+  end({ id }: RequestOf<'end'>) {
     const nowMs = clock.nowMs()
-    wire.conditions.end(id, nowMs)
+    vswitch.conditions.end(id, nowMs)
     updateInterfaces()
     return nanoseconds(nowMs)
   },
-  counts: ({ id }: Asked<'counts'>) => wire.conditions.counts(id),
-  traffic: () => wire.traffic,
-  usage: () => wire.usage(),
+  counts: ({ id }: RequestOf<'counts'>) => vswitch.conditions.counts(id),
+  traffic: () => vswitch.traffic,
+  usage: () => vswitch.usage(),
 }
 
 function updateInterfaces(): void {
   for (const host of hosts) {
-    const isUp = !wire.conditions.isInterfaceDown(host.address)
+    const isUp = !vswitch.conditions.isInterfaceDown(host.address)
     if (isUp !== host.isUp) setInterface(host.descriptor, isUp, namespace)
     host.isUp = isUp
   }
@@ -103,20 +103,20 @@ function updateInterfaces(): void {
 function answer(line: string): Reply<unknown> {
   const request = JSON.parse(line) as Request
   try {
-    return { ok: true, value: ANSWERS[request.ask](request as never) }
+    return { ok: true, value: HANDLERS[request.ask](request as never) }
   } catch (error) {
     return { ok: false, problem: (error as Error).message }
   }
 }
 
 prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
-// A network does not wait until its members have done their work. Only root may say so; others see what it costs
-// them in `heldMs`.
+// A real network does not wait for its members' CPU work. Real-time priority needs root; without it the call fails,
+// and the cost shows in `heldMs`.
 schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
 const chunk = Buffer.alloc(64 * 1024)
 for (let text = ''; ; ) {
-  wire.turn()
-  if (!waiting.until(wire.nextMs(), clock.nowMs())) continue
+  vswitch.turn()
+  if (!poller.until(vswitch.nextMs(), clock.nowMs())) continue
   const sizeBytes = readSync(REQUESTS, chunk)
   if (sizeBytes === 0) break
   const lines = (text + chunk.toString('latin1', 0, sizeBytes)).split('\n')

@@ -1,13 +1,13 @@
 /**
- * What the kernel is asked for to set up a host: rtnetlink messages as bytes (linux/rtnetlink.h, if_link.h).
- * With them no program has to be started for each host.
+ * Encodes the rtnetlink messages that set up a host (linux/rtnetlink.h, if_link.h). Sending them directly avoids
+ * starting a program such as `ip` for each host.
  */
 import { AF_INET } from './system-calls.ts'
 
 const RTM_NEWLINK = 16
 const RTM_NEWADDR = 20
 const RTM_NEWROUTE = 24
-/** It is a request, to be acknowledged, for something new. */
+/** NLM_F_REQUEST, NLM_F_ACK, NLM_F_EXCL and NLM_F_CREATE: an acknowledged request to create something new. */
 const FLAGS = 0x1 | 0x4 | 0x200 | 0x400
 const REQUEST_ONLY = 0x1 | 0x4
 const HEADER_BYTES = 16
@@ -33,8 +33,8 @@ const RTN_UNICAST = 1
 export const LOOPBACK_INDEX = 1
 
 /**
- * A link from this namespace to the one of the switch, with a name and an index here and an index there. No ARP:
- * whoever sends addresses its frames to itself, and the switch readdresses them.
+ * Creates a veth pair from this namespace to the switch's, with a name and index here and an index there. ARP is off:
+ * a host addresses its frames to itself, and the switch readdresses them.
  */
 export function newLink(options: {
   readonly name: string
@@ -70,7 +70,7 @@ export function linkDown(index: number): Uint8Array {
   return message(RTM_NEWLINK, REQUEST_ONLY, [linkHeader(index, 0, IFF_UP)])
 }
 
-/** An IPv4 address that is alone in its subnet. */
+/** Assigns an IPv4 address with a /32 prefix. */
 export function newAddress(index: number, address: Uint8Array): Uint8Array {
   return message(RTM_NEWADDR, FLAGS, [
     Uint8Array.of(AF_INET, 32, 0, 0),
@@ -80,7 +80,7 @@ export function newAddress(index: number, address: Uint8Array): Uint8Array {
   ])
 }
 
-/** Everybody else is reached directly through this link. */
+/** Routes every other address directly through this link. */
 export function defaultRoute(index: number): Uint8Array {
   const header = [AF_INET, 0, 0, 0, RT_TABLE_MAIN, RTPROT_BOOT, RT_SCOPE_LINK, RTN_UNICAST]
   return message(RTM_NEWROUTE, FLAGS, [
@@ -90,7 +90,7 @@ export function defaultRoute(index: number): Uint8Array {
   ])
 }
 
-/** What the kernel's answer says: 0 when all went well, otherwise the number of the error. */
+/** The errno in the kernel's reply, or 0 for success. */
 export function errorOf(answer: Buffer): number {
   return -answer.readInt32LE(HEADER_BYTES)
 }
@@ -108,7 +108,7 @@ function message(type: number, flags: number, parts: readonly Uint8Array[]): Uin
   return Buffer.concat([header, body])
 }
 
-/** Length, type and value, filled up to a multiple of four bytes. */
+/** Length, type and value, padded to a multiple of four bytes. */
 function attribute(type: number, value: Uint8Array): Buffer {
   const bytes = Buffer.alloc(4 + Math.ceil(value.length / 4) * 4)
   bytes.writeUInt16LE(4 + value.length, 0)

@@ -1,6 +1,6 @@
 /**
- * Tells the harness of every packet, as pcapng through a pipe. The wire never waits for it: when the harness
- * reads too slowly, or its file has as much as it wants, packets are left out and counted.
+ * Streams every packet to the harness as pcapng through a pipe. Forwarding never waits for the harness: if it reads too
+ * slowly, or the capture file has reached its limit, packets are omitted and counted.
  */
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import type { WireOptions } from '../messages.ts'
@@ -11,23 +11,23 @@ import {
   PACKET_OVERHEAD_BYTES,
   sectionBlock,
   statisticsBlock,
-  toldBlock,
   UNKEPT_PACKET,
+  watermarkBlock,
   writePacket,
 } from './pcapng.ts'
 import { MSG_DONTWAIT, MSG_NOSIGNAL, send } from './system-calls.ts'
-import type { WireClock } from './wire-clock.ts'
+import type { SwitchClock } from './wire-clock.ts'
 
 const WAITING_BYTES_MAX = 4 * 1024 * 1024
-/** Packets leave room for word of those that have arrived: without it, their senders' would count as lost. */
+/** Leaves buffer space for arrival records. Without its arrival record, a tunnelled packet would count as lost. */
 const PACKET_BYTES_MAX = (WAITING_BYTES_MAX * 3) / 4
-/** Whatever is sent wakes the harness up: so packets go there together, after this long or when they are many. */
-const EVERY_MS = 100
+/** Every write wakes the harness, so packets are batched: for this long, or until they fill `MANY_BYTES`. */
+const FLUSH_INTERVAL_MS = 100
 const MANY_BYTES = 64 * 1024
 const HELD_NS_MAX = 0xffff_ffff
-/** When the pipe is full. */
-const AGAIN_MS = 1
-/** In place of MSG_DONTWAIT, for what must not be left out. */
+/** The retry delay when the pipe is full. */
+const RETRY_MS = 1
+/** Used instead of MSG_DONTWAIT for blocks that must not be omitted. */
 const WAIT_FOR_ROOM = 0
 
 export class PacketLog {
@@ -36,31 +36,31 @@ export class PacketLog {
   readonly #fd: number
   readonly #waiting = Buffer.allocUnsafeSlow(WAITING_BYTES_MAX)
   #waitingBytes = 0
-  /** What the file may still grow by. */
+  /** The bytes that the capture file may still grow by. */
   #budgetBytes: number
   readonly #isWatched: boolean
-  /** Whether what others tell has to be put together with this. */
-  readonly #isOneOfMany: boolean
-  /** How many were left out, ever, by interface. */
+  /** Whether the harness merges this stream with those of other switches. */
+  readonly #isMerged: boolean
+  /** The total number of omitted packets, by interface. */
   readonly #leftOut: number[] = []
   #leftOutNow = 0
 
   constructor(
     fd: number,
-    clock: WireClock,
+    clock: SwitchClock,
     budgetBytes: number,
     { isWatched, listensAt }: Pick<WireOptions, 'isWatched' | 'listensAt'>,
   ) {
     this.#fd = fd
     this.#budgetBytes = budgetBytes
     this.#isWatched = isWatched
-    this.#isOneOfMany = listensAt !== null
+    this.#isMerged = listensAt !== null
     this.#append(sectionBlock('swimbench', clock.epochNs()))
   }
 
-  /** Each of so many wires may fill an equal part of the file. */
-  shareBudget(wires: number): void {
-    this.#budgetBytes /= wires
+  /** Divides the file's size limit equally among this many switches. */
+  shareBudget(switchCount: number): void {
+    this.#budgetBytes /= switchCount
   }
 
   /** Returns the number of the interface. */
@@ -69,7 +69,7 @@ export class PacketLog {
     return this.#leftOut.push(0) - 1
   }
 
-  /** `comment` is what the conditions did to it, and `sentMs` when it was sent, on the clock of `nowMs`. */
+  /** `comment` describes how the conditions affected the packet. `sentMs` is on the same clock as `nowMs`. */
   add(
     interfaceId: number,
     packet: CapturedPacket,
@@ -92,11 +92,11 @@ export class PacketLog {
     this.#waitingBytes = end
     if (isKept) this.#budgetBytes -= end - start
     else this.#waiting.writeUInt32LE(UNKEPT_PACKET, start)
-    this.nextMs = Math.min(this.nextMs, nowMs + EVERY_MS)
+    this.nextMs = Math.min(this.nextMs, nowMs + FLUSH_INTERVAL_MS)
     if (start < MANY_BYTES && MANY_BYTES <= end) this.nextMs = nowMs
   }
 
-  /** A packet has come from another wire, and its receiver has it at `arrivesMs`. */
+  /** Records a packet from another switch, which reaches its receiver at `arrivesMs`. */
   addCrossed(
     { from, number }: { readonly from: number; readonly number: number },
     arrivesMs: number,
@@ -106,7 +106,7 @@ export class PacketLog {
     if (!this.#appendWhereRoom(crossedBlock({ from, number, ...times }))) this.#leftOutNow++
   }
 
-  /** How many were left out since this was last called. */
+  /** The number of records omitted since the last call. */
   takeLeftOut(): number {
     const leftOut = this.#leftOutNow
     this.#leftOutNow = 0
@@ -114,17 +114,17 @@ export class PacketLog {
   }
 
   flush(nowMs: number, flags = MSG_DONTWAIT): void {
-    if (this.#isOneOfMany) this.#appendWhereRoom(toldBlock(nanoseconds(nowMs)))
+    if (this.#isMerged) this.#appendWhereRoom(watermarkBlock(nanoseconds(nowMs)))
     const bytes = this.#waiting
     const sent = Math.max(0, send(this.#fd, bytes, this.#waitingBytes, flags | MSG_NOSIGNAL))
     bytes.copyWithin(0, sent, this.#waitingBytes)
     this.#waitingBytes -= sent
     const isQuiet = this.#waitingBytes === 0
-    const idleMs = this.#isOneOfMany ? nowMs + EVERY_MS : Number.POSITIVE_INFINITY
-    this.nextMs = isQuiet ? idleMs : nowMs + AGAIN_MS
+    const idleMs = this.#isMerged ? nowMs + FLUSH_INTERVAL_MS : Number.POSITIVE_INFINITY
+    this.nextMs = isQuiet ? idleMs : nowMs + RETRY_MS
   }
 
-  /** Says what was left out, and waits until the harness has read everything. */
+  /** Writes the counts of omitted packets, and blocks until everything has been written. */
   close(): void {
     this.flush(0, WAIT_FOR_ROOM)
     const nowMs = Date.now()

@@ -1,7 +1,7 @@
 /**
- * Every IPv4 packet that any host sends, in the order in which the kernel got them. One packet socket listens on
- * the switch's ends of all links, and the kernel writes into memory that we share with it (packet(7),
- * PACKET_RX_RING, version 2): reading costs no system call, however many come together.
+ * Receives every IPv4 packet that any host sends, in the order in which the kernel got them. One packet socket listens
+ * on the switch's ends of all links, and the kernel writes into a shared ring buffer (packet(7), PACKET_RX_RING,
+ * version 2). Reading therefore needs no system call, however many packets arrive together.
  */
 import {
   AF_PACKET,
@@ -24,9 +24,9 @@ const IPV4 = 0x0008
 
 /** Room for a packet of 1500 bytes and what the kernel writes before it. */
 const FRAME_BYTES = 2048
-/** A block has to be contiguous memory: small ones are always to be had. */
+/** A block must be contiguous memory, and small blocks can always be allocated. */
 const BLOCK_BYTES = 32_768
-/** What comes in a sixth of a second at 50,000 packets a second. */
+/** Enough for a sixth of a second at 50,000 packets per second. */
 const FRAMES = 8192
 const FOR_KERNEL = 0
 /** Offsets in struct tpacket2_hdr, and in the sockaddr_ll behind it. */
@@ -40,15 +40,15 @@ const INTERFACE = 36
 export class PacketRing {
   readonly fd: number
   readonly bytes: Buffer
-  /** Of the memory in which packets are. */
+  /** The address of the ring in memory. */
   readonly #address: number
   readonly #words: Int32Array
   readonly #view: DataView
-  /** How many have been taken, ever, and how many of them the kernel has got back. */
+  /** The total number of packets taken, and how many of their frames have been returned to the kernel. */
   #taken = 0
   #released = 0
 
-  /** The packet that was taken last: where it is in `bytes`, and what the kernel noted of it. */
+  /** The packet that was taken last: its position in `bytes`, and the kernel's metadata. */
   start = 0
   sizeBytes = 0
   interfaceIndex = 0
@@ -69,7 +69,7 @@ export class PacketRing {
     this.#view = new DataView(buffer)
   }
 
-  /** Where the packet that was taken last is, for the kernel. */
+  /** The memory address of the packet that was taken last, for system calls. */
   get pointer(): number {
     return this.#address + this.start
   }
@@ -77,7 +77,7 @@ export class PacketRing {
   /** Whether `take` would find a packet. */
   get hasNext(): boolean {
     const frame = (this.#taken % FRAMES) * FRAME_BYTES
-    // It is ours as soon as the kernel says so, and what it wrote before that is there as well: hence atomic.
+    // The load is atomic so that, once the kernel marks the frame as ready, its earlier writes are visible too.
     const isFull = Atomics.load(this.#words, (frame + STATUS) / 4) !== FOR_KERNEL
     return isFull && this.#taken - this.#released < FRAMES
   }
@@ -101,7 +101,7 @@ export class PacketRing {
     }
   }
 
-  /** How many packets found no room since this was last asked, because they came faster than they were read. */
+  /** The number of packets dropped since the last call because the ring was full. */
   takeMissed(): number {
     const counts = Buffer.alloc(8)
     const size = Uint32Array.of(counts.length)

@@ -1,37 +1,37 @@
-/** Keeps packets that are not to arrive yet: copies in memory that the kernel can send them from. */
+/** A pool of fixed-size slots for copies of delayed packets, from which the kernel can send them directly. */
 import { addressOf } from './system-calls.ts'
 
-const PLACE_BYTES = 1536
-const PLACES_PER_SHELF = 1024
-/** 96 MiB: what two seconds at 32,000 packets a second need. */
-const SHELVES_MAX = 64
+const SLOT_BYTES = 1536
+const SLOTS_PER_SLAB = 1024
+/** 96 MiB, enough for two seconds at 32,000 packets per second. */
+const SLABS_MAX = 64
 
-export type Place = { readonly bytes: Uint8Array; readonly pointer: number }
+export type Slot = { readonly bytes: Uint8Array; readonly pointer: number }
 
 export class PacketStore {
-  readonly #free: Place[] = []
-  #shelves = 0
+  readonly #free: Slot[] = []
+  #slabs = 0
 
   /** Copies a packet; undefined when there is no room left. */
-  keep(from: Buffer, start: number, sizeBytes: number): Place | undefined {
-    if (this.#free.length === 0) this.#addShelf()
-    const place = this.#free.pop()
-    if (place !== undefined) from.copy(place.bytes, 0, start, start + sizeBytes)
-    return place
+  keep(from: Buffer, start: number, sizeBytes: number): Slot | undefined {
+    if (this.#free.length === 0) this.#addSlab()
+    const slot = this.#free.pop()
+    if (slot !== undefined) from.copy(slot.bytes, 0, start, start + sizeBytes)
+    return slot
   }
 
-  free(place: Place): void {
-    this.#free.push(place)
+  free(slot: Slot): void {
+    this.#free.push(slot)
   }
 
-  #addShelf(): void {
-    if (this.#shelves === SHELVES_MAX) return
-    this.#shelves++
-    const shelf = new Uint8Array(PLACES_PER_SHELF * PLACE_BYTES)
-    const pointer = addressOf(shelf)
-    for (let place = 0; place < PLACES_PER_SHELF; place++) {
-      const start = place * PLACE_BYTES
-      const bytes = shelf.subarray(start, start + PLACE_BYTES)
+  #addSlab(): void {
+    if (this.#slabs === SLABS_MAX) return
+    this.#slabs++
+    const slab = new Uint8Array(SLOTS_PER_SLAB * SLOT_BYTES)
+    const pointer = addressOf(slab)
+    for (let slot = 0; slot < SLOTS_PER_SLAB; slot++) {
+      const start = slot * SLOT_BYTES
+      const bytes = slab.subarray(start, start + SLOT_BYTES)
       this.#free.push({ bytes, pointer: pointer + start })
     }
   }

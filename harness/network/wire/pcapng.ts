@@ -1,17 +1,17 @@
 /**
- * The blocks of a pcapng file, as Wireshark reads them (draft-ietf-opsawg-pcapng): IP packets without anything
- * around them, and times in nanoseconds. All numbers are little-endian.
+ * Encodes the blocks of a pcapng file, as Wireshark reads them (draft-ietf-opsawg-pcapng). Packets are raw IP without a
+ * link-layer header, and times are nanoseconds. All numbers are little-endian.
  */
 
 export const SECTION = 0x0a0d0d0a
 export const INTERFACE = 1
 export const STATISTICS = 5
 export const PACKET = 6
-/** A packet that is told and is not to be in the file: a type that pcapng leaves to whoever writes. */
+/** A packet that is reported to the harness but not kept in the file. pcapng reserves this range for local use. */
 export const UNKEPT_PACKET = 0x8000_0006
-/** That a packet of another wire has come, and until when everything has been told: both for the harness alone. */
+/** An arrival from another switch, and a watermark up to which all is reported. Neither is written to the file. */
 export const CROSSED = 0x8000_0007
-export const TOLD = 0x8000_0008
+export const WATERMARK = 0x8000_0008
 const BYTE_ORDER = 0x1a2b3c4d
 /** LINKTYPE_IPV4. With LINKTYPE_RAW, tcpdump gives up at the second host. */
 const IPV4 = 228
@@ -20,17 +20,17 @@ const APPLICATION = 4
 const NAME = 2
 const RESOLUTION = 9
 const DROPPED = 5
-/** Of our own: how many nanoseconds the packet was in the wire's hands, and its number if it went to another wire. */
+/** A local option: the nanoseconds that the packet spent in the switch, and its number if it was tunnelled. */
 const HELD = 0x8001
 const NANOSECONDS = 9
 const WORD = 0x1_0000_0000
 
-/** What a packet's block takes beside packet and comment, at most. */
+/** The largest size of a packet's block, apart from the packet and its comment. */
 export const PACKET_OVERHEAD_BYTES = 60
 
 /** `epochNs`: when CLOCK_MONOTONIC was 0, in nanoseconds since 1970. Packets have the times of CLOCK_REALTIME. */
 export function sectionBlock(application: string, epochNs: bigint): Buffer {
-  // How long the section is, is not known while it is written: all bits set.
+  // The section's length is unknown while it is being written, which is encoded as all bits set.
   const version = Buffer.alloc(16, 0xff)
   version.writeUInt32LE(BYTE_ORDER)
   version.writeUInt16LE(1, 4)
@@ -47,7 +47,7 @@ export function interfaceBlock(name: string): Buffer {
   return block(INTERFACE, linkType, option(NAME, Buffer.from(name)), resolution)
 }
 
-/** Says at the end of a file how many packets of an interface are not in it. */
+/** Records, at the end of a file, how many of an interface's packets were omitted. */
 export function statisticsBlock(interfaceId: number, atMs: number, leftOut: number): Buffer {
   const header = Buffer.alloc(12)
   header.writeUInt32LE(interfaceId)
@@ -57,12 +57,12 @@ export function statisticsBlock(interfaceId: number, atMs: number, leftOut: numb
   return block(STATISTICS, header, option(DROPPED, count))
 }
 
-/** Times are nanoseconds of CLOCK_MONOTONIC. */
+/** The arrival of a tunnelled packet from another switch. Times are nanoseconds of CLOCK_MONOTONIC. */
 export type Crossing = {
-  /** The wire that it comes from, and its number there. */
+  /** The index of the sending switch, and the packet's number there. */
   readonly from: number
   readonly number: number
-  /** When that was, and when the packet's receiver has it. */
+  /** When the packet reached this switch, and when it reaches its receiver. */
   readonly atNs: number
   readonly arrivesNs: number
 }
@@ -85,26 +85,26 @@ export function readCrossed(bytes: Buffer): Crossing {
   }
 }
 
-/** Whatever the wire tells later happened after `untilNs`. */
-export function toldBlock(untilNs: number): Buffer {
+/** A watermark: everything that the switch reports later happened after `untilNs`. */
+export function watermarkBlock(untilNs: number): Buffer {
   const body = Buffer.alloc(8)
   body.writeDoubleLE(untilNs)
-  return block(TOLD, body)
+  return block(WATERMARK, body)
 }
 
 export type CapturedPacket = {
-  /** Where it is: `sizeBytes` from `start`. */
+  /** The packet occupies `sizeBytes` of `bytes`, from `start`. */
   readonly bytes: Buffer
   readonly start: number
   readonly sizeBytes: number
-  /** Since 1970. */
+  /** The send time, as seconds since 1970 and nanoseconds. */
   readonly sentS: number
   readonly sentNs: number
 }
 
 /**
- * Writes a packet's block into `target` without anything in between; returns where the next one begins. The
- * comment is ASCII, and empty for none. `heldNs` has 32 bits. `crossing`: its number among those for other wires.
+ * Writes a packet's block directly into `target`, and returns the offset of the next block. The comment is ASCII, or
+ * empty for none. `heldNs` must fit into 32 bits. `crossing` is the packet's number if it is tunnelled.
  */
 export function writePacket(
   target: Buffer,
@@ -123,7 +123,7 @@ export function writePacket(
   target.writeUInt32LE(sizeBytes, start + 24)
   let at = start + 28
   packet.bytes.copy(target, at, packet.start, packet.start + sizeBytes)
-  at = fillUp(target, at, at + sizeBytes)
+  at = pad(target, at, at + sizeBytes)
   target.writeUInt16LE(HELD, at)
   target.writeUInt16LE(crossing === undefined ? 4 : 8, at + 2)
   target.writeUInt32LE(heldNs, at + 4)
@@ -133,7 +133,7 @@ export function writePacket(
     target.writeUInt16LE(COMMENT, at)
     target.writeUInt16LE(comment.length, at + 2)
     target.write(comment, at + 4, 'latin1')
-    at = fillUp(target, at, at + 4 + comment.length)
+    at = pad(target, at, at + 4 + comment.length)
   }
   target.writeUInt32LE(0, at)
   at += 4
@@ -143,14 +143,14 @@ export function writePacket(
   return start + lengthBytes
 }
 
-/** Fills the last word of 32 bits with zeros; returns where the next one begins. */
-function fillUp(target: Buffer, start: number, end: number): number {
+/** Pads with zeros to a 32-bit boundary, and returns the offset after the padding. */
+function pad(target: Buffer, start: number, end: number): number {
   const next = start + Math.ceil((end - start) / 4) * 4
   for (let at = end; at < next; at++) target[at] = 0
   return next
 }
 
-/** Nanoseconds since 1970 as two words, the upper first. They do not fit a double: hence the two halves. */
+/** Writes nanoseconds since 1970 as two words, the upper first. It computes in halves, as a double is too narrow. */
 function writeTime(target: Buffer, at: number, s: number, ns: number): void {
   const upper = Math.floor(s / 0x1_0000) * 1e9
   const lower = (s % 0x1_0000) * 1e9 + ns
@@ -168,7 +168,7 @@ function option(code: number, value: Uint8Array): Buffer {
   return bytes
 }
 
-/** Type and length, what is in it, the end of its options, and the length again. */
+/** A block: its type and length, its content, the end-of-options marker, and the length again. */
 function block(type: number, ...parts: readonly Uint8Array[]): Buffer {
   const body = Buffer.concat(parts)
   const bytes = Buffer.alloc(8 + body.length + 8)

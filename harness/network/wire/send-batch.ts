@@ -1,8 +1,8 @@
-/** Packets that are handed over to their receivers with one system call, sendmmsg. */
+/** A batch of packets that are sent to their receivers with one system call, sendmmsg. */
 import { AF_INET, AF_PACKET, addressOf, MSG_DONTWAIT, sendmmsg } from './system-calls.ts'
 
 export const SENDS_MAX = 64
-/** struct sockaddr_ll. That of the internet is shorter, and may have more behind it. */
+/** The size of struct sockaddr_ll. struct sockaddr_in is shorter, and the kernel ignores the extra bytes. */
 const ADDRESS_BYTES = 20
 const HARDWARE_ADDRESS_BYTES = 6
 /** ETH_P_IP, in network order. */
@@ -16,10 +16,10 @@ const VECTOR_COUNT = 6
 const VECTOR = 4
 const VECTOR_BYTES = 2
 
-/** Where a packet goes, for the kernel. */
+/** A packet's destination, as a kernel socket address. */
 export type LinkAddress = { readonly bytes: Uint8Array; readonly pointer: number }
 
-/** Of a host: the switch's own end of the link, and the other end's hardware address. */
+/** The address of a host: the switch's end of its link, and the hardware address of the host's end. */
 export function linkAddress(interfaceIndex: number, hardwareAddress: Uint8Array): LinkAddress {
   const bytes = Buffer.alloc(ADDRESS_BYTES)
   bytes.writeUInt16LE(AF_PACKET, 0)
@@ -30,7 +30,7 @@ export function linkAddress(interfaceIndex: number, hardwareAddress: Uint8Array)
   return { bytes, pointer: addressOf(bytes) }
 }
 
-/** Of a UDP port. */
+/** The address of a UDP port. */
 export function internetAddress(address: string, port: number): LinkAddress {
   const bytes = Buffer.alloc(ADDRESS_BYTES)
   bytes.writeUInt16LE(AF_INET, 0)
@@ -41,7 +41,7 @@ export function internetAddress(address: string, port: number): LinkAddress {
 
 export class SendBatch {
   count = 0
-  /** When each of them was to be handed over. */
+  /** When each packet was due for delivery. */
   readonly dueMs = new Float64Array(SENDS_MAX)
   readonly #fd: number
   readonly #messages = new Uint32Array(SENDS_MAX * MESSAGE)
@@ -79,7 +79,7 @@ export class SendBatch {
     for (let slot = 0; slot < this.count; ) {
       const messages = this.#pointer + slot * MESSAGE * 4
       const sent = sendmmsg(this.#fd, messages, this.count - slot, MSG_DONTWAIT)
-      // An error is about the first one; the others may still be sent.
+      // An error applies to the first packet only, so the rest are still tried.
       if (sent < 0) refused++
       slot += Math.max(1, sent)
     }

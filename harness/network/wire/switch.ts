@@ -1,7 +1,7 @@
 /**
- * Carries packets between hosts: takes what they sent, asks the conditions what becomes of it, and hands it over
- * when its time has come. One turn deals with what is there; between turns the thread sleeps. What becomes of a packet
- * to a host on another wire is decided here, and that wire lets it wait for as long as it is told.
+ * Forwards packets between hosts: reads each packet, applies the conditions, and delivers it when it is due. One turn
+ * handles the pending packets, and the thread sleeps between turns. For a packet to a host on another switch, this
+ * switch decides the fate, and the other one applies the remaining delay.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Protocol } from '../conditions/conditions.ts'
@@ -10,15 +10,15 @@ import { type Inbox, InFlight } from '../conditions/in-flight.ts'
 import { NetworkConditions, type Release } from '../conditions/network-conditions.ts'
 import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
 import type { NetworkUsage } from '../messages.ts'
-import { Lateness } from './lateness.ts'
+import { ForwardingDelay } from './lateness.ts'
 import type { PacketLog } from './packet-log.ts'
 import type { PacketRing } from './packet-ring.ts'
-import { PacketStore, type Place } from './packet-store.ts'
+import { PacketStore, type Slot } from './packet-store.ts'
 import { type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import type { Tunnel } from './tunnel.ts'
-import type { WireClock } from './wire-clock.ts'
+import type { SwitchClock } from './wire-clock.ts'
 
-/** As many as one system call sends: more would keep the first of them waiting. */
+/** As many packets as one system call sends. A longer turn would keep the first of them waiting. */
 const TURN_PACKETS = SENDS_MAX
 /** Offsets in an IPv4 header. */
 const PROTOCOL = 9
@@ -31,31 +31,35 @@ export type Host = {
   /** The switch's end of the host's link. */
   readonly interfaceIndex: number
   readonly link: LinkAddress
-  /** What it sends and receives is neither disturbed nor counted. */
-  readonly isAside: boolean
+  /** Its traffic is exempt from conditions and is not counted. Gateways are such hosts. */
+  readonly isExempt: boolean
 }
 
-/** Any host, wherever it is; they are numbered as they come. */
-type Known = { readonly address: string; readonly number: number; readonly inbox: Inbox<Delayed> }
+/** Any host, on this switch or another. Hosts are numbered in the order in which they were added. */
+type KnownHost = {
+  readonly address: string
+  readonly number: number
+  readonly inbox: Inbox<Delayed>
+}
 
-/** A host with what belongs to it here. */
-type Port = Known &
+/** A host attached to this switch, with its forwarding state. */
+type Port = KnownHost &
   Host & {
     readonly wire: null
-    /** To other hosts, by their numbers. */
+    /** The links to other hosts, by their numbers. */
     readonly links: Link[]
-    /** When the last packet of each host on another wire arrives, by address. */
+    /** The arrival time of the last packet from each host on another switch, by address. */
     readonly lastMs: Map<number, number>
     readonly logInterface: number
     readonly sent: MemberTraffic
   }
 
-/** A host on another wire. */
-type Neighbour = Known & { readonly wire: number; readonly isAside: false }
+/** A host on another switch. */
+type Neighbour = KnownHost & { readonly wire: number; readonly isExempt: false }
 
 type Delayed = {
   readonly to: Port
-  readonly place: Place
+  readonly slot: Slot
   readonly sizeBytes: number
   readonly copies: number
   /** Released packets are all due at once, so their lateness is no sign of overload. */
@@ -68,27 +72,27 @@ type Packet = {
   readonly bytes: Buffer
   readonly start: number
   readonly sizeBytes: number
-  /** Where it is, for the kernel. */
+  /** The packet's memory address, for system calls. */
   readonly pointer: number
 }
 
 export type SwitchOptions = {
   readonly ring: PacketRing
-  readonly clock: WireClock
+  readonly clock: SwitchClock
   readonly seed: number
   readonly log: PacketLog | undefined
-  /** To other wires, if there are any. */
+  /** The tunnel to other switches, if there are any. */
   readonly tunnel: Tunnel | undefined
 }
 
-const NOTHING = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0 }
+const ZERO_COUNTS = { packets: 0, bytes: 0, lost: 0, delayed: 0, unreachable: 0, overrun: 0 }
 
 export class Switch {
   readonly conditions: NetworkConditions<Delayed>
   /** What each local host has sent so far. */
   readonly traffic: MemberTraffic[] = []
   readonly #ring: PacketRing
-  readonly #clock: WireClock
+  readonly #clock: SwitchClock
   readonly #log: PacketLog | undefined
   readonly #tunnel: Tunnel | undefined
   readonly #batch: SendBatch
@@ -96,8 +100,8 @@ export class Switch {
   readonly #inFlight = new InFlight<Delayed>()
   readonly #byInterface: Port[] = []
   readonly #byAddress = new Map<number, Port | Neighbour>()
-  readonly #lateness = new Lateness()
-  #counts = { ...NOTHING }
+  readonly #forwardingDelay = new ForwardingDelay()
+  #counts = { ...ZERO_COUNTS }
   #countedSinceMs: number
   #cpuBefore = process.cpuUsage()
 
@@ -114,23 +118,23 @@ export class Switch {
   addHost(host: Host): void {
     const port = {
       ...host,
-      ...this.#known(host.address),
+      ...this.#register(host.address),
       wire: null,
       links: [],
       lastMs: new Map(),
-      logInterface: host.isAside ? -1 : (this.#log?.addInterface(host.address) ?? -1),
+      logInterface: host.isExempt ? -1 : (this.#log?.addInterface(host.address) ?? -1),
       sent: { member: host.address, udp: { packets: 0, bytes: 0 }, tcp: { packets: 0, bytes: 0 } },
     }
-    if (!host.isAside) this.traffic.push(port.sent)
+    if (!host.isExempt) this.traffic.push(port.sent)
     this.#byInterface[host.interfaceIndex] = port
     this.#byAddress.set(numberOf(host.address), port)
   }
 
   addNeighbour(address: string, wire: number): void {
-    this.#byAddress.set(numberOf(address), { ...this.#known(address), wire, isAside: false })
+    this.#byAddress.set(numberOf(address), { ...this.#register(address), wire, isExempt: false })
   }
 
-  /** When the next turn is due: now, if there is something to do already. */
+  /** When the next turn is due, or 0 if packets are already waiting. */
   nextMs(): number {
     if (this.#ring.hasNext) return 0
     return Math.min(this.#inFlight.nextMs(), this.#log?.nextMs ?? Number.POSITIVE_INFINITY)
@@ -138,16 +142,16 @@ export class Switch {
 
   turn(): void {
     let nowMs = this.#clock.nowMs()
-    this.#handOverDue(nowMs)
+    this.#deliverDue(nowMs)
     for (let count = 0; count < TURN_PACKETS && this.#ring.hasNext; count++) {
       this.#ring.take()
       const sentMs = this.#clock.monotonicMs(this.#ring.sentS, this.#ring.sentNs, nowMs)
       if (nowMs < sentMs) {
-        // It was sent after this turn had begun: what was due before it goes first.
+        // This packet was sent after the turn began, so first deliver the delayed packets that were due before it.
         nowMs = this.#clock.nowMs()
-        this.#handOverDue(nowMs)
+        this.#deliverDue(nowMs)
       }
-      this.#carry(Math.min(sentMs, nowMs), nowMs)
+      this.#forward(Math.min(sentMs, nowMs), nowMs)
     }
     if (this.#tunnel !== undefined) this.#receive(this.#tunnel)
     this.#send()
@@ -155,7 +159,7 @@ export class Switch {
     if (this.#log !== undefined && this.#log.nextMs <= nowMs) this.#log.flush(nowMs)
   }
 
-  /** What has happened since this was last called. */
+  /** The usage since the last call. */
   usage(): NetworkUsage {
     const nowMs = this.#clock.nowMs()
     const { user, system } = process.cpuUsage(this.#cpuBefore)
@@ -164,23 +168,23 @@ export class Switch {
       overrun: this.#counts.overrun + this.#ring.takeMissed() + (this.#tunnel?.takeMissed() ?? 0),
       durationS: (nowMs - this.#countedSinceMs) / 1000,
       cpuS: (user + system) / 1e6,
-      heldMs: this.#lateness.summary(),
+      heldMs: this.#forwardingDelay.summary(),
       unrecorded: this.#log?.takeLeftOut() ?? 0,
     }
-    this.#counts = { ...NOTHING }
+    this.#counts = { ...ZERO_COUNTS }
     this.#countedSinceMs = nowMs
     this.#cpuBefore = process.cpuUsage()
-    this.#lateness.reset()
+    this.#forwardingDelay.reset()
     return usage
   }
 
-  /** Deals with the packet that was taken last. */
-  #carry(sentMs: number, nowMs: number): void {
+  /** Forwards the packet that was last taken from the ring. */
+  #forward(sentMs: number, nowMs: number): void {
     const ring = this.#ring
     const from = this.#byInterface[ring.interfaceIndex]
     const to = this.#byAddress.get(ring.bytes.readInt32LE(ring.start + DESTINATION))
     if (from === undefined) return
-    if (from.isAside || to?.isAside === true) {
+    if (from.isExempt || to?.isExempt === true) {
       if (to?.wire === null) this.#add(to, ring, Number.NaN)
       return
     }
@@ -225,29 +229,29 @@ export class Switch {
   /** Stores the current packet until a `hold` or `replay` ends. */
   #copyFor(to: Port | Neighbour): Release | undefined {
     const { bytes, start, sizeBytes } = this.#ring
-    const place = this.#store.keep(bytes, start, sizeBytes)
-    if (place === undefined) {
+    const slot = this.#store.keep(bytes, start, sizeBytes)
+    if (slot === undefined) {
       this.#counts.overrun++
       return undefined
     }
     return (atMs) => {
       if (to.wire === null) {
-        this.#inFlight.add({ to, place, sizeBytes, copies: 1, isReleased: true }, to.inbox, atMs)
+        this.#inFlight.add({ to, slot, sizeBytes, copies: 1, isReleased: true }, to.inbox, atMs)
         return
       }
-      const packet = { bytes: Buffer.from(place.bytes), start: 0, sizeBytes }
+      const packet = { bytes: Buffer.from(slot.bytes), start: 0, sizeBytes }
       this.#tunnel?.send(to.wire, packet, { atMs, copies: 1, isHeldBack: false }, atMs)
       this.#counts.overrun += this.#tunnel?.batch.send() ?? 0
-      this.#store.free(place)
+      this.#store.free(slot)
     }
   }
 
-  /** Deals with what has come from other wires. */
+  /** Sends the tunnel's pending packets, and delivers those that have arrived from other switches. */
   #receive(tunnel: Tunnel): void {
     this.#send(tunnel.batch)
     for (let count = 0; count < TURN_PACKETS && tunnel.take(); count++) {
       const nowMs = this.#clock.nowMs()
-      this.#handOverDue(nowMs)
+      this.#deliverDue(nowMs)
       const to = this.#byAddress.get(tunnel.bytes.readInt32LE(tunnel.start + DESTINATION))
       if (to === undefined || to.wire !== null) continue
       const cameMs = this.#clock.monotonicMs(tunnel.cameS, tunnel.cameNs, nowMs)
@@ -263,29 +267,29 @@ export class Switch {
   }
 
   #delay(to: Port, { bytes, start, sizeBytes }: Packet, { atMs, copies }: Arrival): void {
-    const place = this.#store.keep(bytes, start, sizeBytes)
-    if (place === undefined) {
+    const slot = this.#store.keep(bytes, start, sizeBytes)
+    if (slot === undefined) {
       this.#counts.overrun++
       return
     }
     this.#counts.delayed++
-    this.#inFlight.add({ to, place, sizeBytes, copies }, to.inbox, atMs)
+    this.#inFlight.add({ to, slot, sizeBytes, copies }, to.inbox, atMs)
   }
 
-  #handOverDue(nowMs: number): void {
-    const places: Place[] = []
+  #deliverDue(nowMs: number): void {
+    const slots: Slot[] = []
     for (;;) {
       const due = this.#inFlight.takeDue(nowMs)
       if (due === undefined) break
-      const { to, place, sizeBytes, copies, isReleased } = due.packet
+      const { to, slot, sizeBytes, copies, isReleased } = due.packet
       const dueMs = isReleased ? Number.NaN : due.atMs
-      const packet = { pointer: place.pointer, sizeBytes }
+      const packet = { pointer: slot.pointer, sizeBytes }
       for (let copy = 0; copy < copies; copy++) this.#add(to, packet, dueMs)
-      places.push(place)
+      slots.push(slot)
     }
-    if (places.length === 0) return
+    if (slots.length === 0) return
     this.#send()
-    for (const place of places) this.#store.free(place)
+    for (const slot of slots) this.#store.free(slot)
   }
 
   #add(to: Port, { pointer, sizeBytes }: Pick<Packet, 'pointer' | 'sizeBytes'>, dueMs: number) {
@@ -295,7 +299,7 @@ export class Switch {
     this.#batch.add(to.link, pointer, sizeBytes, dueMs)
   }
 
-  #known(address: string): Known {
+  #register(address: string): KnownHost {
     return { address, number: this.#byAddress.size, inbox: this.conditions.inbox(address) }
   }
 
@@ -306,13 +310,13 @@ export class Switch {
     const sentMs = this.#clock.nowMs()
     for (let slot = 0; slot < count; slot++) {
       const lateMs = sentMs - (dueMs[slot] as number)
-      // What is to wait on another wire is early, and NaN what is not counted.
-      if (lateMs >= 0) this.#lateness.note(lateMs)
+      // Negative for a packet that will wait on another switch, and NaN for a packet that is not counted.
+      if (lateMs >= 0) this.#forwardingDelay.record(lateMs)
     }
   }
 }
 
-/** Packets keep their order, although some take longer from wire to wire than others. */
+/** The delivery time of a tunnelled packet. It preserves each sender's order despite varying tunnel latency. */
 function arrivalMs({ lastMs }: Port, packet: Tunnel, cameMs: number): number {
   const atMs = cameMs + packet.waitMs
   if (packet.isHeldBack) return atMs
@@ -322,7 +326,7 @@ function arrivalMs({ lastMs }: Port, packet: Tunnel, cameMs: number): number {
   return inOrderMs
 }
 
-/** An address as the number that its bytes are. */
+/** An IPv4 address as the integer that is read from its four bytes in a packet header. */
 function numberOf(address: string): number {
   return Buffer.from(address.split('.').map(Number)).readInt32LE()
 }

@@ -1,7 +1,7 @@
 /**
- * The system calls of the wire: functions of libc, called through koffi. Where packets pass, pointers are plain
- * numbers, so that no call allocates memory; elsewhere they are buffers. The constants are those of the kernel's
- * include/uapi, the same on x64 and arm64.
+ * The virtual switch's system calls: libc functions, called through koffi. On the packet path, pointers are plain
+ * numbers so that no call allocates memory; elsewhere they are buffers. The constants come from the kernel's
+ * include/uapi, and are the same on x64 and arm64.
  */
 import koffi from 'koffi'
 
@@ -23,7 +23,7 @@ export const SCHED_RESET_ON_FORK = 0x40000000
 const PROT_READ_WRITE = 3
 const MAP_SHARED = 1
 
-/** Each returns −1 when it failed. */
+/** Each call returns −1 on failure. */
 type Call<Arguments extends unknown[]> = (...args: Arguments) => number
 type Fd = number
 type Pointer = number
@@ -83,7 +83,7 @@ export function addressOf(bytes: Bytes): Pointer {
   return Number(koffi.address(bytes))
 }
 
-/** What a call returns, unless that says that it failed. */
+/** Returns a call's result, or throws if the result signals a failure. */
 export function checked(result: number, call: string): number {
   if (result < 0) throw failure(call)
   return result

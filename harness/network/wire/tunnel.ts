@@ -1,9 +1,9 @@
 /**
- * Packets between this wire and those on other machines: each in a datagram of the network that these have, with a tag
- * that nobody can make without the key that the wires share. What has a wrong one is nothing to us.
+ * Tunnels packets between this switch and those on other machines. Each packet travels in one UDP datagram over the real
+ * network, authenticated with the switches' shared key. Datagrams with an invalid tag are ignored.
  */
 import { SipHash } from '../../../agent/wire/siphash.ts'
-import type { WireAddress } from '../messages.ts'
+import type { TunnelAddress } from '../messages.ts'
 import { internetAddress, type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
 import {
   AF_INET,
@@ -23,30 +23,30 @@ import {
 
 const SO_RCVBUF = 8
 const SO_MEMINFO = 55
-/** Asks when the datagram that was read last had come. */
+/** The ioctl that returns the arrival time of the last datagram read. */
 const SIOCGSTAMPNS = 0x8907
 const IPPROTO_IP = 0
 const IP_MTU_DISCOVER = 10
-/** As much as 2000 packets; the system may allow less. */
+/** Room for about 2000 packets. The system may allow less. */
 const RECEIVE_BYTES = 4 * 1024 * 1024
-const PLACE_BYTES = 1536
+const SLOT_BYTES = 1536
 /**
- * Before the packet: the tag, whose it is, how often it arrives, whether others may pass it, its number, and how long it
- * is to wait.
+ * The header before each packet: the tag, the sending switch, the number of copies, whether later packets may overtake
+ * it, its number, and its remaining delay.
  */
 const HEADER_BYTES = 24
 const COVERED_AT = 8
 
-/** What members may send at once: with all that is put before it, it still is one packet between most machines. */
+/** The members' MTU. With the IP, UDP and tunnel headers added, a packet still fits into the usual 1500 bytes. */
 export const TUNNEL_MTU = 1500 - 28 - HEADER_BYTES
 
-/** What becomes of a packet: as `Fate`. */
+/** The `Fate` of a packet that arrives. */
 type Arrival = { readonly atMs: number; readonly copies: number; readonly isHeldBack: boolean }
 
 export class Tunnel {
   readonly fd: number
-  /** The packet that was taken last: where it is, and what its wire says of it. */
-  readonly bytes = Buffer.alloc(SENDS_MAX * PLACE_BYTES)
+  /** The packet that was taken last: its position in `bytes`, and the fields of its tunnel header. */
+  readonly bytes = Buffer.alloc(SENDS_MAX * SLOT_BYTES)
   start = 0
   sizeBytes = 0
   from = 0
@@ -58,9 +58,9 @@ export class Tunnel {
   cameS = 0
   cameNs = 0
   readonly #address = addressOf(this.bytes)
-  readonly #frames = Buffer.alloc(SENDS_MAX * PLACE_BYTES)
+  readonly #frames = Buffer.alloc(SENDS_MAX * SLOT_BYTES)
   readonly #framesAt = addressOf(this.#frames)
-  /** What is to be sent to other wires. */
+  /** The datagrams waiting to be sent to other switches. */
   readonly batch: SendBatch
   /** struct timespec. */
   readonly #time = new Uint32Array(4)
@@ -68,41 +68,41 @@ export class Tunnel {
   #taken = 0
   #sent = 0
   #missed = 0
-  #wires: readonly LinkAddress[] = []
+  #switches: readonly LinkAddress[] = []
   #own = 0
   #key: SipHash | undefined
 
   /** Listens in the current namespace, and stays in it. */
-  constructor({ address, port }: WireAddress) {
+  constructor({ address, port }: TunnelAddress) {
     this.fd = checked(socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0), 'socket')
     this.#option(SOL_SOCKET, SO_RCVBUF, RECEIVE_BYTES)
-    // Where a network on the way takes less at once, it may cut datagrams into pieces.
+    // Allow fragmentation, in case the path's MTU is smaller.
     this.#option(IPPROTO_IP, IP_MTU_DISCOVER, 0)
     const own = internetAddress(address, port)
     checked(bind(this.fd, own.bytes, own.bytes.length), `bind to ${address}, UDP port ${port},`)
     this.batch = new SendBatch(this.fd)
   }
 
-  /** Who else there is. Until then nothing is sent, and nothing believed. */
-  join(wires: readonly WireAddress[], own: number, key: Uint8Array): void {
-    this.#wires = wires.map(({ address, port }) => internetAddress(address, port))
+  /** Sets the peer switches and the key. Until then, nothing is sent or accepted. */
+  join(switches: readonly TunnelAddress[], own: number, key: Uint8Array): void {
+    this.#switches = switches.map(({ address, port }) => internetAddress(address, port))
     this.#own = own
     this.#key = new SipHash(key)
   }
 
-  /** The address of the packet that was taken last, for the kernel. */
+  /** The memory address of the packet that was taken last, for system calls. */
   get pointer(): number {
     return this.#address + this.start
   }
 
-  /** What is left of its delay now it spends there. Returns its number; it is on its way once `batch` is sent. */
+  /** Adds a packet to `batch` and returns its number. The receiving switch applies the rest of its delay. */
   send(
     to: number,
     packet: { readonly bytes: Buffer; readonly start: number; readonly sizeBytes: number },
     { atMs, copies, isHeldBack }: Arrival,
     nowMs: number,
   ): number {
-    const at = this.batch.count * PLACE_BYTES
+    const at = this.batch.count * SLOT_BYTES
     const frame = this.#frames
     const end = at + HEADER_BYTES + packet.sizeBytes
     this.#sent = (this.#sent + 1) >>> 0
@@ -113,7 +113,7 @@ export class Tunnel {
     frame.writeUInt32LE(number, at + 12)
     frame.writeDoubleLE(Math.max(0, atMs - nowMs), at + 16)
     packet.bytes.copy(frame, at + HEADER_BYTES, packet.start, packet.start + packet.sizeBytes)
-    const receiver = this.#wires[to]
+    const receiver = this.#switches[to]
     if (receiver === undefined || this.#key === undefined) return number
     this.#key.run(this.#own, to, frame, at + COVERED_AT, end)
     frame.writeInt32LE(this.#key.low, at)
@@ -123,13 +123,13 @@ export class Tunnel {
   }
 
   /**
-   * Reads the next packet; false when there is none, or a datagram that nobody of ours has sent. Its bytes stay until
-   * as many others as a batch has were read.
+   * Reads the next packet. Returns false if there is none, or if the datagram fails authentication. Its bytes stay valid
+   * until `SENDS_MAX` more have been read.
    */
   take(): boolean {
-    const at = (this.#taken % SENDS_MAX) * PLACE_BYTES
-    const sizeBytes = recvAt(this.fd, this.#address + at, PLACE_BYTES, MSG_DONTWAIT)
-    if (!this.#isTrue(at, at + sizeBytes)) return false
+    const at = (this.#taken % SENDS_MAX) * SLOT_BYTES
+    const sizeBytes = recvAt(this.fd, this.#address + at, SLOT_BYTES, MSG_DONTWAIT)
+    if (!this.#isAuthentic(at, at + sizeBytes)) return false
     this.#taken++
     this.start = at + HEADER_BYTES
     this.sizeBytes = sizeBytes - HEADER_BYTES
@@ -144,7 +144,7 @@ export class Tunnel {
     return true
   }
 
-  /** How many datagrams found no room since this was last asked, because they came faster than they were read. */
+  /** The number of datagrams dropped since the last call because the receive buffer was full. */
   takeMissed(): number {
     const counts = Buffer.alloc(36)
     const size = Uint32Array.of(counts.length)
@@ -155,8 +155,8 @@ export class Tunnel {
     return since
   }
 
-  #isTrue(at: number, end: number): boolean {
-    // A packet has a header of its own.
+  #isAuthentic(at: number, end: number): boolean {
+    // The payload must hold at least an IP header.
     if (end - at < HEADER_BYTES + 20 || this.#key === undefined) return false
     this.#key.run(this.bytes.readUInt16LE(at + 8), this.#own, this.bytes, at + COVERED_AT, end)
     const { low, high } = this.#key

@@ -1,28 +1,28 @@
-/** Lets the thread sleep until there is something to do: a packet, a request, or a time that has come. */
+/** Blocks the thread until a packet or a request arrives, or a deadline is reached. */
 import { addressOf, ppoll } from './system-calls.ts'
 
 const POLLIN = 1
 const NS_MAX = 999_999_999
-/** A null pointer in place of a time: no limit. */
-const FOR_EVER = 0
-/** A descriptor that the kernel passes over. */
+/** A null pointer as the timeout, which waits indefinitely. */
+const NO_TIMEOUT = 0
+/** A descriptor that poll ignores. */
 const NONE = -1
 
-export class Waiting {
-  /** struct pollfd, three times: a descriptor, and in one word what is waited for and what has happened. */
+export class Poller {
+  /** Three struct pollfd: each is a descriptor, then one word that holds `events` and `revents`. */
   readonly #descriptors: Int32Array
   readonly #descriptorsAt: number
   /** struct timespec. */
   readonly #timeout = new Uint32Array(4)
   readonly #timeoutAt = addressOf(new Uint8Array(this.#timeout.buffer))
 
-  constructor(requests: number, packets: number, fromOtherWires = NONE) {
-    const all = [requests, packets, fromOtherWires]
+  constructor(requests: number, packets: number, tunnel = NONE) {
+    const all = [requests, packets, tunnel]
     this.#descriptors = Int32Array.from(all.flatMap((descriptor) => [descriptor, POLLIN]))
     this.#descriptorsAt = addressOf(new Uint8Array(this.#descriptors.buffer))
   }
 
-  /** Returns whether there is a request. */
+  /** Waits until `atMs` at the latest. Returns whether a request has arrived. */
   until(atMs: number, nowMs: number): boolean {
     const timeoutMs = Math.max(0, atMs - nowMs)
     const isLimited = timeoutMs !== Number.POSITIVE_INFINITY
@@ -31,7 +31,7 @@ export class Waiting {
       this.#timeout[0] = seconds
       this.#timeout[2] = Math.min(NS_MAX, Math.ceil((timeoutMs - seconds * 1000) * 1e6))
     }
-    const ready = ppoll(this.#descriptorsAt, 3, isLimited ? this.#timeoutAt : FOR_EVER, 0)
+    const ready = ppoll(this.#descriptorsAt, 3, isLimited ? this.#timeoutAt : NO_TIMEOUT, 0)
     return ready > 0 && (this.#descriptors[1] as number) >>> 16 !== 0
   }
 }

@@ -1,16 +1,16 @@
-/** The wire's two clocks: packets are timed by CLOCK_MONOTONIC, and the kernel notes CLOCK_REALTIME on them. */
+/** The switch's clocks. It times packets with CLOCK_MONOTONIC, but the kernel stamps them with CLOCK_REALTIME. */
 import { monotonicClock } from '../../../agent/runtime/clock.ts'
 import { addressOf, CLOCK_REALTIME, clockGettime } from './system-calls.ts'
 
-/** CLOCK_REALTIME is corrected by 500 ppm at most: half a microsecond in this time. */
+/** How long a measured offset is valid. Clocks are slewed by at most 500 ppm, or half a microsecond in this time. */
 const FRESH_MS = 1
 const READINGS = 32
 
-export class WireClock {
+export class SwitchClock {
   readonly #monotonic = monotonicClock()
   readonly #time = new Uint32Array(4)
   readonly #pointer = addressOf(new Uint8Array(this.#time.buffer))
-  /** A recent second of CLOCK_REALTIME, and when it began on our clock. */
+  /** A recent whole second of CLOCK_REALTIME, and the same moment on CLOCK_MONOTONIC. */
   #baseS = 0
   #baseMs = 0
   #measuredMs = Number.NEGATIVE_INFINITY
@@ -19,13 +19,13 @@ export class WireClock {
     return this.#monotonic.nowMs()
   }
 
-  /** Converts what the kernel noted in the last moments. */
+  /** Converts a recent kernel timestamp to CLOCK_MONOTONIC. */
   monotonicMs(realtimeS: number, ns: number, nowMs: number): number {
     if (nowMs - this.#measuredMs > FRESH_MS) this.#measure()
     return this.#baseMs + (realtimeS - this.#baseS) * 1000 + ns / 1e6
   }
 
-  /** When CLOCK_MONOTONIC was 0, since 1970. It stays the same until somebody sets CLOCK_REALTIME. */
+  /** When CLOCK_MONOTONIC was 0, in nanoseconds since 1970. It changes only if CLOCK_REALTIME is set. */
   epochNs(): bigint {
     let narrowestMs = Number.POSITIVE_INFINITY
     let epochNs = 0n
@@ -38,7 +38,7 @@ export class WireClock {
     return epochNs
   }
 
-  /** Returns how long that took: so far it may be off. */
+  /** Measures the offset between the clocks. Returns the duration of the measurement, which bounds its error. */
   #measure(): number {
     const beforeMs = this.nowMs()
     clockGettime(CLOCK_REALTIME, this.#pointer)

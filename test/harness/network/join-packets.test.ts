@@ -5,13 +5,13 @@ import { seededRandom } from '../../../agent/index.ts'
 import { JoinedPackets } from '../../../harness/network/join-packets.ts'
 
 const WIRES = 3
-/** Packets are this long under way: less than clocks are apart. */
+/** The packets' transit time, which is less than the offset between the clocks. */
 const WAY_NS = 100_000
 const STEP_NS = 20_000_000
 
 type Packet = {
   readonly name: number
-  /** The one that it answers. */
+  /** The packet to which this one replies. */
   readonly answers: number | undefined
   readonly sentNs: number
   readonly arrivesNs: number | null
@@ -22,7 +22,7 @@ const boundsNs = fc.constantFrom(200_000, 30_000_000)
 type Word = (joined: JoinedPackets<Packet>) => void
 
 /**
- * What each wire says of a chain of packets, each the answer to the one before it; some are lost on the way.
+ * Builds each switch's reports of a chain of packets, in which each replies to the one before and some are lost.
  * Clocks are off by up to `boundNs`.
  */
 function conversation(seed: number, length: number, boundNs: number) {
@@ -56,35 +56,35 @@ function conversation(seed: number, length: number, boundNs: number) {
     nowNs = isLost ? nowNs + STEP_NS : arrivesNs
     const untilNs = words.map((_, wire) => time(wire, nowNs))
     for (const [wire, own] of words.entries()) {
-      own.push((joined) => joined.told(wire, untilNs[wire] ?? 0, boundNs))
+      own.push((joined) => joined.watermark(wire, untilNs[wire] ?? 0, boundNs))
     }
   }
   return { words, lost }
 }
 
-describe('what several wires tell', () => {
-  test('is told once, no answer before its question, and with when it arrived', () => {
+describe('merging the streams of several switches', () => {
+  test('emits each packet once with its arrival time, and no reply before its request', () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 1, max: 60 }), boundsNs, (seed, length, boundNs) => {
         const { words, lost } = conversation(seed, length, boundNs)
-        const told: Packet[] = []
-        const joined = new JoinedPackets<Packet>(WIRES, (packet) => told.push(packet))
+        const emitted: Packet[] = []
+        const joined = new JoinedPackets<Packet>(WIRES, (packet) => emitted.push(packet))
         const random = seededRandom(seed, 1)
-        // They are heard in turns of any length.
+        // The streams are read in interleaved chunks of any length.
         while (words.some((own) => own.length > 0)) {
           for (const own of words) {
             for (const word of own.splice(0, random() * 9)) word(joined)
-            joined.tellDue()
+            joined.emitDue()
           }
         }
-        for (const wire of words.keys()) joined.told(wire, Number.POSITIVE_INFINITY)
-        joined.tellDue()
+        for (const wire of words.keys()) joined.watermark(wire, Number.POSITIVE_INFINITY)
+        joined.emitDue()
         assert.deepEqual(
-          told.map(({ name }) => name).sort((one, other) => one - other),
+          emitted.map(({ name }) => name).sort((one, other) => one - other),
           Array.from({ length }, (_, name) => name),
         )
-        const places = new Map(told.map(({ name }, place) => [name, place]))
-        for (const { name, answers, arrivesNs } of told) {
+        const places = new Map(emitted.map(({ name }, place) => [name, place]))
+        for (const { name, answers, arrivesNs } of emitted) {
           assert.equal(arrivesNs === null, lost.has(name))
           if (answers === undefined) continue
           assert.ok((places.get(answers) ?? length) < (places.get(name) ?? -1))
@@ -93,26 +93,26 @@ describe('what several wires tell', () => {
     )
   })
 
-  test('is told within a second although a wire is silent, and what that one says later as well', () => {
-    const told: Packet[] = []
-    const joined = new JoinedPackets<Packet>(3, (packet) => told.push(packet))
+  test('emits packets within a second despite a silent switch, and also that switch’s late ones', () => {
+    const emitted: Packet[] = []
+    const joined = new JoinedPackets<Packet>(3, (packet) => emitted.push(packet))
     const say = (wire: number, name: number, crossing: number) => {
       const sentNs = name * 100e6
       joined.sent(wire, { name, answers: undefined, sentNs, arrivesNs: sentNs, crossing })
-      joined.told(wire, sentNs)
-      joined.tellDue()
+      joined.watermark(wire, sentNs)
+      joined.emitDue()
     }
-    joined.told(2, 0)
+    joined.watermark(2, 0)
     for (let name = 1; name <= 140; name++) {
       say(name % 2, name, name)
-      assert.ok(told.length >= name - 10, `${told.length} of ${name}`)
+      assert.ok(emitted.length >= name - 10, `${emitted.length} of ${name}`)
     }
-    // Nobody knows whether the silent one has them.
-    assert.ok(told.every(({ arrivesNs }) => arrivesNs !== null))
+    // It is unknown whether the silent switch has received them.
+    assert.ok(emitted.every(({ arrivesNs }) => arrivesNs !== null))
     joined.crossed(2, { from: 1, number: 1, atNs: 100e6, arrivesNs: 100e6 })
     say(2, 2, 1)
-    for (const wire of [0, 1, 2]) joined.told(wire, Number.POSITIVE_INFINITY)
-    joined.tellDue()
-    assert.equal(told.length, 141)
+    for (const wire of [0, 1, 2]) joined.watermark(wire, Number.POSITIVE_INFINITY)
+    joined.emitDue()
+    assert.equal(emitted.length, 141)
   })
 })

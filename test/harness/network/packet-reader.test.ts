@@ -35,7 +35,7 @@ describe('the packets of a virtual network', () => {
   const after = packetBlock('lost', 'lost')
   const stream = Buffer.concat([before, unkept, after])
 
-  test('are read with their times, in whatever pieces they come', () => {
+  test('are read with their times, however the stream is chunked', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(stream.length)), (cuts) => {
         const reader = new PacketReader()
@@ -57,7 +57,7 @@ describe('the packets of a virtual network', () => {
     )
   })
 
-  test('are told from other files', () => {
+  test('are distinguished from other capture files', () => {
     assert.throws(() => new PacketReader().take(Buffer.alloc(100)), /virtual network/)
   })
 })

@@ -21,7 +21,7 @@ import { twoWires } from '../../support/two-wires.ts'
 const skip = await networkMissing()
 const HARNESS = fileURLToPath(new URL('../../support/network-harness.ts', import.meta.url))
 
-/** Runs a program of Node in a host to its end; returns what it said. */
+/** Runs a Node program in a host until it exits, and returns its output. */
 async function runIn(host: VirtualHost, program: readonly (string | number)[]): Promise<string> {
   const { file, args } = host.enter(process.execPath, program.map(String))
   const { stdout, stderr } = await runCommand(file, args, { bound: true, timeoutMs: 20_000 })
@@ -36,7 +36,7 @@ async function startEcho(host: VirtualHost): Promise<RunningCommand> {
   return echo
 }
 
-/** Datagrams of `one` that `other` echoed: their numbers and round trips. */
+/** The numbers and RTTs of the datagrams from `one` that `other` echoed. */
 async function echoes(
   one: VirtualHost,
   other: VirtualHost,
@@ -45,7 +45,7 @@ async function echoes(
   return JSON.parse(await runIn(one, [...COUNT, other.address, count, gapMs, patienceMs]))
 }
 
-/** The process that carries a host's packets. */
+/** The switch process that forwards a host's packets. */
 function wirePid(enter: VirtualHost['enter']): number {
   return Number(/\/proc\/(\d+)\//.exec(enter('true', []).args.join(' '))?.[1])
 }
@@ -111,7 +111,7 @@ describe('a virtual network', { skip }, () => {
     assert.equal((await echoes(one, other, { count: 3 })).length, 3)
   })
 
-  test('delays packets, and starves a member of them, by at least what it is told', async () => {
+  test('applies at least the configured delay, on a link and for a slow receiver', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
     const [one, other] = [await network.addHost(), await network.addHost()]
     await using _ = await startEcho(other)
@@ -140,7 +140,7 @@ describe('a virtual network', { skip }, () => {
     assert.notDeepEqual(await arrived(2), first)
   })
 
-  test('keeps every packet, and says when that was too many', async () => {
+  test('captures every packet, and reports those beyond the file’s limit', async () => {
     await using folder = await temporaryFolder()
     const packetsPath = join(folder.path, 'packets.pcapng')
     const counted = async (packetBytesMax?: number) => {
@@ -160,7 +160,7 @@ describe('a virtual network', { skip }, () => {
     assert.ok(readFileSync(packetsPath).length < 1000)
   })
 
-  test('tells of every packet, whether it is kept or not', async () => {
+  test('passes every packet to the callback, whether or not it is kept in the file', async () => {
     await using folder = await temporaryFolder()
     const packetsPath = join(folder.path, 'packets.pcapng')
     const ways: (5 | 0 | null)[] = []
@@ -187,7 +187,7 @@ describe('a virtual network', { skip }, () => {
     assert.ok(readFileSync(packetsPath).length < 1000)
   })
 
-  test('lies across machines, and tells of packets between them as of any others', async () => {
+  test('spans machines, and reports packets between them like any others', async () => {
     await using folder = await temporaryFolder()
     const packetsPath = join(folder.path, 'packets.pcapng')
     const seen: SeenPacket[] = []
@@ -220,7 +220,7 @@ describe('a virtual network', { skip }, () => {
     assert.equal(kept.filter(([, arrivesNs]) => arrivesNs === null).length, 3)
   })
 
-  test('keeps to the limit of the file across machines, and says there what was left out', async () => {
+  test('respects the capture’s size limit across machines, and records what was omitted', async () => {
     await using folder = await temporaryFolder()
     const packetsPath = join(folder.path, 'packets.pcapng')
     let unrecorded = 0
@@ -242,7 +242,7 @@ describe('a virtual network', { skip }, () => {
     assert.equal((leftOut.get(0) ?? 0) + (leftOut.get(1) ?? 0), unrecorded)
   })
 
-  test('goes on without a machine that is lost, and says so of hosts that were to be there', async () => {
+  test('continues after losing a machine, and rejects new hosts assigned to it', async () => {
     const wire = (isLost: boolean): Wire => ({
       failed: new Promise<never>(() => {}),
       packets: Readable.from([]),
@@ -265,7 +265,7 @@ describe('a virtual network', { skip }, () => {
     await assert.rejects(none.addHost(), /lost .* every machine/)
   })
 
-  test('keeps the order of packets between machines, whatever each of them is delayed by', async () => {
+  test('keeps the order of packets between machines, whatever their delays', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 }, twoWires)
     const [one, other] = [await network.addHost(), await network.addHost()]
     await using _ = await startEcho(other)
@@ -284,7 +284,7 @@ describe('a virtual network', { skip }, () => {
     )
   })
 
-  test('lets members reach a port of the harness, beside conditions and figures', async () => {
+  test('lets members reach a harness port, exempt from conditions and statistics', async () => {
     const server = createServer((_, response) => response.end('received')).listen(0, '127.0.0.1')
     await once(server, 'listening')
     try {
@@ -300,7 +300,7 @@ describe('a virtual network', { skip }, () => {
     }
   })
 
-  test('refuses what makes no sense', async () => {
+  test('rejects invalid hosts and conditions', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
     const { address } = await network.addHost()
     await assert.rejects(network.addHost(address), UserError)
@@ -309,7 +309,7 @@ describe('a virtual network', { skip }, () => {
     await assert.rejects(network.disturb({ loss: 5 }), /a fraction from 0 to 1/)
   })
 
-  test('says how long packets between machines were held on either of them', async () => {
+  test('reports the forwarding delay of tunnelled packets on either machine', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 }, twoWires)
     const [one, other] = [await network.addHost(), await network.addHost()]
     await using _ = await startEcho(other)
@@ -328,7 +328,7 @@ describe('a virtual network', { skip }, () => {
     }
   })
 
-  test('says so when it breaks down, and lets nobody wait for it', async () => {
+  test('reports a failure of the switch, and rejects later requests', async () => {
     await using network = await VirtualNetwork.open({ seed: 1 })
     const host = await network.addHost()
     const cut = await network.disturb({ cut: true })
@@ -352,7 +352,7 @@ describe('a virtual network', { skip }, () => {
   })
 
   test('needs no root', async () => {
-    // In a user namespace root can be somebody else, with no more rights than anybody.
+    // In a user namespace, root can become an unprivileged user.
     const asUser = ['--map-user=1000', '--map-group=1000', '--', process.execPath, HARNESS]
     const { stdout, stderr } = await runCommand('unshare', asUser)
     assert.equal(stderr, '')

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { conditionsProblems } from '../../../../harness/network/conditions/conditions.ts'
 
-test('conditions in their bounds have no problems', () => {
+test('conditions within their bounds are valid', () => {
   assert.deepEqual(conditionsProblems({}), [])
   assert.deepEqual(conditionsProblems({ loss: 0.05, delayMs: 20, jitterMs: 5 }), [])
   assert.deepEqual(conditionsProblems({ from: 'a', to: ['b', 'c'], cut: true }), [])

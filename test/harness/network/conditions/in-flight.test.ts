@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import { Inbox, InFlight } from '../../../../harness/network/conditions/in-flight.ts'
 
-/** Takes everything out in steps of time, and notes when each packet came. */
+/** Advances time in steps, and records when each packet is delivered. */
 function takeAll(inFlight: InFlight<number>): { readonly packet: number; readonly atMs: number }[] {
   const taken: { packet: number; atMs: number }[] = []
   for (;;) {
@@ -15,7 +15,7 @@ function takeAll(inFlight: InFlight<number>): { readonly packet: number; readonl
 }
 
 describe('packets in flight', () => {
-  test('come out when they arrive, and not before', () => {
+  test('are delivered at their arrival time, and not before', () => {
     const inFlight = new InFlight<string>()
     const inbox = new Inbox<string>()
     inFlight.add('late', inbox, 20)
@@ -27,7 +27,7 @@ describe('packets in flight', () => {
     assert.equal(inFlight.takeDue(30)?.packet, 'late')
   })
 
-  test('reach a starved member late and in the order of their arrival', () => {
+  test('reach a slow receiver late and in order', () => {
     const arrivals = fc.uniqueArray(fc.nat({ max: 1000 }), { minLength: 1 })
     fc.assert(
       fc.property(arrivals, fc.integer({ min: 1, max: 500 }), (times, starvedMs) => {
@@ -43,7 +43,7 @@ describe('packets in flight', () => {
     )
   })
 
-  test('wait at the door of a starved member until it is not, and nothing passes them', () => {
+  test('queue for a slow receiver until the fault ends, and are not overtaken', () => {
     const inbox = new Inbox<string>()
     inbox.starve(1e9, 0)
     const inFlight = new InFlight<string>()
@@ -60,7 +60,7 @@ describe('packets in flight', () => {
     assert.equal(inbox.isOpen, true)
   })
 
-  test('for others do not wait for those of a starved member', () => {
+  test('to other members are not held up by a slow receiver', () => {
     const [starved, well] = [new Inbox<string>(), new Inbox<string>()]
     starved.starve(500, 0)
     const inFlight = new InFlight<string>()

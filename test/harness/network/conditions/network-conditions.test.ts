@@ -30,7 +30,7 @@ describe('the conditions of a network', () => {
     fc.assert(fc.property(anyNoise, (noise) => assert.deepEqual(fates(noise), fates([]))))
   })
 
-  test('are another luck for each pair and each seed', () => {
+  test('use a different random sequence for each pair and each seed', () => {
     const losses = (seed: number, from: string, to: string) => {
       const network = new NetworkConditions(seed)
       network.begin({ loss: 0.5 }, 0)
@@ -41,7 +41,7 @@ describe('the conditions of a network', () => {
     assert.equal(new Set(all).size, all.length)
   })
 
-  test('hold from whom to whom they say, until they end, each by itself', () => {
+  test('apply to the given senders and receivers, and end independently', () => {
     const network = new NetworkConditions<string>(1)
     const halves = network.begin({ from: ['a', 'b'], to: ['c', 'd'], cut: true }, 0)
     assert.deepEqual(connected(network), ['ab', 'ba', 'ca', 'cb', 'cd', 'da', 'db', 'dc'])
@@ -70,7 +70,7 @@ describe('the conditions of a network', () => {
     )
   })
 
-  test('add up where several hold', () => {
+  test('combine when several are active', () => {
     const network = new NetworkConditions<string>(1)
     network.begin({ delayMs: 20 }, 0)
     network.begin({ from: 'a', delayMs: 5, bytesPerSecond: 1000 }, 0)
@@ -81,7 +81,7 @@ describe('the conditions of a network', () => {
     )
   })
 
-  test('starve members that are named, or all, those of later too', () => {
+  test('slow down the named receivers, or all of them including later ones', () => {
     const network = new NetworkConditions<string>(1)
     const starved = (members: string[]) => members.map((member) => network.inbox(member).starvedMs)
     assert.deepEqual(starved(['a', 'b']), [0, 0])

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
-import { CALM, type LinkConditions } from '../../../../harness/network/conditions/conditions.ts'
+import {
+  type LinkConditions,
+  NO_FAULTS,
+} from '../../../../harness/network/conditions/conditions.ts'
 import {
   type Fate,
   Link,
@@ -33,7 +36,7 @@ function sendAll(
   conditions: Partial<LinkConditions>,
   { seed = 1, gapsMs, sizeBytes = 100 }: { seed?: number; gapsMs: number[]; sizeBytes?: number },
 ): { readonly sentMs: number; readonly fate: Fate }[] {
-  const link = newLink(seed, () => ({ ...CALM, ...conditions }))
+  const link = newLink(seed, () => ({ ...NO_FAULTS, ...conditions }))
   let sentMs = 0
   return gapsMs.map((gapMs) => {
     sentMs += gapMs
@@ -46,13 +49,13 @@ function arrivalsOf(sent: readonly { readonly fate: Fate }[]): number[] {
 }
 
 describe('a link', () => {
-  test('that is calm hands every packet over once, when it is sent', () => {
+  test('without faults delivers every packet once, immediately', () => {
     for (const { sentMs, fate } of sendAll({}, { gapsMs: [0, 3, 5] })) {
       assert.deepEqual(fate, { arrives: true, atMs: sentMs, copies: 1, isHeldBack: false })
     }
   })
 
-  test('loses and duplicates the shares that it is told to', () => {
+  test('loses and duplicates the configured shares', () => {
     const count = 20_000
     fc.assert(
       fc.property(anySeed, share, share, (seed, loss, duplicates) => {
@@ -60,7 +63,7 @@ describe('a link', () => {
         const sent = sendAll({ loss, duplicates }, { seed, gapsMs })
         const arrived = sent.filter(({ fate }) => fate.arrives)
         const twice = arrived.filter(({ fate }) => fate.arrives && fate.copies === 2)
-        // Five standard deviations: less than one in a million misses that by chance.
+        // Five standard deviations: the chance of a spurious failure is below one in a million.
         const near = (part: number, of: number, wanted: number) =>
           Math.abs(part - of * wanted) <= 5 * Math.sqrt(of * wanted * (1 - wanted)) + 1e-6
         assert.ok(near(count - arrived.length, count, loss))
@@ -70,7 +73,7 @@ describe('a link', () => {
     )
   })
 
-  test('that is cut lets nothing through, whatever else holds', () => {
+  test('that is cut drops everything, whatever the other conditions', () => {
     fc.assert(
       fc.property(anyConditions, anyGaps, (conditions, gapsMs) => {
         assert.deepEqual(arrivalsOf(sendAll({ ...conditions, cut: true }, { gapsMs })), [])
@@ -88,7 +91,7 @@ describe('a link', () => {
     )
   })
 
-  test('lets others pass the packets that it holds back', () => {
+  test('lets later packets overtake those that it holds back', () => {
     const gapsMs = Array.from({ length: 1000 }, () => 1)
     const sent = sendAll({ reordering: 0.1 }, { gapsMs })
     const heldBack = sent.flatMap(({ fate }, index) =>
@@ -101,7 +104,7 @@ describe('a link', () => {
     )
   })
 
-  test('delays each packet by what it is told, give or take the jitter', () => {
+  test('delays each packet by the configured delay, within the jitter', () => {
     fc.assert(
       fc.property(anySeed, time, time, (seed, delayMs, jitterMs) => {
         // So far apart that none waits for the one before it.
@@ -137,17 +140,17 @@ describe('a link', () => {
     )
   })
 
-  test('gives the n-th packet the same luck, whatever the conditions were before it', () => {
+  test('gives the n-th packet the same fate, regardless of earlier conditions', () => {
     fc.assert(
       fc.property(anySeed, anyConditions, anyConditions, (seed, before, after) => {
         const lossesAfter = (first: LinkConditions) => {
           let conditions = first
           const link = newLink(seed, () => conditions)
           for (let n = 0; n < 20; n++) link.fate(100, n)
-          conditions = { ...after, cut: false, bytesPerSecond: CALM.bytesPerSecond }
+          conditions = { ...after, cut: false, bytesPerSecond: NO_FAULTS.bytesPerSecond }
           return Array.from({ length: 50 }, (_, n) => link.fate(100, 1e6 + n).arrives)
         }
-        assert.deepEqual(lossesAfter(before), lossesAfter(CALM))
+        assert.deepEqual(lossesAfter(before), lossesAfter(NO_FAULTS))
       }),
     )
   })

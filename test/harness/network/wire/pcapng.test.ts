@@ -22,7 +22,7 @@ function blocksOf(file: Buffer): { readonly type: number; readonly body: Buffer 
   return blocks
 }
 
-test('a file is a section, an interface for each member, packets, and what is missing', () => {
+test('a file has a section, an interface per member, packets, and counts of omitted packets', () => {
   const blocks = blocksOf(
     Buffer.concat([
       sectionBlock('swimbench', 5n),
@@ -38,7 +38,7 @@ test('a file is a section, an interface for each member, packets, and what is mi
   assert.equal(blocks[2]?.body.readBigUInt64LE(16), 7n)
 })
 
-test('a packet is there whole, with its time to the nanosecond and its comment', () => {
+test('a packet is stored whole, with its time to the nanosecond and its comment', () => {
   const anyPacket = fc.record({
     bytes: fc.uint8Array({ minLength: 1, maxLength: 1500 }),
     sentS: fc.integer({ min: 0, max: 2 ** 32 - 1 }),
@@ -49,7 +49,7 @@ test('a packet is there whole, with its time to the nanosecond and its comment',
   fc.assert(
     fc.property(anyPacket, ({ bytes, sentS, sentNs, comment, start }) => {
       const memory = Buffer.concat([Buffer.alloc(start, 1), bytes])
-      // Whatever was in the file's memory before must not show.
+      // The buffer's previous content must not leak into the padding.
       const target = Buffer.alloc(2000, 0xff)
       const packet = { bytes: memory, start, sizeBytes: bytes.length, sentS, sentNs }
       const end = writePacket(target, 8, 3, packet, 70_000, comment)

@@ -9,7 +9,7 @@ import { takePorts } from '../../../../harness/machine/ports.ts'
 const ADDRESS = '127.0.0.1'
 const KEY = Buffer.alloc(16, 7)
 
-/** Until something has come, or nothing will. */
+/** Polls until a packet has arrived, or gives up. */
 async function takes(tunnel: { take(): boolean }): Promise<boolean> {
   for (let turn = 0; turn < 20; turn++) {
     if (tunnel.take()) return true
@@ -18,7 +18,7 @@ async function takes(tunnel: { take(): boolean }): Promise<boolean> {
   return false
 }
 
-test('packets between machines come as they were sent, and only from who has the key', {
+test('tunnelled packets arrive unchanged, and only from a switch with the key', {
   skip: platform() !== 'linux',
 }, async () => {
   const { Tunnel } = await import('../../../../harness/network/wire/tunnel.ts')
@@ -44,7 +44,7 @@ test('packets between machines come as they were sent, and only from who has the
   assert.equal(arrived, 'a packet of some bytes,')
 
   stranger.send(1, packet, soon, 100)
-  // What was sent to another wire is not for this one.
+  // A packet addressed to another switch is rejected by this one.
   one.send(2, packet, soon, 100)
   stranger.batch.send()
   one.batch.send()
