@@ -1,8 +1,7 @@
 /**
- * Has those stand back who only wait while something is measured: the npx that started us, and ourselves. Both
- * wake up now and then and work for a moment, on several cores when they collect garbage, and a datagram that
- * arrives meanwhile would have to wait. What is done to them is undone at the end, whatever the end is; after
- * a SIGKILL, npx ends, too.
+ * Deprioritizes the processes that only wait during a measurement: the npx that started the harness, and the harness
+ * itself. Both wake occasionally and work briefly, on several cores during garbage collection, which would delay a
+ * datagram that arrives meanwhile. Their priority is restored on every kind of exit; after a SIGKILL, npx exits too.
  */
 import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
@@ -17,13 +16,13 @@ import {
   readThreads,
 } from './process-info.ts'
 
-/** Until it is disposed of. Does nothing where the system has no means for it. */
+/** Lowers their priority until the result is disposed of. Does nothing on systems that do not support it. */
 export function bystandersStandBack(): Disposable {
   if (isHostProcess()) return { [Symbol.dispose]() {} }
   const launcher = findLauncher()
   const undo = [
-    ...(launcher === undefined ? [] : [threadsStandBack(launcher)]),
-    ...selfStandsBack(),
+    ...(launcher === undefined ? [] : [deprioritizeThreads(launcher)]),
+    ...deprioritizeSelf(),
   ]
   const end = () => {
     process.off('exit', end)
@@ -33,14 +32,14 @@ export function bystandersStandBack(): Disposable {
   return { [Symbol.dispose]: end }
 }
 
-/** A process is like the thread that starts it, and members are to be ordinary: so is our main thread meanwhile. */
-function selfStandsBack(): (() => void)[] {
+/** A child inherits its parent thread's policy, and members need the normal one, so it is restored for each spawn. */
+function deprioritizeSelf(): (() => void)[] {
   const { pid } = process
   const self = readProcess(pid)
   const { policy, nice } = readScheduling(pid, pid) ?? {}
   if (self === undefined || policy !== SCHED_OTHER || nice === undefined) return []
-  const comeForwardAgain = threadsStandBack(self)
-  const startAsBefore = startWithin((start) => {
+  const restoreThreads = deprioritizeThreads(self)
+  const restoreSpawning = startWithin((start) => {
     comeForward(pid, nice)
     try {
       return start()
@@ -48,23 +47,24 @@ function selfStandsBack(): (() => void)[] {
       standBack(pid, nice)
     }
   })
-  return [startAsBefore, comeForwardAgain]
+  return [restoreSpawning, restoreThreads]
 }
 
-/** Only ordinary threads: what somebody has given another policy keeps it. Returns what undoes it. */
-function threadsStandBack(of: ProcessInfo): () => void {
-  const own = new Set<number>()
-  for (const { tid } of readThreads(of.pid)) {
-    const { policy, nice } = readScheduling(of.pid, tid) ?? {}
+/** Deprioritizes a process's threads, except those with a non-default policy. Returns a function that undoes it. */
+function deprioritizeThreads(target: ProcessInfo): () => void {
+  const untouched = new Set<number>()
+  for (const { tid } of readThreads(target.pid)) {
+    const { policy, nice } = readScheduling(target.pid, tid) ?? {}
     const isOrdinary = policy === SCHED_OTHER && nice !== undefined
-    if (!isOrdinary || !standBack(tid, nice)) own.add(tid)
+    if (!isOrdinary || !standBack(tid, nice)) untouched.add(tid)
   }
   return () => {
-    if (!isRunning(of)) return
-    // Threads that were started meanwhile are like the one that started them.
-    for (const { tid } of readThreads(of.pid)) {
-      const { policy, nice } = readScheduling(of.pid, tid) ?? {}
-      if (!own.has(tid) && policy === SCHED_BATCH && nice !== undefined) comeForward(tid, nice)
+    if (!isRunning(target)) return
+    // Threads started in the meantime have inherited the lower priority, so they are restored too.
+    for (const { tid } of readThreads(target.pid)) {
+      const { policy, nice } = readScheduling(target.pid, tid) ?? {}
+      if (!untouched.has(tid) && policy === SCHED_BATCH && nice !== undefined)
+        comeForward(tid, nice)
     }
   }
 }

@@ -1,9 +1,9 @@
-/** Finds the word that somebody meant who has mistyped it. */
+/** Suggests the intended word for a mistyped one. */
 
-/** The candidate that is most like `word`; undefined when none is like it enough to be suggested. */
+/** The candidate that is most similar to `word`, or undefined if none is close enough to suggest. */
 export function closest(word: string, candidates: Iterable<string>): string | undefined {
   let best: string | undefined
-  // Two letters of four make another word: "time" is no "name" that was mistyped.
+  // Two edits in four letters make a different word: "time" is not a typo for "name".
   let bestDistance = (word.length <= 4 ? 1 : Math.max(2, Math.floor(word.length / 3))) + 1
   for (const candidate of candidates) {
     const distance = editDistance(word, candidate)

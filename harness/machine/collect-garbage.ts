@@ -1,7 +1,7 @@
 /**
- * Decides when this process collects its garbage, so that V8 does not do it while something is measured. After a
- * start that loads much it does so half a minute later, on four threads for 10 ms each; and seconds after a
- * collection its memory reducer would begin with another one.
+ * Controls when this process collects garbage, so that V8 does not do so during a measurement. After a start that loads
+ * much code, V8 would collect half a minute later, on four threads for 10 ms each. Seconds after any collection, its
+ * memory reducer would start another.
  * To check: `node --trace-gc dist/harness/cli/main.js run` must not print "Mark-Compact" while it measures.
  */
 import { setFlagsFromString } from 'node:v8'
@@ -9,17 +9,17 @@ import { runInNewContext } from 'node:vm'
 import { isHostProcess } from './host-process.ts'
 
 /**
- * Right after the start of the process, and never later: once the memory reducer has begun, V8 ends a process in which its
- * limit falls below what it has done. Why this flag and no plainer one: see agent/main.ts.
+ * Call this only at start-up. Once the memory reducer has run, V8 aborts the process if its limit is set below the
+ * number of collections already made. agent/main.ts explains the choice of flag.
  */
 export function switchOffMemoryReducer(): void {
   setFlagsFromString('--memory-reducer-gc-count=0')
 }
 
 /**
- * For a process that simulates. Once many objects that the same line has made were long-lived, V8 makes all others of
- * that line among the old ones, too, where only the slow collection finds them: 15 % more CPU for a crash among 10,000.
- * And its helpers take the cores on which other threads simulate.
+ * Tunes V8 for simulations. Once many objects from one allocation site have been long-lived, V8 allocates the rest in
+ * the old generation, where only a major collection frees them. That cost 15 % more CPU for a crash among 10,000
+ * members. V8's parallel scavenger would also take cores from the other simulating threads.
  * To check: `npm run bench:simulation` without this.
  */
 export function expectShortLives(): void {
@@ -29,7 +29,7 @@ export function expectShortLives(): void {
 }
 
 /**
- * For a run that takes long: V8 would let the space for new objects grow, and this process with it, from 320 to 520 MiB.
+ * For long runs: stops the young generation from growing, which would take this process from 320 to 520 MiB.
  * To check: `npm run bench:long`.
  */
 export function staySmall(): void {
@@ -39,7 +39,7 @@ export function staySmall(): void {
 
 export function collectGarbage(): void {
   if (isHostProcess()) return
-  // The function is there only in contexts that are made after the flag was set.
+  // `gc` exists only in contexts that are created after the flag is set.
   setFlagsFromString('--expose-gc')
   const collect: () => void = runInNewContext('gc')
   collect()

@@ -1,4 +1,4 @@
-/** The words of a command that somebody has written as one text. No shell reads it, so quotes are all there is. */
+/** Splits a command string into words. No shell is involved, so quotes are the only special syntax. */
 
 /** Bare text, and text in quotes, up to the next space. */
 const WORDS = /(?:[^\s'"]+|'[^']*'|"[^"]*")+/g

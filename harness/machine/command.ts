@@ -1,7 +1,7 @@
 /**
- * The only file that starts processes. Arguments are passed as a list, never through a shell. Every process
- * that was started can be stopped: it is asked to end first, and killed when that takes too long. Whatever is
- * left when this process ends, even by SIGKILL, is killed by `guard.ts`.
+ * The only file that starts processes. Arguments are passed as a list, never through a shell. Every process can be
+ * stopped: first with SIGTERM, then with SIGKILL if that takes too long. `guard.ts` kills any that remain when this
+ * process ends, even by SIGKILL.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
@@ -21,23 +21,23 @@ export type CommandOptions = {
   /** Added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: 'pipe' | 'ignore'
-  /** Ctrl-C in the terminal does not reach it: it ends when it is told to by us. */
+  /** Starts it in its own session, so that Ctrl-C in the terminal does not reach it and the harness ends it instead. */
   readonly bound?: boolean
   /** Signals reach everything it starts, and it counts as exited once all of that is gone. Implies `bound`. */
   readonly wholeTree?: boolean
-  /** It is not ours any more once it runs, as a browser is not. */
+  /** It may outlive this process, as a browser does, so the guard does not kill it. */
   readonly outlives?: boolean
-  /** A fourth descriptor: a pipe for more output, or a channel on which it may hand a socket over. */
+  /** A fourth descriptor: a pipe for more output, or an IPC channel over which it can pass a socket. */
   readonly fourth?: 'pipe' | 'ipc'
   /** How to get the program when it is missing. */
   readonly install?: string
 }
 
-/** How a process ended; exactly one of `code` and `signal` is there. */
+/** How a process ended. Exactly one of `code` and `signal` is defined. */
 export type Exit = {
   readonly code: number | undefined
   readonly signal: NodeJS.Signals | undefined
-  /** When it was noticed, CLOCK_MONOTONIC. */
+  /** When the exit was noticed, on CLOCK_MONOTONIC. */
   readonly atNs: number
 }
 
@@ -50,18 +50,18 @@ export type CommandResult = {
 }
 
 const STDERR_TAIL_CHARS = 64 * 1024
-const LAST_WORDS_MS_MAX = 500
+const PIPE_DRAIN_MS_MAX = 500
 const LINE_CHARS_MAX = 16 * 1024 * 1024
 
-type Around = <T>(start: () => T) => T
-const NOTHING_AROUND: Around = (start) => start()
-let around = NOTHING_AROUND
+type SpawnWrapper = <T>(start: () => T) => T
+const NO_WRAPPER: SpawnWrapper = (start) => start()
+let wrapSpawn = NO_WRAPPER
 
-/** For what processes would inherit and must not: from now on each is started within `next`, until the end. */
-export function startWithin(next: Around): () => void {
-  around = next
+/** Wraps every later spawn in `next`, to control what children inherit. Returns a function that removes the wrapper. */
+export function startWithin(next: SpawnWrapper): () => void {
+  wrapSpawn = next
   return () => {
-    around = NOTHING_AROUND
+    wrapSpawn = NO_WRAPPER
   }
 }
 
@@ -73,7 +73,7 @@ export async function startCommand(
 ): Promise<RunningCommand> {
   const mark = options.outlives ? { [MARK]: undefined } : guarded()
   const marker = options.wholeTree ? randomUUID() : undefined
-  const child = around(() =>
+  const child = wrapSpawn(() =>
     spawn(file, args, {
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
       env: {
@@ -100,7 +100,7 @@ export async function startCommand(
   return running
 }
 
-/** Runs a program to its end and returns what it said. A failing exit code is a result, not an error. */
+/** Runs a program until it exits, and returns its output. A non-zero exit code is a result, not an error. */
 export async function runCommand(
   file: string,
   args: readonly string[],
@@ -153,7 +153,7 @@ export class RunningCommand implements AsyncDisposable {
     this.stdout = child.stdout as Readable
     this.stdin = child.stdin ?? undefined
     this.fourth = (child.stdio[3] as Readable | null | undefined) ?? undefined
-    // Writing to a process that has ended is no error: `exited` tells that it has.
+    // Writing to a process that has ended is not an error. `exited` reports the exit.
     this.stdin?.on('error', () => {})
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       this.#stderrTail = (this.#stderrTail + text).slice(-STDERR_TAIL_CHARS)
@@ -172,32 +172,32 @@ export class RunningCommand implements AsyncDisposable {
     return this.#exit
   }
 
-  /** The last of what the process wrote to stderr. */
+  /** The end of the process's stderr. */
   get stderrTail(): string {
     return this.#stderrTail
   }
 
   /**
-   * The same of a process that has ended, as soon as all that it wrote is read. What it has left running may go on
-   * writing; after a moment nobody listens to that any more, or it would keep this process.
+   * The end of stderr of a process that has exited, once all its output has been read. Processes that it left behind may
+   * hold the pipes open, so they are closed after a short wait; otherwise they would keep this process alive.
    */
   async lastWords(): Promise<string> {
     const pipes = [this.stdout, this.#child.stderr].filter((pipe) => pipe !== null)
     const closing = pipes.filter(({ closed }) => !closed).map((pipe) => once(pipe, 'close'))
     const { promise: isLate, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, LAST_WORDS_MS_MAX)
+    const timer = setTimeout(resolve, PIPE_DRAIN_MS_MAX)
     await Promise.race([Promise.all(closing), isLate])
     clearTimeout(timer)
     for (const pipe of pipes) pipe.destroy()
     return this.#stderrTail
   }
 
-  /** stdout, line by line. The process has to wait when its lines are not read. */
+  /** stdout, line by line. The process blocks if its lines are not read. */
   lines(): AsyncGenerator<string, void> {
     return linesOf(this.stdout)
   }
 
-  /** The server that the program hands over with `process.send`; rejects when it ends without that. */
+  /** The server that the program passes with `process.send`. Rejects if the program exits without sending one. */
   async server(): Promise<Server> {
     const handedOver = new Promise<Server>((resolve) => {
       this.#child.once('message', (_, server) => resolve(server as Server))
@@ -245,12 +245,12 @@ export async function endWithin(
   }
 }
 
-/** Splits a stream into lines; one that never ends is cut into pieces instead of filling memory. */
+/** Splits a stream into lines. An overlong line is yielded in pieces, so that it cannot exhaust memory. */
 async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
   const decoder = new StringDecoder('utf8')
   let rest = ''
   for await (const chunk of stream as AsyncIterable<Buffer>) {
-    // What is there already is not looked through again.
+    // Only the new chunk is split, so that the buffered text is not scanned again.
     const lines = decoder.write(chunk).split('\n')
     lines[0] = rest + lines[0]
     rest = lines.pop() ?? ''
@@ -275,7 +275,7 @@ function startFailure(file: string, error: Error, install: string | undefined): 
 }
 
 const MARK = 'SWIMBENCH_STARTED_BY'
-let markOfOurs: string | undefined
+let ownMark: string | undefined
 let guardInput: Socket | undefined
 
 /** A process for the guard to kill, or a change to the folders that it removes. */
@@ -294,27 +294,27 @@ function announceToGuard(message: GuardMessage): void {
 }
 
 /**
- * What a process has in its environment that is to end with this one. The first time, it starts the guard; only
- * Linux shows it the environments of others, and elsewhere agents still end with their stdin.
+ * The environment variable that marks a child to be killed with this process. The first call starts the guard. Only
+ * Linux lets the guard read other processes' environments; elsewhere, agents still exit when their stdin closes.
  */
 function guarded(): Readonly<Record<string, string>> {
-  if (markOfOurs === undefined) {
-    markOfOurs = randomUUID()
-    if (process.platform === 'linux') startGuard(`${MARK}=${markOfOurs}`)
+  if (ownMark === undefined) {
+    ownMark = randomUUID()
+    if (process.platform === 'linux') startGuard(`${MARK}=${ownMark}`)
   }
-  return { [MARK]: markOfOurs }
+  return { [MARK]: ownMark }
 }
 
 function startGuard(variable: string): void {
   const entry = fileURLToPath(new URL(`./guard${extname(import.meta.url)}`, import.meta.url))
   const guard = spawn(process.execPath, [entry, variable], {
     cwd: '/',
-    // Options for this process are not for the guard, and whoever guards this process must not end the guard.
+    // The guard must not inherit this process's Node options, or be killed by a guard of this process's parent.
     env: { ...process.env, NODE_OPTIONS: undefined, [MARK]: undefined },
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })
-  // Without it, what we start still ends when we tell it to.
+  // If the guard cannot start, children can still be stopped normally.
   guard.on('error', () => {})
   guard.unref()
   guardInput = guard.stdin as Socket

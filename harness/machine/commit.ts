@@ -1,4 +1,4 @@
-/** The commit of what is measured. */
+/** Reads the git commit of the code being measured. */
 import { existsSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
@@ -7,13 +7,15 @@ import { runCommand } from './command.ts'
 
 const TIMEOUT_MS = 3000
 
-/** `folder`: in a checkout; that of swimbench when left out. Null where there is none, or no git. */
+/** The commit checked out in `folder`, by default swimbench's own. Null outside a checkout, or without git. */
 export async function readCommit(folder = ownCheckout()): Promise<RunRecord['commit']> {
   if (folder === undefined) return null
   const git = async (...args: string[]): Promise<string | null> => {
     const options = { timeoutMs: TIMEOUT_MS }
-    const said = await runCommand('git', ['-C', folder, ...args], options).catch(() => undefined)
-    return said === undefined || said.cutShort || said.exit.code !== 0 ? null : said.stdout.trim()
+    const result = await runCommand('git', ['-C', folder, ...args], options).catch(() => undefined)
+    return result === undefined || result.cutShort || result.exit.code !== 0
+      ? null
+      : result.stdout.trim()
   }
   const [sha, changes, ref] = await Promise.all([
     git('rev-parse', 'HEAD'),
@@ -24,7 +26,7 @@ export async function readCommit(folder = ownCheckout()): Promise<RunRecord['com
   return { sha, dirty: changes !== '', ref: ref === '' ? null : ref }
 }
 
-/** An installed package may lie in somebody else's checkout, whose commits say nothing about it. */
+/** An installed package may be inside another project's checkout, whose commits say nothing about swimbench. */
 function ownCheckout(): string | undefined {
   const root = dirname(findPackageJSON(import.meta.url) ?? '')
   return existsSync(join(root, '.git')) ? root : undefined

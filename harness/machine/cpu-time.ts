@@ -1,10 +1,10 @@
 /**
- * What the whole machine did with its CPU time, as /proc/stat tells it: how much was used, and how much the
- * host of a virtual machine took away ("steal") while somebody here wanted to run.
+ * Reads the whole machine's CPU time from /proc/stat: the time used, and the steal time, during which a virtual machine
+ * was ready to run but its hypervisor ran something else.
  */
 import { readFileSync } from 'node:fs'
 
-/** Since the machine was started, over all cores. */
+/** Totals since boot, summed over all cores. */
 export type CpuTime = { readonly usedS: number; readonly stolenS: number }
 
 /** Undefined where there is no /proc/stat. */
@@ -18,7 +18,7 @@ export function readCpuTime(ticksPerSecond: number): CpuTime | undefined {
 
 export function parseCpuTime(stat: string, ticksPerSecond: number): CpuTime | undefined {
   const fields = /^cpu +(\d.*)$/m.exec(stat)?.[1]?.split(' ').map(Number)
-  // What guests of this machine used follows, and is part of `user` and `nice` already.
+  // The guest fields that follow are already included in `user` and `nice`.
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0, steal] = fields ?? []
   if (steal === undefined) return undefined
   const used = user + nice + system + irq + softirq

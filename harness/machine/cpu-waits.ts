@@ -1,27 +1,26 @@
 /**
- * How long processes waited for a CPU in the last seconds. Looking at a thread takes some twenty microseconds, so there
- * are only so many looks a second, however many processes there are: with more of them the past that is told grows
- * longer.
+ * Measures how long processes waited for a CPU in the last few seconds. Reading one thread takes about twenty
+ * microseconds, so readings per second are limited. With many processes, each result covers a longer period instead.
  */
 import { readTreeTimes, type ThreadTimes } from './thread-times.ts'
 
 export type CpuWait = Pick<ThreadTimes, 'usedS' | 'waitedS'> & {
-  /** How long ago this began. */
+  /** The length of the period that these times cover. */
   readonly withinS: number
 }
 
-type Look = ThreadTimes & { readonly atS: number }
+type Sample = ThreadTimes & { readonly atS: number }
 
-const LOOK_MS = 1000
-/** Half of them are for those who are asked about. */
+const INTERVAL_MS = 1000
+/** Half of this budget is reserved for calls to `of`. */
 const THREADS_PER_SECOND_MAX = 600
-/** Between two looks at the same process. A probe cycle, which somebody may want to explain, takes about a second. */
-const APART_S_MIN = 2.5
+/** The minimum time between two samples of a process. It covers a probe cycle, which takes about a second. */
+const SAMPLE_GAP_S_MIN = 2.5
 
 export class CpuWaits {
   readonly #pids: () => readonly number[]
-  /** The last two looks at each process. */
-  readonly #past = new Map<number, readonly [older: Look, newer: Look]>()
+  /** The last two samples of each process. */
+  readonly #past = new Map<number, readonly [older: Sample, newer: Sample]>()
   #threadsLeft = 0
   #timer: NodeJS.Timeout | undefined
 
@@ -31,45 +30,45 @@ export class CpuWaits {
   }
 
   start(): void {
-    this.#lookAround()
-    this.#timer = setInterval(() => this.#lookAround(), LOOK_MS)
+    this.#sampleDue()
+    this.#timer = setInterval(() => this.#sampleDue(), INTERVAL_MS)
   }
 
   stop(): void {
     clearInterval(this.#timer)
   }
 
-  /** Until now, or until the last look where there were too many. Undefined where it is not known. */
+  /** The wait up to now, or up to the last sample if the budget is used up. Undefined if it is unknown. */
   of(pid: number): CpuWait | undefined {
     const past = this.#past.get(pid)
     if (past === undefined) return undefined
     const [older, newer] = past
-    const last = this.#look(pid) ?? newer
+    const last = this.#sample(pid) ?? newer
     const usedS = last.usedS - older.usedS
     const waitedS = last.waitedS - older.waitedS
-    // Threads that have ended took their times with them.
+    // The sums drop when threads exit, which makes the difference meaningless.
     if (last === older || usedS < 0 || waitedS < 0) return undefined
     return { usedS, waitedS, withinS: last.atS - older.atS }
   }
 
-  /** Those come first whom nobody has looked at for longest: the map is in that order. */
-  #lookAround(): void {
+  /** Samples the processes that are due, the least recently sampled first. The map is kept in that order. */
+  #sampleDue(): void {
     this.#threadsLeft = THREADS_PER_SECOND_MAX
     const pids = new Set(this.#pids())
     for (const pid of this.#past.keys()) if (!pids.has(pid)) this.#past.delete(pid)
     const unseen = [...pids].filter((pid) => !this.#past.has(pid))
     for (const pid of [...unseen, ...this.#past.keys()]) {
       const newer = this.#past.get(pid)?.[1]
-      const isDue = newer === undefined || nowS() - newer.atS >= APART_S_MIN
+      const isDue = newer === undefined || nowS() - newer.atS >= SAMPLE_GAP_S_MIN
       if (!isDue || this.#threadsLeft <= THREADS_PER_SECOND_MAX / 2) return
-      const look = this.#look(pid)
-      if (look === undefined) continue
+      const sample = this.#sample(pid)
+      if (sample === undefined) continue
       this.#past.delete(pid)
-      this.#past.set(pid, [newer ?? look, look])
+      this.#past.set(pid, [newer ?? sample, sample])
     }
   }
 
-  #look(pid: number): Look | undefined {
+  #sample(pid: number): Sample | undefined {
     if (this.#threadsLeft <= 0) return undefined
     const times = readTreeTimes(pid)
     this.#threadsLeft -= times?.threads ?? 1

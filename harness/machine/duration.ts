@@ -1,6 +1,6 @@
 /**
- * Durations as Go writes them: `30s`, `1m30s`, `1.5h`, `500ms`, `100µs`. A number without a unit is
- * refused, except 0, because nobody can know what it means.
+ * Parses and writes durations in Go's format: `30s`, `1m30s`, `1.5h`, `500ms`, `100µs`. A number without a unit is
+ * ambiguous and is rejected, except for 0.
  */
 
 export type ParsedDuration =
@@ -60,10 +60,7 @@ export function writeDuration(ms: number): string {
   return parts.join('')
 }
 
-/**
- * Writes `secondsNs`, which is less than a minute, as decimal seconds. It divides nothing, so nothing is
- * rounded.
- */
+/** Writes `secondsNs`, which is less than a minute, as decimal seconds. It formats the digits, so nothing is rounded. */
 function decimalSeconds(secondsNs: number): string {
   const whole = Math.floor(secondsNs / 1e9)
   const fraction = String(secondsNs % 1e9)

@@ -1,6 +1,6 @@
 /**
- * What a run was measured on: machine, kernel, Node, tools. What cannot be found out is null, and
- * nothing here may take long.
+ * Describes the environment of a run: machine, kernel, Node and tools. An unknown value is null, and every lookup has a
+ * short timeout.
  */
 import { readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
@@ -10,7 +10,7 @@ import { runCommand } from './command.ts'
 
 const TIMEOUT_MS = 3000
 
-/** The tools whose versions stand in records, and how to ask for them. */
+/** The tools whose versions are stored in records, with the arguments that print the version. */
 const VERSION_ARGS = {
   strace: ['--version'],
   perf: ['--version'],
@@ -56,19 +56,19 @@ function swimbenchVersion(): string {
 
 async function readToolVersions(): Promise<Record<string, string | null>> {
   const entries = Object.entries(VERSION_ARGS).map(async ([tool, args]) => {
-    const said = await say(tool, args)
-    return [tool, said === null ? null : (/\d+(\.\d+)+/.exec(said)?.[0] ?? null)] as const
+    const output = await outputOf(tool, args)
+    return [tool, output === null ? null : (/\d+(\.\d+)+/.exec(output)?.[0] ?? null)] as const
   })
   return Object.fromEntries(await Promise.all(entries))
 }
 
 async function readVirtualization(): Promise<string | null> {
-  const said = await say('systemd-detect-virt', [])
-  return said === '' ? null : said
+  const output = await outputOf('systemd-detect-virt', [])
+  return output === '' ? null : output
 }
 
-/** Runs a program and returns what it says; null when it is not installed or takes too long. */
-async function say(file: string, args: readonly string[]): Promise<string | null> {
+/** Runs a program and returns its output, or null if it is not installed or takes too long. */
+async function outputOf(file: string, args: readonly string[]): Promise<string | null> {
   try {
     const { stdout, cutShort } = await runCommand(file, args, { timeoutMs: TIMEOUT_MS })
     return cutShort ? null : stdout.trim()

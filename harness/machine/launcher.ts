@@ -1,7 +1,6 @@
 /**
- * Finds the `npx` (`npm exec`, `npm run`) that started this process and now only waits for its end. Nobody
- * else is taken for it: it is a parent or grandparent of ours, belongs to the same user, runs Node, and says
- * of itself that it is npm.
+ * Finds the `npx` (`npm exec`, `npm run`) that started this process and is now only waiting for it. To qualify, a process
+ * must be the parent or grandparent, belong to the same user, run Node, and have npm's command line.
  */
 import { readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
@@ -10,10 +9,10 @@ import { isRunning, type ProcessInfo, readCommandLine, readProcess } from './pro
 /** Between npm and the program there may be a shell. */
 const GENERATIONS = 2
 const STARTING = 'exec|x|run|run-script'
-/** What npm writes over its command line once it knows what it is to do. */
+/** The process title that npm sets once it has parsed its command. */
 const TITLE = new RegExp(`^npm (?:${STARTING})(?: |$)`)
 const SCRIPT = /(?:^|\/)(npm|npx)(?:-cli\.js)?$/
-const LOOK_EVERY_MS = 250
+const POLL_MS = 250
 
 export function findLauncher(): ProcessInfo | undefined {
   const uid = process.getuid?.()
@@ -21,27 +20,27 @@ export function findLauncher(): ProcessInfo | undefined {
   for (let generation = 0; generation < GENERATIONS; generation++) {
     const ancestor = readProcess(pid)
     if (ancestor === undefined) return undefined
-    const isOurs = ancestor.uid === uid && runsNode(pid)
-    if (isOurs && isNpmStarting(readCommandLine(pid))) return ancestor
+    const isOwnNode = ancestor.uid === uid && runsNode(pid)
+    if (isOwnNode && isNpmStarting(readCommandLine(pid))) return ancestor
     pid = ancestor.parentPid
   }
   return undefined
 }
 
 /**
- * Calls `tell` when that npm is gone, until it is disposed of. Told to end, npm hands the signal to the shell
- * between us, which may end without a word to us; then npm ends, too, and whoever wanted to end us by npm's pid
- * would be left with everything running.
+ * Calls `onEnd` when that npm has exited, until the result is disposed of. npm forwards a signal to the shell between
+ * it and this process, and that shell may exit without forwarding it. npm then exits too, so a user who signals npm's
+ * pid would otherwise be left with everything still running.
  */
-export function whenLauncherEnds(tell: () => void): Disposable {
+export function whenLauncherEnds(onEnd: () => void): Disposable {
   const launcher = findLauncher()
   if (launcher === undefined) return { [Symbol.dispose]() {} }
-  const looking = setInterval(() => {
+  const poll = setInterval(() => {
     if (isRunning(launcher)) return
-    clearInterval(looking)
-    tell()
-  }, LOOK_EVERY_MS).unref()
-  return { [Symbol.dispose]: () => clearInterval(looking) }
+    clearInterval(poll)
+    onEnd()
+  }, POLL_MS).unref()
+  return { [Symbol.dispose]: () => clearInterval(poll) }
 }
 
 /** Whether this is the command line of an npm that starts a program and waits for it. */

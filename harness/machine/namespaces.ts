@@ -1,17 +1,17 @@
 /**
- * Network namespaces: where a program has interfaces, addresses and ports of its own. Root may make them.
- * Others may where the system lets them have a user namespace, in which they are as good as root.
+ * Command lines for network namespaces, in which a program has its own interfaces, addresses and ports. Root can create
+ * them. So can other users, if the system allows them a user namespace, in which they have root's capabilities.
  */
 
 export type CommandLine = { readonly file: string; readonly args: readonly string[] }
 
-/** Runs a program, as the same process, with every right to namespaces that it makes itself. */
+/** Runs a program, without an intermediate process, with full privileges over the namespaces that it creates. */
 export function withOwnNetworks(isRoot: boolean, program: readonly string[]): CommandLine {
   const ownUsers = isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']
   return { file: 'unshare', args: [...ownUsers, '--', ...program] }
 }
 
-/** Runs a program in a namespace that process `pid` has open as `descriptor`, as the same process. */
+/** Runs a program, without an intermediate process, in the namespace that `pid` holds open as `descriptor`. */
 export function inNetworkOf(
   { pid, descriptor }: { readonly pid: number; readonly descriptor: number },
   isRoot: boolean,

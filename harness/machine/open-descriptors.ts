@@ -1,5 +1,5 @@
 /**
- * Lists what processes have open, written as strace does: `UDP:[127.0.0.1:9000]`, `anon_inode:[eventpoll]`,
+ * Lists the open descriptors of processes, in strace's notation: `UDP:[127.0.0.1:9000]`, `anon_inode:[eventpoll]`,
  * `/srv/log`.
  */
 import { readdir, readlink } from 'node:fs/promises'
@@ -8,7 +8,7 @@ import { addressOf, type BoundSocket } from './socket-table.ts'
 
 export type OpenDescriptor = { readonly pid: number; readonly fd: number; readonly what: string }
 
-/** Leaves out processes that are gone, or that this user may not look into. */
+/** Omits processes that have exited, or that this user may not inspect. */
 export async function openDescriptors(pids: readonly number[]): Promise<OpenDescriptor[]> {
   // Members in the virtual network and processes in containers have socket tables of their own.
   const tables = new Map<string, Promise<BoundSocket[]>>()
@@ -31,6 +31,6 @@ function nameOf(target: string, sockets: ReadonlyMap<string, BoundSocket>): stri
   const socket = sockets.get(/^socket:\[(\d+)\]$/.exec(target)?.[1] ?? '')
   if (socket === undefined) return target
   const family = socket.host.includes(':') ? 'v6' : ''
-  const there = socket.peer === undefined ? '' : `->${socket.peer}`
-  return `${socket.protocol.toUpperCase()}${family}:[${addressOf(socket)}${there}]`
+  const remote = socket.peer === undefined ? '' : `->${socket.peer}`
+  return `${socket.protocol.toUpperCase()}${family}:[${addressOf(socket)}${remote}]`
 }

@@ -1,7 +1,7 @@
 /**
- * Serves one page, on loopback unless told otherwise, to whoever knows its address, which has a token in it: tells it
- * what is new, and hears what somebody does on it. Other pages in the same browser get nothing, whatever they call
- * themselves.
+ * Serves one live page, on loopback by default. Its URL contains a secret token. The server pushes updates as
+ * server-sent events, and receives the user's actions as POST requests. The Host and Origin headers are checked, so
+ * other pages in the same browser cannot reach it.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -15,9 +15,9 @@ export type ServerAddress = { readonly host: string; readonly port: number }
 export type PageFile = { readonly type: string; readonly text: string }
 
 export type PageContent = {
-  /** By its path, `''` for the page itself; undefined where there is nothing. */
+  /** The file at `path`, where `''` is the page itself; undefined if there is none. */
   file(path: string): PageFile | undefined
-  /** Why it could not be done; undefined when it was. */
+  /** Handles a message that the page has posted. Returns the reason if that failed, and otherwise undefined. */
   heard(message: unknown): Promise<string | undefined>
 }
 
@@ -32,9 +32,9 @@ export class PageServer implements AsyncDisposable {
   readonly #host: string
   readonly #server: Server
   readonly #listeners = new Set<ServerResponse>()
-  /** Those who are being answered, listeners too. */
+  /** All responses in progress, including the event streams. */
   readonly #answering = new Set<ServerResponse>()
-  /** For those who come later. */
+  /** The latest event, which is sent first to browsers that connect later. */
   #newest = ''
 
   static async open(content: PageContent, at: ServerAddress = LOOPBACK): Promise<PageServer> {
@@ -57,7 +57,7 @@ export class PageServer implements AsyncDisposable {
       this.#answer(request, response).catch((error) => refuse(response, 500, messageOf(error)))
     })
     this.#server.headersTimeout = HEADERS_MS_MAX
-    // Whoever waits for events must not keep this process.
+    // A browser that is waiting for events must not keep this process alive.
     this.#server.unref()
   }
 
@@ -66,7 +66,7 @@ export class PageServer implements AsyncDisposable {
     return new URL(`http://${formatAddress(this.#host, port)}/${this.#token}/`).href
   }
 
-  /** How many browsers look. */
+  /** The number of connected event streams. */
   get listening(): number {
     return this.#listeners.size
   }
@@ -75,12 +75,12 @@ export class PageServer implements AsyncDisposable {
     const text = `event: ${event}\ndata: ${JSON.stringify(data)}\n\n`
     this.#newest = text
     for (const listener of this.#listeners) {
-      // A browser that is still busy with the last one is sent less.
+      // Updates are skipped for a browser that has not yet read the previous one.
       if (event !== 'message' || !listener.writableNeedDrain) listener.write(text)
     }
   }
 
-  /** Whoever is being answered has the rest of it first. */
+  /** Lets responses in progress finish, then closes the server. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const listener of this.#listeners) listener.end()
     const closeAll = () => this.#server.closeAllConnections()
@@ -88,7 +88,7 @@ export class PageServer implements AsyncDisposable {
     const closed = new Promise((resolve) => this.#server.close(resolve))
     const answers = [...this.#answering].map((one) => new Promise((done) => one.on('close', done)))
     await Promise.race([closed, Promise.all(answers)])
-    // Browsers keep connections on which they ask for nothing.
+    // Browsers keep idle connections open.
     closeAll()
     await closed
     clearTimeout(timer)
@@ -99,10 +99,10 @@ export class PageServer implements AsyncDisposable {
     const [, token, path = ''] = /^\/([^/]*)\/(.*)$/.exec(url) ?? []
     // Browsers leave out port 80, and so does this.
     const { host, origin } = new URL(this.address)
-    // A name of somebody else's that leads here, and pages of others, are no business of ours.
-    const isOurs = headers.host === host && (headers.origin ?? origin) === origin
-    if (!isOurs || token !== this.#token) return refuse(response, 404, 'not found')
-    if (method === 'POST') return this.#hear(request, response)
+    // Reject other host names that resolve here (DNS rebinding), and requests from other origins.
+    const isSameOrigin = headers.host === host && (headers.origin ?? origin) === origin
+    if (!isSameOrigin || token !== this.#token) return refuse(response, 404, 'not found')
+    if (method === 'POST') return this.#receive(request, response)
     if (method !== 'GET') return refuse(response, 405, 'GET and POST only')
     if (path === 'events') return this.#listen(response)
     const file = this.#content.file(decoded(path))
@@ -123,7 +123,7 @@ export class PageServer implements AsyncDisposable {
     response.on('close', () => this.#listeners.delete(response))
   }
 
-  async #hear(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #receive(request: IncomingMessage, response: ServerResponse): Promise<void> {
     let text = ''
     try {
       for await (const piece of request.setEncoding('utf8') as AsyncIterable<string>) {
@@ -139,7 +139,7 @@ export class PageServer implements AsyncDisposable {
   }
 }
 
-/** What nobody can have a file under, where it is no path. */
+/** Decodes a URL path. An invalid encoding yields `/`, which matches no file. */
 function decoded(path: string): string {
   try {
     return decodeURIComponent(path)

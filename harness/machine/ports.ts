@@ -1,6 +1,6 @@
 /**
- * Finds ports for a cluster. Every port is tried for UDP and TCP before the first agent is started, so that
- * a taken one is a clear error and not half a cluster.
+ * Finds ports for a cluster. Every port is tested for UDP and TCP before the first agent starts, so that a port in use
+ * produces a clear error instead of half a cluster.
  */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -9,12 +9,12 @@ import { systemCode, UserError } from './errors.ts'
 import { portOwner } from './port-owner.ts'
 
 const PORT_MAX = 65_535
-/** Below the ports that kernels give to outgoing connections, so that none of those takes one. */
+/** Below the kernel's ephemeral range, so that no outgoing connection takes one of these ports. */
 const FREE_PORT_FIRST = 10_000
 const FREE_PORT_LAST = 32_000
 const FREE_PORT_ATTEMPTS = 10_000
 
-/** What nobody asked for should not fail because somebody else is there. */
+/** The default. If its range is in use, free ports are chosen instead, because the user did not ask for this one. */
 export const USUAL_BASE_PORT = 9000
 
 /**
@@ -37,8 +37,8 @@ export async function reserveDefaultPorts(
 }
 
 /**
- * Returns `count` free ports from `basePort` on, or any free ones when that is 0. Where it is undefined those
- * from 9000 on, or any when one of them is taken.
+ * Returns `count` consecutive free ports from `basePort`, or any free ports if it is 0. If it is undefined, the ports
+ * start at 9000, or are any free ports if one of those is in use.
  */
 export async function takePorts(
   host: string,

@@ -1,15 +1,15 @@
-/** What /proc says about processes. Any of them may end at any moment: then there is nothing to return. */
+/** Reads process details from /proc. A process may exit at any moment, in which case the result is empty. */
 import { readdirSync, readFileSync } from 'node:fs'
 
 export type ProcessInfo = {
-  /** Of the process, also when asked about one of its threads. */
+  /** The process id, even if the lookup was by the id of one of its threads. */
   readonly pid: number
   readonly parentPid: number
   readonly sessionId: number
   readonly uid: number
-  /** It has ended, but its parent has not asked for its exit code yet. */
+  /** It has exited, but its parent has not yet collected its exit code. */
   readonly isZombie: boolean
-  /** When it started, in clock ticks since boot: tells a process from a later one of the same pid. */
+  /** When it started, in clock ticks since boot. This distinguishes it from a later process with the same pid. */
   readonly startTicks: number
 }
 
@@ -41,18 +41,18 @@ export function readVariable(pid: number, name: string): string | undefined {
   return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1)
 }
 
-/** Whether this very process still runs, and not another one that has got its pid since. */
+/** Whether this process is still running, as opposed to another that has since reused its pid. */
 export function isRunning({ pid, startTicks }: Pick<ProcessInfo, 'pid' | 'startTicks'>): boolean {
   const now = readProcess(pid)
   return now !== undefined && now.startTicks === startTicks && !now.isZombie
 }
 
-/** The arguments that it was started with, or what it has written over them since. */
+/** The arguments that the process started with, or the title with which it has overwritten them. */
 export function readCommandLine(pid: number): readonly string[] {
   return readText(`/proc/${pid}/cmdline`).replace(/\0+$/, '').split('\0')
 }
 
-/** How a thread runs beside others: SCHED_OTHER is 0. Undefined when it is gone. */
+/** A thread's scheduling policy (SCHED_OTHER is 0) and nice value. Undefined if it has exited. */
 export function readScheduling(
   pid: number,
   tid: number,
@@ -70,7 +70,7 @@ export function readThreads(
   })
 }
 
-/** Its children and theirs, as they are now. */
+/** The current descendants of a process. */
 export function descendantsOf(pid: number): ProcessInfo[] {
   return readThreads(pid).flatMap(({ tid }) => {
     const children = readText(`/proc/${pid}/task/${tid}/children`).trim().split(' ')
@@ -81,17 +81,17 @@ export function descendantsOf(pid: number): ProcessInfo[] {
   })
 }
 
-/** Signals this very process, and never another one that has got its pid since. */
+/** Signals this process, and never another that has since reused its pid. */
 export function killProcess(one: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'): void {
   if (!isRunning(one)) return
   try {
     process.kill(one.pid, signal)
   } catch {
-    // Gone since it was looked at.
+    // It has exited since the check.
   }
 }
 
-/** Whether this user may look into the process, as any tool must that attaches to it. */
+/** Whether this user may inspect the process, which any tool needs in order to attach to it. */
 export function isOpenToUs(pid: number): boolean {
   try {
     readdirSync(`/proc/${pid}/fd`)
@@ -101,7 +101,7 @@ export function isOpenToUs(pid: number): boolean {
   }
 }
 
-/** What follows the command name, which may hold anything, spaces and parentheses too. */
+/** The fields after the command name, which may contain any character, including spaces and parentheses. */
 function statFields(path: string): string[] {
   const stat = readText(path)
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')

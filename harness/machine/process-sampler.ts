@@ -1,6 +1,6 @@
 /**
- * Reads the CPU time and memory of process trees from /proc: when it starts, when it stops, and once a second
- * in between, which takes some ten microseconds for each process. At both ends it also looks at the machine.
+ * Samples the CPU time and memory of process trees from /proc: at the start, at the end, and once a second in between.
+ * A sample takes tens of microseconds per process. At the start and the end it also reads the machine's CPU time.
  */
 import { readFileSync } from 'node:fs'
 import { runCommand } from './command.ts'
@@ -16,16 +16,16 @@ export type ProcessUsage = {
   readonly rssBytes: number
 }
 
-/** Finds out what processes cost while they are measured, wherever they run. */
+/** Measures the resource usage of processes during a run, on whichever machine they are. */
 export interface CostSampler {
   start(): void | Promise<void>
   stop(): void | Promise<void>
-  /** Undefined when it was never seen. Its addresses say where it ran. */
+  /** Undefined if the process was never sampled. Its addresses identify the machine on which it ran. */
   usageOf(process: {
     readonly pid: number
     readonly addresses: readonly string[]
   }): ProcessUsage | undefined
-  /** Of the whole machine between start and stop; undefined where it is not known. */
+  /** The whole machine's CPU time between start and stop; undefined if it is unknown. */
   readonly machine: CpuTime | undefined
 }
 
@@ -73,15 +73,15 @@ export class ProcessSampler implements CostSampler {
 
   start(): void {
     this.#machineAtStart = readCpuTime(this.#ticksPerSecond)
-    this.#look(true)
-    this.#timer = setInterval(() => this.#look(false), this.#intervalMs)
+    this.#sample(true)
+    this.#timer = setInterval(() => this.#sample(false), this.#intervalMs)
   }
 
   stop(): void {
     if (this.#timer === undefined) return
     clearInterval(this.#timer)
     this.#timer = undefined
-    this.#look(true)
+    this.#sample(true)
     const now = readCpuTime(this.#ticksPerSecond)
     if (this.#machineAtStart === undefined || now === undefined) return
     this.#machine = cpuTimeBetween(this.#machineAtStart, now)
@@ -98,14 +98,14 @@ export class ProcessSampler implements CostSampler {
   }
 
   /**
-   * CPU time is the difference between the first and the last look; only there every thread is read, which
-   * is more exact.
+   * CPU time is the difference between the first and the last sample, so only those read every thread, which is more
+   * precise.
    */
-  #look(isBorder: boolean): void {
+  #sample(isFirstOrLast: boolean): void {
     for (const pid of this.#pids()) {
       const readings = new Map<number, Reading>()
       for (const one of pidsOfTree(pid)) {
-        const reading = readProcess(one, this.#ticksPerSecond, isBorder)
+        const reading = readProcess(one, this.#ticksPerSecond, isFirstOrLast)
         if (reading !== undefined) readings.set(one, reading)
       }
       if (readings.has(pid)) this.#samples.set(pid, updated(this.#samples.get(pid), readings))
@@ -143,7 +143,7 @@ export function readTreeRssBytes(pids: readonly number[]): number {
   return readings.reduce((sum, reading) => sum + (reading?.rssBytes ?? 0), 0)
 }
 
-/** The kernel counts CPU time in ticks: how many there are in a second. */
+/** The number of ticks per second, the unit in which the kernel counts CPU time. */
 export async function readTicksPerSecond(): Promise<number> {
   try {
     const { stdout } = await runCommand('getconf', ['CLK_TCK'], { timeoutMs: 2000 })
@@ -157,12 +157,11 @@ export async function readTicksPerSecond(): Promise<number> {
 function readProcess(pid: number, ticksPerSecond: number, isExact: boolean): Reading | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    // The command name may hold anything, spaces and parentheses too; the fields follow its last one.
+    // The command name may contain spaces and parentheses, so the fields start after the last closing parenthesis.
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const ticks = Number(fields[11]) + Number(fields[12])
     const kibibytes = /^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
-    // Both are too low: ticks because parts of one are not counted, threads because those that have ended
-    // are missing.
+    // Both are underestimates: ticks omit fractions, and the sum over threads omits threads that have exited.
     const cpuS = Math.max(ticks / ticksPerSecond, isExact ? (readThreadTimes(pid)?.usedS ?? 0) : 0)
     const childrenS = (Number(fields[13]) + Number(fields[14])) / ticksPerSecond
     return {

@@ -68,7 +68,7 @@ export class ProcessTree {
     }
     // Stopping first keeps a supervisor from restarting a killed child, and children from escaping as orphans.
     if (signal === 'SIGSTOP' || signal === 'SIGKILL') this.#stopAll()
-    // Whatever was stopped is known already.
+    // SIGCONT needs no scan, because every stopped process is already known.
     else if (signal !== 'SIGCONT') ProcessTree.#scan()
     if (signal === 'SIGSTOP') return
     // Children first: a wrapper with job control must not wake up to find its child stopped.

@@ -3,7 +3,7 @@
 const UNITS = ['', 'K', 'M', 'G', 'T']
 const SIZE = /^(\d+\.?\d*|\.\d+) ?([KMGT]?)(i?)B$/i
 
-/** In bytes; undefined for what is no size. */
+/** Returns the size in bytes, or undefined if the text is not a valid size. */
 export function parseSize(text: string): number | undefined {
   const trimmed = text.trim()
   if (trimmed === '0') return 0

@@ -1,6 +1,6 @@
 /**
- * Reads the kernel's tables of sockets, such as /proc/net/udp: on which address and port each is bound, and
- * who owns it. Lines that cannot be read are left out.
+ * Parses the kernel's socket tables, such as /proc/net/udp: each socket's local address and port, and its owner. Lines
+ * that cannot be parsed are skipped.
  */
 import { endianness } from 'node:os'
 import { formatAddress } from '../../agent/wire/address.ts'
@@ -39,12 +39,12 @@ export function socketsIn(table: string, protocol: 'udp' | 'tcp'): BoundSocket[]
     })
 }
 
-/** As people write it: `127.0.0.1:9000`, `[::1]:9000`. */
+/** Formats an address as `127.0.0.1:9000` or `[::1]:9000`. */
 export function addressOf({ host, port }: Pick<BoundSocket, 'host' | 'port'>): string {
   return formatAddress(host, port)
 }
 
-/** Whether this stands for every address. */
+/** Whether the host is the wildcard address of either family. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::'
 }

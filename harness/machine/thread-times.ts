@@ -1,13 +1,13 @@
-/** What the kernel's scheduler counts of threads, to the nanosecond. */
+/** Reads the scheduler's per-thread counters (schedstat), which have nanosecond resolution. */
 import { namesIn, readText } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'
 
 export type ThreadTimes = {
-  /** On a CPU. */
+  /** Time spent running on a CPU. */
   readonly usedS: number
-  /** With work to do, but without a CPU. */
+  /** Time spent runnable but waiting for a CPU. */
   readonly waitedS: number
-  /** How many files it took to find out. */
+  /** The number of threads, and so of files, that were read. */
   readonly threads: number
 }
 
@@ -18,7 +18,7 @@ export type Schedule = {
   readonly slices: number
 }
 
-/** Of all threads of a process that still run, together. Undefined when it is gone, or where this is not counted. */
+/** The sum over a process's live threads. Undefined if it has exited, or if the kernel keeps no such counters. */
 export function readThreadTimes(pid: number): ThreadTimes | undefined {
   let [usedNs, waitedNs, threads] = [0, 0, 0]
   for (const [, schedule] of readSchedules(pid)) {

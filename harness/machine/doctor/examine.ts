@@ -33,7 +33,7 @@ function notLinux({ platform }: Machine): Finding {
   )
 }
 
-/** Whether a run can be made at all. */
+/** Whether every required check has passed, so that a run is possible. */
 export function canRun(findings: readonly Finding[]): boolean {
   return findings.every((one) => !one.required || one.status !== 'missing')
 }

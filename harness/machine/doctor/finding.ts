@@ -1,8 +1,8 @@
-/** What `swimbench doctor` finds out about one thing, and how its checks see the machine. */
+/** The result of one check of `swimbench doctor`, and the interface through which checks inspect the machine. */
 
 export type Finding = {
   readonly name: string
-  /** `missing`: it is not there; `warn`: it is there, but something about it is not as it should be. */
+  /** `missing`: not available. `warn`: available, but with a limitation. */
   readonly status: 'ok' | 'warn' | 'missing'
   /** Whether runs are impossible without it. */
   readonly required: boolean
@@ -13,7 +13,7 @@ export type Finding = {
 
 export type Output = { readonly code: number; readonly text: string }
 
-/** The machine as checks see it. Tests give them another one. */
+/** The machine as checks see it. Tests substitute a fake. */
 export interface Machine {
   readonly platform: NodeJS.Platform
   readonly nodeVersion: string
@@ -22,7 +22,7 @@ export interface Machine {
   readonly memoryAvailableBytes: number
   readonly loadAverage1m: number
   readonly isRoot: boolean
-  /** A small file's text without the line's end; undefined when it cannot be read. */
+  /** A small file's text without the trailing newline; undefined if it cannot be read. */
   read(path: string): string | undefined
   /** Runs a program to its end; undefined when it is not installed. */
   run(program: string, args: readonly string[]): Promise<Output | undefined>
@@ -32,7 +32,7 @@ export interface Machine {
 
 export type Check = (machine: Machine) => Finding | Promise<Finding>
 
-/** A finding about something that runs can do without, as most are. */
+/** Creates a finding about something optional, as most are. */
 export function finding(
   name: string,
   status: Finding['status'],

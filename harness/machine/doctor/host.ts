@@ -1,4 +1,4 @@
-/** Checks of the machine and of Node, on which all figures depend. */
+/** Checks of the machine and of Node, which affect every measurement. */
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import { type Check, finding, type Machine } from './finding.ts'
 

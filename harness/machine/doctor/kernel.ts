@@ -1,4 +1,4 @@
-/** Checks of what the kernel allows: to trace processes, to open files, and to make networks. */
+/** Checks of what the kernel permits: tracing processes, opening many files, and creating network namespaces. */
 import { namespaceAdvice, withOwnNetworks } from '../namespaces.ts'
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
 import { installCommand } from './tools.ts'
@@ -59,7 +59,7 @@ function ptraceScope(machine: Machine) {
   if (text === undefined) return finding('ptrace_scope', 'ok', 'not restricted')
   const level = Number(text)
   if (level === 0 || (machine.isRoot && level < 3)) return finding('ptrace_scope', 'ok', text)
-  // Level 1 lets strace attach to its own children, and agents are not that.
+  // Level 1 lets strace attach only to its own children, and agents are children of the harness.
   return finding(
     'ptrace_scope',
     'warn',
@@ -82,7 +82,7 @@ function openFiles(machine: Machine) {
   )
 }
 
-/** Makes a namespace in a new one: some systems allow the first, and nothing in it. */
+/** Creates a namespace inside a new one, because some systems allow the first but grant no privileges in it. */
 export async function virtualNetwork(machine: Machine): Promise<Finding> {
   const name = 'virtual network'
   const inNew = ['unshare', '--net', '--']

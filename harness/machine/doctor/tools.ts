@@ -1,4 +1,4 @@
-/** Checks of the programs that captures and reports are made with. */
+/** Checks of the external programs that captures and reports use. */
 import { type Check, type Finding, finding, type Machine } from './finding.ts'
 import { packageManager, packageNames } from './package-manager.ts'
 

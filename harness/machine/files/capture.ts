@@ -1,6 +1,6 @@
 /**
- * A file of raw data that grows line by line while a run goes on. Only so much may wait to be written: a
- * slow disk slows down whoever appends, instead of filling memory. A full disk is one clear error.
+ * A file of raw data that is appended to during a run. Its buffer is bounded, so a slow disk slows down the writer
+ * instead of filling memory. A full disk produces one clear error.
  */
 import { once } from 'node:events'
 import { createWriteStream, type WriteStream } from 'node:fs'
@@ -26,7 +26,7 @@ export class Capture implements AsyncDisposable {
     const { promise, reject } = Promise.withResolvers<never>()
     this.failed = promise
     this.#reject = reject
-    // The failure is also thrown by `append`, so nobody has to wait for this promise.
+    // `append` throws the failure too, so callers need not await this promise.
     this.failed.catch(() => {})
     this.#stream = createWriteStream(path, { highWaterMark: WAITING_BYTES_MAX })
     this.#stream.on('error', (error) => this.#fail(error))
@@ -45,7 +45,7 @@ export class Capture implements AsyncDisposable {
     this.#room = undefined
   }
 
-  /** Why it is not whole; after disposal, undefined means that everything is on disk. */
+  /** The write failure, if any. After disposal, undefined means that everything has been written. */
   get failure(): UserError | undefined {
     return this.#failure
   }

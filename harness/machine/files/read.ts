@@ -1,6 +1,6 @@
 /**
- * Reads files that anybody may have put where they are. Only regular ones: a pipe would keep its reader waiting for
- * ever. And what is read as one text has to fit into memory.
+ * Reads untrusted files. Only regular files are accepted, because a pipe could block the reader forever. A file that is
+ * read as one string has a size limit.
  */
 
 import { constants, createReadStream, statSync } from 'node:fs'
@@ -14,7 +14,7 @@ import {
 } from '../../../analysis/records/text-decoding.ts'
 import { systemCode } from '../errors.ts'
 
-/** Far more than anything that is written in one piece, and half of what V8 can hold as text. */
+/** Far larger than any file that swimbench writes in one piece, and half of V8's maximum string length. */
 const TEXT_BYTES_MAX = 256 * 1024 ** 2
 
 export async function readText(path: string, options: DecodingOptions = {}): Promise<string> {
@@ -62,7 +62,7 @@ export function isRegular(path: string): boolean {
 }
 
 export async function openRegular(path: string): Promise<FileHandle> {
-  // Without O_NONBLOCK, opening a pipe would already wait.
+  // Without O_NONBLOCK, even opening a pipe would block.
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK).catch((error) => {
     throw systemCode(error) === 'ENXIO' ? new Error(IRREGULAR) : error
   })

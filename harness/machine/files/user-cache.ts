@@ -1,10 +1,11 @@
-/** Where this user keeps what programs can make again; ours is a folder in there. */
+/** Locates swimbench's folder in the user's cache directory. */
 import { homedir } from 'node:os'
 import { isAbsolute, join } from 'node:path'
 
 export function userCache(environment: NodeJS.ProcessEnv = process.env): string {
-  const asked = environment['XDG_CACHE_HOME']
-  const base = asked !== undefined && isAbsolute(asked) ? asked : join(homedir(), '.cache')
+  const configured = environment['XDG_CACHE_HOME']
+  const base =
+    configured !== undefined && isAbsolute(configured) ? configured : join(homedir(), '.cache')
   return join(base, 'swimbench')
 }
 

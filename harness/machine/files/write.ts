@@ -1,6 +1,6 @@
 /**
- * Writes files and folders. A file gets its final name only when it is complete and on disk; a place that
- * cannot be written is one clear error.
+ * Writes files and folders. A file gets its final name only when it is complete and on disk. An unwritable path
+ * produces one clear error.
  */
 import { existsSync } from 'node:fs'
 import { mkdir, open, rename, rm, writeFile } from 'node:fs/promises'
@@ -19,7 +19,7 @@ export async function writeWhole(
   const path = join(folder, name)
   const unfinished = join(dirname(path), `.${basename(path)}.unfinished`)
   try {
-    await makeHidden(dirname(path))
+    await makeIgnoredFolder(dirname(path))
     const file = await open(unfinished, 'w')
     try {
       if (typeof content === 'string' || content instanceof Uint8Array) {
@@ -40,7 +40,7 @@ export async function writeWhole(
   }
 }
 
-/** Has what another program wrote appear under its final name at once; both are in one folder. */
+/** Atomically gives its final name to a file that another program wrote. Both paths must be in the same folder. */
 export async function finishFile(unfinished: string, path: string): Promise<void> {
   try {
     await rename(unfinished, path)
@@ -49,24 +49,28 @@ export async function finishFile(unfinished: string, path: string): Promise<void
   }
 }
 
-/** Makes a folder, and those above it. */
+/** Creates a folder and its parents. */
 export async function makeFolder(path: string): Promise<void> {
   try {
-    await makeHidden(path)
+    await makeIgnoredFolder(path)
   } catch (error) {
     throw writeFailure(path, error)
   }
 }
 
-const OURS: ReadonlySet<string> = new Set(['results', 'traces'])
+const OUTPUT_FOLDERS: ReadonlySet<string> = new Set(['results', 'traces'])
 
 /**
- * Makes a folder, and those above it. Where our folders are new in somebody's checkout, git is not to see them: traces
- * are large, and a working tree that is measured would change by being measured.
+ * Creates a folder and its parents. A new output folder inside a git checkout gets a .gitignore, because traces are
+ * large, and because measuring a working tree must not change it.
  */
-async function makeHidden(path: string): Promise<void> {
+async function makeIgnoredFolder(path: string): Promise<void> {
   const first = await makeWithParents(path)
-  if (first === undefined || !OURS.has(basename(first)) || !isInCheckout(dirname(resolve(first))))
+  if (
+    first === undefined ||
+    !OUTPUT_FOLDERS.has(basename(first)) ||
+    !isInCheckout(dirname(resolve(first)))
+  )
     return
   await writeFile(
     join(first, '.gitignore'),
@@ -94,12 +98,12 @@ function isInCheckout(folder: string): boolean {
   return dirname(folder) !== folder && isInCheckout(dirname(folder))
 }
 
-/** Removes files that a tool has left behind. It is no problem when they are gone already. */
+/** Removes files that a tool has left behind, ignoring those that are already gone. */
 export async function removeLeftovers(paths: readonly string[]): Promise<void> {
   await Promise.all(paths.map((path) => rm(path, { force: true }).catch(() => {})))
 }
 
-/** Removes a folder with everything in it. Only for what can be made again. */
+/** Removes a folder recursively. Use it only for data that can be regenerated. */
 export async function removeFolder(path: string): Promise<void> {
   await rm(path, { recursive: true, force: true })
 }

@@ -1,7 +1,6 @@
 /**
- * The life of a tool's process while it watches others. It is started, awaited until it watches, and
- * interrupted in the end, so that it can write what it has. The processes that it watched run on, whatever
- * becomes of the tool.
+ * The life cycle of a tracing tool's process. It is started, awaited until it has attached, and finally interrupted so
+ * that it can flush its data. The traced processes keep running, whatever happens to the tool.
  */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -14,13 +13,13 @@ import type { Attachment, AttachOptions } from './tool.ts'
 
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
 const ATTACH_MS_MAX = 30_000
-const LOOK_EVERY_MS = 10
-/** How long a tool may take to write what it still holds. */
+const POLL_MS = 10
+/** How long a tool may take to flush its data. */
 const DETACH_MS = 3000
-/** How long a tool has to notice that nobody is left whom it could watch. */
-const ENDS_BY_ITSELF_MS = 500
-const LAST_WORDS = 3
-/** States of a process, as /proc has them. */
+/** How long a tool gets to notice that all its targets have exited. */
+const SELF_EXIT_MS = 500
+const ERROR_LINES = 3
+/** Process states, as /proc reports them. */
 const STOPPED = ['T', 't']
 const GONE = ['Z', 'X']
 
@@ -30,11 +29,11 @@ export type AttachedCommand = {
   readonly environment?: Readonly<Record<string, string>>
   /** How to get the program when it is missing. */
   readonly install: string
-  /** Whether the tool, whose pid this is, watches all processes by now. */
+  /** Whether the tool with this pid has attached to all its targets. */
   readonly isWatching: (pid: number) => boolean
-  /** Advice for when it ends instead of watching. */
+  /** The advice to show if it fails to attach. */
   readonly suggestion: string
-  /** How long it may take to write what it still holds, if longer than usual. */
+  /** How long it may take to flush its data, if longer than the default. */
   readonly detachMs?: number
   /** Applied to each line of the capture once the tool has ended. */
   readonly maskLine?: (line: string) => string
@@ -66,16 +65,16 @@ async function untilWatching(
 ): Promise<void> {
   const deadlineMs = performance.now() + ATTACH_MS_MAX
   for (;;) {
-    // Asked first: a tool that has just attached is not wanted any more after Ctrl-C.
+    // Checked first, because after Ctrl-C even a tool that has just attached must be stopped.
     signal.throwIfAborted()
     if (isWatching(running.pid)) return
     if (running.exit !== undefined) {
-      throw new UserError(`${file} could not attach: ${lastWords(running)}`, { suggestion })
+      throw new UserError(`${file} could not attach: ${errorSummary(running)}`, { suggestion })
     }
     if (performance.now() > deadlineMs) {
       throw new UserError(`${file} did not attach within ${ATTACH_MS_MAX / 1000} s`, { suggestion })
     }
-    await sleep(LOOK_EVERY_MS, undefined, { signal })
+    await sleep(POLL_MS, undefined, { signal })
   }
 }
 
@@ -141,15 +140,15 @@ class RunningAttachment implements Attachment {
   async #stop(): Promise<readonly string[]> {
     const { file, detachMs = DETACH_MS } = this.#command
     const running = this.#running
-    // Interrupted while the threads of a killed process end, strace waits for the first of them for ever.
-    if (this.#isAllGone) await Promise.race([running.exited, sleep(ENDS_BY_ITSELF_MS)])
-    const isToEnd = running.signal('SIGINT')
+    // If strace is interrupted while a killed process's threads are exiting, it waits forever for the first of them.
+    if (this.#isAllGone) await Promise.race([running.exited, sleep(SELF_EXIT_MS)])
+    const wasRunning = running.signal('SIGINT')
     const exit = await running.endWithin(detachMs)
-    // strace first tries tracing on a child. Ended in that moment, it leaves the child stopped, with our pipes.
+    // strace first tests tracing on a child. If it ends just then, that child stays stopped and holds the pipes open.
     await running.lastWords()
-    if (!isToEnd) {
-      // A tool ends when all processes that it watches have ended, and that is no problem.
-      return this.#isAllGone ? [] : [`${file} exited unexpectedly: ${lastWords(running)}`]
+    if (!wasRunning) {
+      // A tool normally exits once all its targets have exited.
+      return this.#isAllGone ? [] : [`${file} exited unexpectedly: ${errorSummary(running)}`]
     }
     if (exit.signal !== 'SIGKILL') return []
     // The kernel detaches a killed tool, but a process that the tool has stopped may stay stopped.
@@ -158,9 +157,9 @@ class RunningAttachment implements Attachment {
   }
 }
 
-function lastWords({ stderrTail, exit }: RunningCommand): string {
-  const words = stderrTail.trim().split('\n').slice(-LAST_WORDS).join('; ')
-  return words === '' ? `exit code ${exit?.code ?? exit?.signal}` : words
+function errorSummary({ stderrTail, exit }: RunningCommand): string {
+  const text = stderrTail.trim().split('\n').slice(-ERROR_LINES).join('; ')
+  return text === '' ? `exit code ${exit?.code ?? exit?.signal}` : text
 }
 
 /** The kernel's letter for the state of a process; `X` when there is no such process. */
@@ -176,6 +175,6 @@ function resume(pid: number): void {
   try {
     process.kill(pid, 'SIGCONT')
   } catch {
-    // Gone since it was looked at.
+    // It has exited since the check.
   }
 }

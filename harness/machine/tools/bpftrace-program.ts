@@ -1,18 +1,17 @@
 /**
- * The program that bpftrace runs: it notes when each call began and ended, what it returned and the first
+ * Generates the program that bpftrace runs. It records when each system call began and ended, its result, and the first
  * bytes of the datagrams that it carried.
  *
- * Printing each call as it ends would wake bpftrace up each time, which doubled the RTT of the fast
- * transport. So calls are kept in the kernel, in maps that take turns of a second: some are
- * filled while the others are printed.
- * To check: `swimbench overhead --arm bpftrace` tells what watching costs now.
+ * Printing each call as it ends would wake bpftrace every time, which doubled the RTT of the fast transport. Calls are
+ * therefore buffered in two sets of kernel maps that swap every second: one is filled while the other is printed.
+ * To check: `swimbench overhead --arm bpftrace` shows the current cost of tracing.
  *
- * What a capture holds:
+ * The format of a capture:
  *
  *     # …                                the header, see `analysis/readers/capture-header.ts`
  *     @even[CALL]: 1                     a call without datagrams; or @odd[…]
  *     @even_data[CALL, DATAGRAM]: 1      a datagram of a call; or @odd_data[…]
- *     @seen: N                           the last line: as many calls as there should be
+ *     @seen: N                           the last line: the number of calls that the capture should hold
  */
 import type { OpenDescriptor } from '../open-descriptors.ts'
 
@@ -20,19 +19,19 @@ import type { OpenDescriptor } from '../open-descriptors.ts'
 const IOV_OFFSET = 16
 const LENGTH_OFFSET = 56
 const MESSAGE_BYTES = 64
-/** How many datagrams of one call are noted. The call's result still counts all of them. */
-const DATAGRAMS_NOTED = 4
-/** How much of a datagram is noted, in words of 8 bytes: enough for acks of Serf, which have their number last. */
+/** The number of datagrams recorded per call. The call's result still counts all of them. */
+const DATAGRAMS_RECORDED = 4
+/** The 8-byte words recorded per datagram. This is enough for Serf's acks, whose sequence number comes last. */
 const DATA_WORDS = 20
 const ADDRESS_WORDS = 3
 const WORD_BYTES = 8
 /** How many calls a line of the header lists. */
-const CALLS_A_LINE = 24
+const CALLS_PER_LINE = 24
 
 /** The first line of a capture begins with this. */
 export const CAPTURE_MARK = '# swimbench bpftrace 2'
 
-/** Which argument leads to the datagrams, and what it points to. */
+/** The calls that carry datagrams, and what their second argument points to. */
 const DATAGRAMS = {
   sendto: 'buffer',
   recvfrom: 'buffer',
@@ -48,7 +47,7 @@ export type BpftraceRequest = {
   readonly pids: readonly number[]
   /** Names by number, of all calls of this architecture. */
   readonly names: ReadonlyMap<number, string>
-  /** The calls to note; undefined: all. */
+  /** The calls to record; undefined means all. */
   readonly wanted: ReadonlySet<string> | undefined
   readonly descriptors: readonly OpenDescriptor[]
   /** The clock that the installed bpftrace reads as `nsecs`. */
@@ -88,7 +87,7 @@ export function bpftraceProgram(request: BpftraceRequest): string {
     // end of another call. rt_sigreturn ends without a number.
     'if ($id == $call.4 || $id == -1) {',
     '$id = $call.4; @seen = count();',
-    ...noteOf(calls),
+    ...recordCall(calls),
     '}',
     '}',
     '}',
@@ -105,19 +104,19 @@ function headerOf(
   calls: readonly (readonly [number, string])[],
 ): string[] {
   const lines = [`${CAPTURE_MARK} clock=${clock}`]
-  for (let from = 0; from < calls.length; from += CALLS_A_LINE) {
-    const some = calls.slice(from, from + CALLS_A_LINE)
+  for (let from = 0; from < calls.length; from += CALLS_PER_LINE) {
+    const some = calls.slice(from, from + CALLS_PER_LINE)
     lines.push(`# calls ${some.map(([number, name]) => `${number}=${name}`).join(' ')}`)
   }
   const known = descriptors.filter(({ what }) => SAFE_IN_PROGRAM.test(what))
   return [...lines, ...known.map(({ pid, fd, what }) => `# fd ${pid} ${fd} ${what}`)]
 }
 
-/** Text that can stand in a string of the program, and that printf does not interpret. */
+/** Text that is safe inside a string literal of the program, and that printf does not interpret. */
 const SAFE_IN_PROGRAM = /^[\w:[\]./>-]+$/
 
-/** Notes the call in a map that suits its kind. */
-function noteOf(calls: readonly (readonly [number, string])[]): string[] {
+/** The statements that record a call in the map for its kind. */
+function recordCall(calls: readonly (readonly [number, string])[]): string[] {
   const numbersOf = (pointee: Pointee) =>
     calls.flatMap(([number, name]) =>
       (DATAGRAMS as Readonly<Record<string, Pointee>>)[name] === pointee ? [number] : [],
@@ -143,14 +142,14 @@ function datagrams(pointee: Pointee): string {
     case 'message':
       return `${find(0)} ${datagram(0, '$result')}`
     case 'messages':
-      return Array.from({ length: DATAGRAMS_NOTED }, (_, message) => {
+      return Array.from({ length: DATAGRAMS_RECORDED }, (_, message) => {
         const size = `$size = (int64)*(uint32*)uptr($message + ${LENGTH_OFFSET});`
         return `if ($result > ${message}) { ${find(message)} ${size} ${datagram(message, '$size')} }`
       }).join(' ')
   }
 }
 
-/** Reads a number of words; those beyond the end of the data are zero. */
+/** The statement that records one datagram as a fixed number of words. Words beyond the end of the data are zero. */
 function datagram(index: number, size: string): string {
   const word = (condition: string, pointer: string, at: number) =>
     `(${condition} ? *(uint64*)uptr(${pointer} + ${at * WORD_BYTES}) : (uint64)0)`

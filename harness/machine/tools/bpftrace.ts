@@ -1,6 +1,6 @@
 /**
- * bpftrace as a tracer: when each system call began and ended, and what datagrams it carried. The kernel
- * notes the times itself and stops nobody, so they are close to those of a process that is not watched.
+ * bpftrace as a tracer: records when each system call began and ended, and the datagrams that it carried. The kernel
+ * takes the timestamps without stopping the process, so they are close to those of an untraced process.
  */
 import { readFileSync } from 'node:fs'
 import { runCommand } from '../command.ts'
@@ -17,18 +17,15 @@ const INSTALL = 'sudo apt-get install bpftrace'
 const MONOTONIC_SINCE = [0, 19] as const
 /** How long printing what is left in the maps may take on a busy machine. */
 const PRINTING_MS_MAX = 20_000
-/**
- * How many calls fit into a map, under the option's old and its new name. Further ones are counted but
- * lost.
- */
-const CALLS_A_TURN = { BPFTRACE_MAP_KEYS_MAX: '65536', BPFTRACE_MAX_MAP_KEYS: '65536' }
+/** The capacity of a map, under the option's old and new name. Calls beyond it are counted but not recorded. */
+const MAP_CAPACITY = { BPFTRACE_MAP_KEYS_MAX: '65536', BPFTRACE_MAX_MAP_KEYS: '65536' }
 export const bpftrace: Tool = {
   name: 'bpftrace',
   captureName: 'bpftrace.txt',
 
   async availability(machine) {
-    const said = await machine.run('bpftrace', ['--version'])
-    if (said === undefined) {
+    const output = await machine.run('bpftrace', ['--version'])
+    if (output === undefined) {
       const advice = installCommand(machine, 'bpftrace')
       return { ok: false, reason: 'bpftrace is not installed', advice }
     }
@@ -41,7 +38,7 @@ export const bpftrace: Tool = {
     }
     const missing = tracepointsMissing(machine)
     if (missing !== undefined) return missing
-    return { ok: true, version: versionIn(said.text).join('.') }
+    return { ok: true, version: versionIn(output.text).join('.') }
   },
 
   async attach(options) {
@@ -58,7 +55,7 @@ export const bpftrace: Tool = {
       {
         file: 'bpftrace',
         args: ['-B', 'line', '-o', capturePath, '-e', program],
-        environment: CALLS_A_TURN,
+        environment: MAP_CAPACITY,
         install: INSTALL,
         // bpftrace prints nothing before all of its probes are attached.
         isWatching: () => readText(capturePath)?.includes(CAPTURE_MARK) ?? false,

@@ -1,4 +1,4 @@
-/** Which system calls a tool is to watch. */
+/** Selects the system calls that a tool traces. */
 
 /** The names of the calls; undefined: all calls. */
 export type CallFilter = ReadonlySet<string> | undefined

@@ -1,8 +1,8 @@
 /**
- * perf as a tracer: when each system call began and ended. The kernel writes this into memory that perf
- * empties now and then. That becomes text when the capture is over, because perf would be woken for every call
- * otherwise. It shows no addresses and no bytes of datagrams.
- * To check: `swimbench trace-syscalls :9000 --tool perf`, while a run goes on, tells what watching costs now.
+ * perf as a tracer: records when each system call began and ended. The kernel writes events into a buffer that perf
+ * drains periodically. They are converted to text only after the capture, because perf would otherwise wake for every
+ * call. The capture shows neither the addresses nor the bytes of datagrams.
+ * To check: `swimbench trace-syscalls :9000 --tool perf`, during a run, shows the current cost of tracing.
  */
 import { dirname, join } from 'node:path'
 import { printable } from '../../../analysis/formatting/printable.ts'
@@ -11,7 +11,7 @@ import { type OpenDescriptor, openDescriptors } from '../open-descriptors.ts'
 import { attachCommand } from './attached-command.ts'
 import type { CallFilter } from './call-filter.ts'
 import { isRecording, perfAvailability, perfTracingMissing, startPerfScript } from './perf.ts'
-import { SpeltCalls } from './spelt-calls.ts'
+import { PerfTraceLines } from './spelt-calls.ts'
 import { namesOfCalls } from './syscall-names.ts'
 import type { Attachment, Tool, WatchOptions } from './tool.ts'
 import { tracepointsMissing } from './tracepoints.ts'
@@ -19,7 +19,7 @@ import { tracepointsMissing } from './tracepoints.ts'
 const INSTALL = 'sudo apt-get install linux-perf'
 /** perf's own file, beside the capture. */
 const DATA_NAME = 'perf.data'
-/** Memory for each CPU, in pages. What perf does not fetch before it is full is lost. */
+/** The buffer size per CPU, in pages. Events are lost if it fills before perf drains it. */
 const BUFFER_PAGES = 2048
 
 export const perfTrace: Tool = {
@@ -51,7 +51,7 @@ export const perfTrace: Tool = {
           ...['-m', String(BUFFER_PAGES), '-k', 'CLOCK_MONOTONIC'],
           ...['sys_enter', 'sys_exit'].flatMap((event) => [
             ...['-e', `raw_syscalls:${event}`],
-            ...only(calls),
+            ...filterArguments(calls),
           ]),
           ...['-p', pids.join(','), '-o', dataPath],
         ],
@@ -65,8 +65,8 @@ export const perfTrace: Tool = {
   },
 }
 
-/** The kernel filters, by the numbers of the calls. */
-function only(calls: CallFilter): string[] {
+/** The arguments for an in-kernel filter by system call number. */
+function filterArguments(calls: CallFilter): string[] {
   if (calls === undefined) return []
   const numbers = [...namesOfCalls()].flatMap(([number, name]) => (calls.has(name) ? [number] : []))
   return ['--filter', numbers.map((number) => `id==${number}`).join('||')]
@@ -115,7 +115,7 @@ class PerfAttachment implements Attachment {
     }
     const shown = ['--fields', 'comm,tid,time,event,trace', '--ns']
     await using script = await startPerfScript(this.#dataPath, shown)
-    const calls = new SpeltCalls(namesOfCalls())
+    const calls = new PerfTraceLines(namesOfCalls())
     script.stdout.setEncoding('utf8')
     for await (const text of script.stdout as AsyncIterable<string>) {
       await capture.write(calls.push(text))

@@ -1,6 +1,6 @@
 /**
- * perf as a profiler: it samples the stacks of any process, and can note every context switch. The kernel
- * writes both into memory that perf reads, so the process is not stopped.
+ * perf as a profiler: it samples the stacks of any process, and can record every context switch. The kernel writes both
+ * into a buffer that perf reads, so the process is not stopped.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
@@ -17,12 +17,12 @@ const INSTALL = 'sudo apt-get install linux-perf'
  */
 const USER_SPACE_ONLY = 2
 const TRACEPOINTS = ['/sys/kernel/tracing/events', '/sys/kernel/debug/tracing/events']
-/** perf is not to download debug information. */
+/** Prevents perf from downloading debug information. */
 const OFFLINE = { DEBUGINFOD_URLS: '' }
 
 export async function perfAvailability(machine: Machine): Promise<Availability> {
-  const said = await machine.run('perf', ['--version'])
-  if (said === undefined || said.code !== 0) {
+  const output = await machine.run('perf', ['--version'])
+  if (output === undefined || output.code !== 0) {
     const advice = installCommand(machine, 'linux-perf')
     return { ok: false, reason: 'perf is not installed, or does not match this kernel', advice }
   }
@@ -34,10 +34,10 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
       advice: 'Run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
     }
   }
-  return { ok: true, version: /\d+(?:\.\d+)+/.exec(said.text)?.[0] ?? 'unknown' }
+  return { ok: true, version: /\d+(?:\.\d+)+/.exec(output.text)?.[0] ?? 'unknown' }
 }
 
-/** Why perf cannot be told when the kernel does something; undefined when it can. Some builds of it lack that. */
+/** The reason if this build of perf cannot use tracepoints, and otherwise undefined. */
 export async function perfTracingMissing(
   machine: Machine,
 ): Promise<Extract<Availability, { ok: false }> | undefined> {
@@ -50,12 +50,12 @@ export async function perfTracingMissing(
   }
 }
 
-/** Whether samples may include what the kernel does. */
+/** Whether samples may include kernel stacks. */
 export function perfSeesKernel(machine: Machine): boolean {
   return machine.isRoot || paranoia(machine) < USER_SPACE_ONLY
 }
 
-/** Whether it may watch context switches. */
+/** Whether perf can trace context switches. */
 export function perfSeesSwitches(machine: Machine): boolean {
   return TRACEPOINTS.some((folder) => machine.read(`${folder}/sched/sched_switch/id`) !== undefined)
 }
@@ -125,8 +125,8 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
         // perf would otherwise look for build ids, and fill a cache in the home folder.
         ...['--no-buildid', '--no-buildid-cache'],
         ...unwindingArguments(options.stackCopies),
-        // The clock and not the cycles: many virtual machines count none (`perf stat -e cycles true` then says
-        // so), and each sample stands for the same time.
+        // cpu-clock instead of cycles: many virtual machines have no cycle counter (see `perf stat -e cycles true`),
+        // and every cpu-clock sample represents the same duration.
         ...['-e', `cpu-clock/freq=${frequencyHz}/`, ...switches],
         ...['-p', pids.join(','), '-o', capturePath],
       ],
@@ -141,18 +141,17 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
   )
 }
 
-/** As PerfScriptParser reads it, with names for addresses. */
+/** The fields that PerfScriptParser expects, with symbol names for addresses. */
 const STACKS = ['--fields', 'comm,tid,time,event,period,ip,sym,dso,trace']
 
-/** Starts `perf script`, which prints what `perf record` wrote. `shown`: what of it. */
+/** Starts `perf script`, which prints what `perf record` wrote. `shown` are the arguments that select its fields. */
 export function startPerfScript(
   capturePath: string,
   shown: readonly string[] = STACKS,
 ): Promise<RunningCommand> {
   const args = [
     'script',
-    // `--force`: V8's list of compiled functions belongs to the user who ran the process, and that may be
-    // another one.
+    // `--force`, because V8's map of compiled functions belongs to the profiled process's user, who may be different.
     ...['--force', '--input', capturePath],
     ...shown,
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
@@ -165,15 +164,14 @@ function paranoia(machine: Machine): number {
 }
 
 /**
- * Whether `perf record` records by now. It first opens its events, then looks at all processes of the
- * machine, which takes tenths of a second. It switches the events on right before it waits for them.
+ * Whether `perf record` has started recording. It first opens its events, then scans all processes of the machine, which
+ * takes tenths of a second. It enables the events just before it starts polling them.
  */
 export function isRecording(pid: number): boolean {
   try {
     if (!hasEvents(pid)) return false
     const waitsIn = readFileSync(`/proc/${pid}/wchan`, 'utf8')
-    // It is 0 for a process that runs, and always 0 where we may not see it: then it is enough that perf
-    // sleeps.
+    // wchan is 0 for a running process, and always 0 if this user may not read it. It then suffices that perf sleeps.
     const isWaiting = () => / S /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
     return waitsIn.includes('poll') || (waitsIn === '0' && isWaiting())
   } catch {
@@ -190,7 +188,7 @@ export function hasEvents(pid: number): boolean {
       readlinkSync(`${folder}/${name}`).includes('perf_event'),
     )
   } catch {
-    // perf is gone, or has just closed what was looked at.
+    // perf has exited, or has just closed the descriptor that was being read.
     return false
   }
 }

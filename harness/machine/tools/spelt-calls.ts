@@ -1,6 +1,6 @@
 /**
- * What `perf script` says of system calls, as `perf trace` would spell it: a line for each call, and not one for its
- * beginning and one for its end. perf 6.12 crashes when `perf trace` reads a file. To check: `perf trace -i perf.data`.
+ * Converts the system call events of `perf script` to the format of `perf trace`: one line per call, instead of one each
+ * for entry and exit. perf 6.12 crashes when `perf trace` reads a file. To check: `perf trace -i perf.data`.
  */
 
 import { errnoName } from '../../../analysis/readers/errno-names.ts'
@@ -14,41 +14,41 @@ const LOST = /^lost (\d+)/
 const NO_TIME = '(         )'
 const ERRNO_MAX = 4095
 
-/** They do not return. */
-const ENDLESS: ReadonlySet<string> = new Set(['exit', 'exit_group'])
+/** System calls that do not return. */
+const NO_RETURN: ReadonlySet<string> = new Set(['exit', 'exit_group'])
 
-type Begun = {
+type OpenCall = {
   readonly number: string | undefined
   readonly atNs: number
-  readonly who: string
-  readonly said: string
+  readonly thread: string
+  readonly invocation: string
 }
 
-export class SpeltCalls {
+export class PerfTraceLines {
   readonly #names: ReadonlyMap<number, string>
-  /** By thread. */
-  readonly #begun = new Map<number, Begun>()
+  /** The call in progress on each thread. */
+  readonly #begun = new Map<number, OpenCall>()
   readonly #lines = new TextLines()
 
   constructor(names: ReadonlyMap<number, string>) {
     this.#names = names
   }
 
-  /** Lines for what ends in another piece of the text. */
+  /** Takes the next chunk of text, and returns the lines for the calls that end in it. */
   push(piece: string): string {
-    return this.#spelt(this.#lines.push(piece))
+    return this.#convert(this.#lines.push(piece))
   }
 
-  /** Lines for calls that have not ended. */
+  /** Returns the remaining lines, including those for calls that have not returned. */
   end(): string {
-    const last = this.#spelt(this.#lines.end())
-    const open = [...this.#begun.values()].map(({ atNs, who, said }) => {
-      return `${milliseconds(atNs)} ${NO_TIME}: ${who} ${said} ...\n`
+    const last = this.#convert(this.#lines.end())
+    const open = [...this.#begun.values()].map(({ atNs, thread, invocation }) => {
+      return `${milliseconds(atNs)} ${NO_TIME}: ${thread} ${invocation} ...\n`
     })
     return last + open.join('')
   }
 
-  #spelt(lines: readonly string[]): string {
+  #convert(lines: readonly string[]): string {
     return lines.map((line) => this.#call(line)).join('')
   }
 
@@ -65,22 +65,23 @@ export class SpeltCalls {
     if (number === undefined) return ''
     const name = this.#names.get(Number(number)) ?? `syscall_${number}`
     const atNs = head.timeS * 1e9
-    const who = `${comm}/${tid}`
+    const thread = `${comm}/${tid}`
     if (args !== undefined) {
-      const said = `${name}(${argumentsOf(name, args)})`
-      if (ENDLESS.has(name)) return `${milliseconds(atNs)} ${NO_TIME}: ${who} ${said} = ?\n`
-      this.#begun.set(tid, { number, atNs, who, said })
+      const invocation = `${name}(${argumentsOf(name, args)})`
+      if (NO_RETURN.has(name))
+        return `${milliseconds(atNs)} ${NO_TIME}: ${thread} ${invocation} = ?\n`
+      this.#begun.set(tid, { number, atNs, thread, invocation })
       return ''
     }
     const begun = this.#begun.get(tid)
     this.#begun.delete(tid)
     const returned = ` = ${returnedBy(Number(result))}\n`
-    // Its beginning came before perf did, or got lost.
+    // The call's entry came before perf attached, or was lost.
     if (begun === undefined || begun.number !== number) {
-      return `? ${NO_TIME}: ${who}  ... [continued]: ${name}())${returned}`
+      return `? ${NO_TIME}: ${thread}  ... [continued]: ${name}())${returned}`
     }
     const took = `(${milliseconds(atNs - begun.atNs)} ms)`
-    return `${milliseconds(begun.atNs)} ${took}: ${begun.who} ${begun.said}${returned}`
+    return `${milliseconds(begun.atNs)} ${took}: ${begun.thread} ${begun.invocation}${returned}`
   }
 }
 
@@ -88,7 +89,7 @@ function milliseconds(ns: number): string {
   return (ns / 1e6).toFixed(6)
 }
 
-/** They are what registers hold, in hexadecimal. A descriptor only takes half of one. */
+/** Arguments are raw register values in hexadecimal. A descriptor uses only the lower 32 bits of its register. */
 function argumentsOf(name: string, args: string): string {
   const others = args.indexOf(',')
   if (others < 0 || !callName(name).takesDescriptor) return args

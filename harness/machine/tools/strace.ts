@@ -1,9 +1,9 @@
 /**
- * strace: system calls with their arguments. It stops the traced thread twice per call, so it tells what
- * happened and not how long that usually takes.
+ * strace as a tracer: records system calls with their arguments. It stops the traced thread twice per call, so it shows
+ * what happened, but not how long that normally takes.
  *
- * It runs on any CPU. Kept on that of the traced thread, in interleaved rounds, it steadied nothing and was
- * slower with node:dgram.
+ * strace is not pinned to a CPU. In interleaved trials, pinning it to the traced thread's CPU did not reduce the
+ * variance, and was slower with node:dgram.
  * To check: start it through `taskset` below, then `swimbench overhead --arm strace` before and after.
  */
 import { readdirSync, readFileSync } from 'node:fs'
@@ -22,10 +22,10 @@ const ARGS = [
   // When each call began, in seconds of CLOCK_REALTIME, and how long it took.
   '--absolute-timestamps=unix,ns',
   '--syscall-times=ns',
-  // Datagrams that are no text are written whole, byte by byte in hexadecimal. Addresses stay readable.
+  // Prints binary datagrams in full, in hexadecimal. Addresses stay readable.
   '-x',
   ...['-s', '1500'],
-  // Says which socket a descriptor is, which tells agents apart that share a process.
+  // Names the socket behind each descriptor, which distinguishes agents that share a process.
   ...['-e', 'decode-fds=path,socket'],
 ]
 
@@ -34,10 +34,11 @@ export const strace: Tool = {
   captureName: 'strace.txt',
 
   async availability(machine) {
-    const said = await machine.run('strace', ['--version'])
+    const output = await machine.run('strace', ['--version'])
     const install = installCommand(machine, 'strace')
-    if (said === undefined) return { ok: false, reason: 'strace is not installed', advice: install }
-    const version = /\d+(?:\.\d+)+/.exec(said.text)?.[0] ?? '0'
+    if (output === undefined)
+      return { ok: false, reason: 'strace is not installed', advice: install }
+    const version = /\d+(?:\.\d+)+/.exec(output.text)?.[0] ?? '0'
     const [major = 0, minor = 0] = version.split('.').map(Number)
     if (major < VERSION_MIN[0] || (major === VERSION_MIN[0] && minor < VERSION_MIN[1])) {
       const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
@@ -52,7 +53,7 @@ export const strace: Tool = {
     return { ok: true, version }
   },
 
-  attach: (options) => attachStrace([...ARGS, ...only(options.calls)], options),
+  attach: (options) => attachStrace([...ARGS, ...filterArguments(options.calls)], options),
 }
 
 /** Counts all calls by name, and writes their table when it is stopped. */
@@ -62,11 +63,11 @@ export function attachStraceCounts(options: AttachOptions): Promise<Attachment> 
 
 function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
   const { pids, capturePath } = options
-  const whom = pids.flatMap((pid) => ['-p', String(pid)])
+  const targets = pids.flatMap((pid) => ['-p', String(pid)])
   return attachCommand(
     {
       file: 'strace',
-      args: [...args, '-o', capturePath, ...whom],
+      args: [...args, '-o', capturePath, ...targets],
       install: 'sudo apt-get install strace',
       maskLine: maskStraceLine,
       isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
@@ -78,10 +79,10 @@ function attachStrace(args: readonly string[], options: AttachOptions): Promise<
 }
 
 /**
- * The `?` allows names that this architecture or this strace does not know. A filter saves strace decoding
- * and writing, but not the stops: those are only left out for processes that strace starts itself.
+ * The `?` allows names that this architecture or this strace does not know. A filter saves strace the decoding and
+ * writing, but the process still stops at every call: strace can avoid that only for processes that it starts itself.
  */
-function only(calls: CallFilter): string[] {
+function filterArguments(calls: CallFilter): string[] {
   return calls === undefined
     ? []
     : ['-e', `trace=${[...calls].map((name) => `?${name}`).join(',')}`]

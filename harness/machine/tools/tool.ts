@@ -1,24 +1,21 @@
-/**
- * What swimbench needs to know about a tool that traces system calls: whether it can be used here, and how
- * it is attached and detached.
- */
+/** The interface of a tool that traces system calls: whether it is usable here, and how to attach and detach it. */
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Machine } from '../doctor/finding.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import type { CallFilter } from './call-filter.ts'
 
-/** These names stand in records. */
+/** These names are stored in records. */
 export type ToolName = Extract<RunRecord['measuredUnder']['tool'], 'strace' | 'bpftrace' | 'perf'>
 
 export interface Tool {
   readonly name: ToolName
-  /** The name of its capture among the raw data. */
+  /** The file name of its capture in a run's raw data. */
   readonly captureName: string
   /** Whether it can be used here; never throws. */
   availability(machine: Machine): Promise<Availability>
   /**
-   * Watches all threads of some processes, from when this resolves until `stop` is called. Rejects with a
-   * `UserError` when that is not possible; then nobody is watched.
+   * Traces all threads of the given processes, from when this resolves until `stop` is called. If that is not possible,
+   * it rejects with a `UserError` and leaves no process traced.
    */
   attach(options: WatchOptions): Promise<Attachment>
 }
@@ -37,7 +34,7 @@ export type AttachOptions = {
   readonly pids: readonly number[]
   /** The file that the tool writes. */
   readonly capturePath: string
-  /** When this is aborted during attaching, the tool lets go of the processes and `attach` rejects. */
+  /** If this is aborted while attaching, the tool detaches and `attach` rejects. */
   readonly signal: AbortSignal
 }
 
@@ -48,9 +45,6 @@ export interface Attachment extends AsyncDisposable {
   readonly pid: number
   /** `tool` when it ended by itself. */
   readonly ended: 'tool' | undefined
-  /**
-   * Lets the processes go on without the tool. Resolves when the tool has ended, with sentences about what
-   * went wrong.
-   */
+  /** Detaches the tool and leaves the processes running. Resolves after it has exited, with a message per problem. */
   stop(): Promise<readonly string[]>
 }

@@ -2,13 +2,13 @@
 import type { Machine } from '../doctor/finding.ts'
 import type { Availability } from './tool.ts'
 
-/** Older kernels have them in the second place. */
+/** Older kernels use the second path. */
 const FOLDERS = [
   '/sys/kernel/tracing/events/raw_syscalls',
   '/sys/kernel/debug/tracing/events/raw_syscalls',
 ]
 
-/** Why they cannot be used; undefined when they can. */
+/** The reason if the tracepoints are unavailable, and otherwise undefined. */
 export function tracepointsMissing(
   machine: Machine,
 ): Extract<Availability, { ok: false }> | undefined {

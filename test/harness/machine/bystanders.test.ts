@@ -1,4 +1,4 @@
-/** With real processes: a parent that is called npx, or is not, and whose threads are busy while it waits. */
+/** Uses real processes: a parent that is or is not named npx, and whose threads are busy while it waits. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { policiesOf } from '../../support/thread-policies.ts'
 
 const CHILD = fileURLToPath(new URL('../../support/started-by-npx.ts', import.meta.url))
-/** Starts CHILD through a shell, as npm does, and says at the end which policies its own threads have. */
+/** Starts CHILD through a shell, as npm does, and finally prints the policies of its own threads. */
 const PARENT = `
 const { spawn } = require('node:child_process')
 const { readdirSync, readFileSync } = require('node:fs')
@@ -27,13 +27,13 @@ child.on('exit', (code) => {
   console.log(JSON.stringify([...new Set(policies)]))
   process.exit(code)
 })`
-/** As for an ordinary user: root, too, may then not raise a priority that was lowered. */
+/** Drops privileges, so that even root cannot raise a lowered priority, like an ordinary user. */
 const UNPRIVILEGED =
   process.getuid?.() === 0 && findProgram('setpriv') !== undefined
     ? ['setpriv', '--bounding-set=-sys_nice', '--inh-caps=-sys_nice', '--']
     : []
 
-describe('who only waits while something is measured', { skip: FAST_PATH_MISSING }, () => {
+describe('deprioritizing idle processes during a measurement', { skip: FAST_PATH_MISSING }, () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   before(async () => {
     folder = await temporaryFolder()
@@ -52,22 +52,22 @@ describe('who only waits while something is measured', { skip: FAST_PATH_MISSING
       .map((line) => JSON.parse(line))
   }
 
-  test('npx stands back with all its threads, until we are done', async () => {
+  test('lowers all threads of npx until it is disposed of', async () => {
     const [told, atTheEnd] = await startedBy('npx-cli.js')
     assert.deepEqual(told, { before: [0], meanwhile: [3], after: [0] })
     assert.deepEqual(atTheEnd, [0])
   })
 
-  test('also when we end without being done', async () => {
+  test('restores npx even if the process exits without disposing of it', async () => {
     assert.deepEqual(await startedBy('npx-cli.js', 'exit'), [[0]])
   })
 
-  test('another parent is left alone', async () => {
+  test('leaves any other parent alone', async () => {
     const [told] = await startedBy('server.js')
     assert.deepEqual(told, { before: [0], meanwhile: [0], after: [0] })
   })
 
-  test('we stand back, too, but not what we start meanwhile', async () => {
+  test('lowers the harness itself, but not the children that it starts meanwhile', async () => {
     assert.deepEqual(policiesOf(process.pid), [0])
     const bystanders = bystandersStandBack()
     assert.deepEqual(policiesOf(process.pid), [3])

@@ -13,7 +13,7 @@ describe('the closest word', () => {
     assert.equal(closest('reports', words), 'report')
   })
 
-  test('is none when nothing is near', () => {
+  test('is undefined when no candidate is close', () => {
     assert.equal(closest('benchmark', words), undefined)
     assert.equal(closest('', words), undefined)
     assert.equal(closest('zzz', []), undefined)

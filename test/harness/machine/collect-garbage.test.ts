@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { test } from 'node:test'
 
-/** Leaves much garbage, and collects when it is told to. */
+/** A program that creates much garbage and then forces a collection. */
 const WASTEFUL = `
 import { collectGarbage } from '${new URL('../../../harness/machine/collect-garbage.ts', import.meta.url)}'
 let much = Array.from({ length: 1e6 }, (_, index) => ({ index }))
@@ -21,7 +21,7 @@ test('garbage can be collected while V8 is doing so by itself', async () => {
   let told = ''
   child.stdout.on('data', (chunk) => {
     told += chunk
-    // It does so twice, and V8 is in the middle of it in between.
+    // V8's memory reducer collects twice, so it is still active after its first collection.
     if (told.includes('finished GC #1')) child.stdin.write('now\n')
   })
   const [code, signal] = await once(child, 'exit')

@@ -9,18 +9,18 @@ function node(script: string): [string, string[]] {
   return [process.execPath, ['-e', script]]
 }
 
-/** A process that has ended but has not been waited for yet is a zombie, and gone all the same. */
+/** A zombie, which has exited but has not been waited for, counts as gone. */
 function isAlive(pid: number): boolean {
   if (!existsSync(`/proc/${pid}/stat`)) return false
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
   return !/\) [ZX] /.test(stat)
 }
 
-/** Only Linux tells what a process was started with. */
+/** Only Linux exposes the environment that a process started with. */
 const NO_GUARD = process.platform !== 'linux'
 
 describe('runCommand', () => {
-  test('returns output, last words and exit code, also of a program that fails', async () => {
+  test('returns stdout, stderr and the exit code, even for a program that fails', async () => {
     const result = await runCommand(
       ...node('process.stdout.write("out"); process.stderr.write("err"); process.exitCode = 3'),
     )
@@ -55,7 +55,7 @@ describe('runCommand', () => {
     assert.match(result.stdout, /^x+$/)
   })
 
-  test('a program that is not there is an error with a way out', async () => {
+  test('a missing program is an error with installation advice', async () => {
     await assert.rejects(
       runCommand('no-such-program', [], { install: 'apt-get install it' }),
       (error) =>
@@ -71,7 +71,7 @@ describe('runCommand', () => {
 })
 
 describe('a running command', () => {
-  test('gives its stdout by lines, whole across the pieces in which they came', async () => {
+  test('yields its stdout as whole lines, however it was chunked', async () => {
     const script = `
       const bytes = Buffer.from('first ü\\nsecond\\n\\nlast without end')
       let at = 0
@@ -115,7 +115,7 @@ describe('a running command', () => {
     assert.ok(running.stderrTail.length <= 64 * 1024)
   })
 
-  test('tells when and how it ended', async () => {
+  test('reports when and how it ended', async () => {
     const beforeNs = Number(process.hrtime.bigint())
     const running = await startCommand(...node('process.kill(process.pid, "SIGKILL")'))
     const exit = await running.exited
@@ -126,8 +126,8 @@ describe('a running command', () => {
   })
 })
 
-describe('when a process ends that started others', { skip: NO_GUARD }, () => {
-  /** A process that starts a shell with a child of its own, stops both, says who they are and does `then`. */
+describe('when a process that started others ends', { skip: NO_GUARD }, () => {
+  /** A process that starts a shell with its own child, stops both, prints their pids, and then runs `then`. */
   async function starter(then: string, options = {}): Promise<[RunningCommand, number[]]> {
     const module = new URL('../../../harness/machine/command.ts', import.meta.url).href
     const script = `
@@ -149,7 +149,7 @@ describe('when a process ends that started others', { skip: NO_GUARD }, () => {
     return !pids.some(isAlive)
   }
 
-  test('by SIGKILL, they and theirs end as well, even when they are stopped', async () => {
+  test('by SIGKILL, its descendants end too, even if they are stopped', async () => {
     const [running, pids] = await starter('setInterval(() => {}, 1000)', { bound: true })
     assert.equal(pids.every(isAlive), true)
     running.signal('SIGKILL')
@@ -161,7 +161,7 @@ describe('when a process ends that started others', { skip: NO_GUARD }, () => {
     assert.equal(await areGone(pids), true)
   })
 
-  test('only those go on that are to outlive it', async () => {
+  test('only those marked to outlive it keep running', async () => {
     const [running, pids] = await starter('process.exit()', { outlives: true })
     try {
       await running.exited

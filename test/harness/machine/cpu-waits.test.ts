@@ -35,6 +35,6 @@ test('of two busy processes that share a core, each waits for about half of the 
   assert.equal(waits.of(other.pid), undefined, 'nobody asked to look at it')
 })
 
-test('of a process that is gone nothing is known', () => {
+test('the wait of a process that has exited is unknown', () => {
   assert.equal(readThreadTimes(2 ** 22), undefined)
 })

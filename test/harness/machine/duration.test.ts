@@ -33,7 +33,7 @@ describe('a duration', () => {
     })
   }
 
-  test('without a unit is refused with what was probably meant', () => {
+  test('without a unit is rejected with a suggestion', () => {
     assert.deepEqual(parseDuration('30'), {
       ok: false,
       problem: '30 has no unit: write 30s or 30ms',

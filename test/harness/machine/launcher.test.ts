@@ -6,7 +6,7 @@ import { startCommand } from '../../../harness/machine/command.ts'
 import { isNpmStarting } from '../../../harness/machine/launcher.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-test('npx, npm exec and npm run are known by what they call themselves, or by their script', () => {
+test('npx, npm exec and npm run are recognized by their process title or their script', () => {
   for (const args of [
     ['npm exec swimbench run --duration 30s', '', ''],
     ['npm run bench'],
@@ -18,7 +18,7 @@ test('npx, npm exec and npm run are known by what they call themselves, or by th
   }
 })
 
-test('nobody else is taken for it', () => {
+test('no other process is mistaken for the launcher', () => {
   for (const args of [
     [''],
     ['-bash'],
@@ -43,7 +43,7 @@ for (const [name, isHeeded] of [
   ['npx-cli.js', true],
   ['server.js', false],
 ] as const) {
-  test(`the end of ${name} is ${isHeeded ? 'told' : 'nothing to us'}`, async () => {
+  test(`the exit of ${name} is ${isHeeded ? 'reported' : 'ignored'}`, async () => {
     await using folder = await temporaryFolder()
     const script = join(folder.path, name)
     await writeFile(script, PARENT)

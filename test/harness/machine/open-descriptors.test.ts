@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { test } from 'node:test'
 import { openDescriptors } from '../../../harness/machine/open-descriptors.ts'
 
-test('sockets are called by their addresses, connected ones by both', async () => {
+test('sockets are named by their local address, and connected ones by both addresses', async () => {
   const one = createSocket('udp4')
   one.bind(0, '127.0.0.1')
   await once(one, 'listening')

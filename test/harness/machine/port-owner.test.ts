@@ -24,7 +24,7 @@ test('the owner of a TCP port is found, also when it listens on IPv6', async () 
   assert.deepEqual([owner?.pid, owner?.protocol], [process.pid, 'tcp'])
 })
 
-test('a port that nobody holds has no owner', async () => {
+test('an unused port has no owner', async () => {
   const socket = createSocket('udp4')
   socket.bind(0, '127.0.0.1')
   await once(socket, 'listening')

@@ -20,13 +20,13 @@ test('free ports are different, and free for UDP and TCP', async () => {
   server.close()
 })
 
-test('named ports follow each other', async () => {
+test('ports from an explicit base port are consecutive', async () => {
   const [first = 0] = await takePorts(HOST, 0, 1)
   const { length } = await takePorts(HOST, first, 1)
   assert.equal(length, 1)
 })
 
-test('where nobody named a port, another is taken when the usual one is', async () => {
+test('without a base port, other ports are used if the default one is taken', async () => {
   const [usual = 0] = await takePorts(HOST, undefined, 1)
   const server = createServer().listen(usual, HOST)
   await once(server, 'listening')
@@ -49,7 +49,7 @@ test('one of several simultaneous clusters gets the default ports, until it ends
   assert.equal(next.basePort, undefined)
 })
 
-test('a port taken for UDP is an error that names its owner and a way out', async () => {
+test('a port in use for UDP is an error that names its owner and a remedy', async () => {
   const socket = createSocket('udp4')
   socket.bind(0, HOST)
   await once(socket, 'listening')
@@ -66,7 +66,7 @@ test('a port taken for UDP is an error that names its owner and a way out', asyn
   socket.close()
 })
 
-test('a port taken for TCP alone is taken', async () => {
+test('a port in use only for TCP counts as taken', async () => {
   const server = createServer().listen(0, HOST)
   await once(server, 'listening')
   const { port } = server.address() as { port: number }

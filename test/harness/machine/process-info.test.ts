@@ -22,14 +22,14 @@ async function family(t: TestContext) {
     try {
       process.kill(Number(child), 'SIGKILL')
     } catch {
-      // Gone with the test.
+      // It has already exited.
     }
   })
   return { parent, child: Number(child) }
 }
 
 describe('a process', () => {
-  test('is told from its threads, which name it', () => {
+  test('is found through the id of any of its threads', () => {
     const self = readProcess(process.pid)
     assert.deepEqual([self?.pid, self?.isZombie], [process.pid, false])
     assert.equal(self?.uid, process.getuid?.())
@@ -39,7 +39,7 @@ describe('a process', () => {
     assert.equal(isOpenToUs(process.pid), true)
   })
 
-  test('that there is none of is nothing', () => {
+  test('that does not exist yields an empty result', () => {
     assert.equal(readProcess(2 ** 30), undefined)
     assert.deepEqual(readThreads(2 ** 30), [])
     assert.deepEqual(descendantsOf(2 ** 30), [])
@@ -56,7 +56,7 @@ describe('a process', () => {
     assert.equal(readProcess(child), undefined)
   })
 
-  test('of a reused id is left alone', async (t) => {
+  test('whose pid has been reused is not signalled', async (t) => {
     const { parent, child } = await family(t)
     const info = readProcess(child)
     assert.ok(info)

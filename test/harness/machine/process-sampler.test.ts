@@ -27,7 +27,7 @@ test('a busy process shows the CPU time it took, and its memory', { skip }, asyn
   assert.ok(usedS > 0 && stolenS >= 0, 'the machine was busy with it')
 })
 
-test('a process that is gone keeps what was seen of it', { skip }, async () => {
+test('a process that has exited keeps its last sample', { skip }, async () => {
   const short = await startCommand(process.execPath, ['-e', 'setInterval(() => {}, 1000)'])
   const sampler = new ProcessSampler(() => [short.pid], 100)
   sampler.start()

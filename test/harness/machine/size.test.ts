@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSize } from '../../../harness/machine/size.ts'
 
-test('sizes are read as people write them, and nothing else is', () => {
+test('valid sizes are parsed, and other text is rejected', () => {
   assert.deepEqual(['2GB', '500 mb', '1.5GiB', '.5kB', '7B', '0'].map(parseSize), [
     2e9,
     5e8,

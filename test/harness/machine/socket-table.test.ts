@@ -13,7 +13,7 @@ const TABLE = `   sl  local_address rem_address   st tx_queue rx_queue tr tm->wh
 `
 
 describe('a table of sockets', () => {
-  test('says which socket is bound where, and whose it is', () => {
+  test('gives each socket’s address and owner', () => {
     const shown = socketsIn(TABLE, 'udp').map((one) => [addressOf(one), one.inode, one.uid])
     assert.deepEqual(shown, [
       ['127.0.0.1:9000', '88121', 1000],
@@ -21,12 +21,12 @@ describe('a table of sockets', () => {
     ])
   })
 
-  test('that is empty or no table holds none', () => {
+  test('that is empty or invalid yields no sockets', () => {
     assert.deepEqual(socketsIn('', 'udp'), [])
     assert.deepEqual(socketsIn('\0\n\u{ffff} a b c d e f g h i j\n', 'tcp'), [])
   })
 
-  test('of TCP tells those that listen from connections', () => {
+  test('distinguishes listening TCP sockets from connections', () => {
     const rows = ['0A', '01'].map(
       (state, at) =>
         `  ${at}: 0100007F:2328 00000000:0000 ${state} 00000000:00000000 00:00000000 00000000 0 0 ${at + 5} 1`,
@@ -39,7 +39,7 @@ describe('a table of sockets', () => {
   })
 })
 
-test('the kernel of this machine is understood, for either family', async () => {
+test('this machine’s socket tables are parsed for both address families', async () => {
   const cases = [
     { type: 'udp4', host: '127.0.0.2', table: '/proc/net/udp', shown: '127.0.0.2' },
     { type: 'udp6', host: '::1', table: '/proc/net/udp6', shown: '::1' },

@@ -21,7 +21,7 @@ describe('an examination', () => {
   })
 })
 
-test('only what is required keeps a run from being made', () => {
+test('only a missing required item prevents a run', () => {
   const missing = finding('strace', 'missing', 'not installed')
   assert.equal(canRun([missing]), true)
   assert.equal(canRun([missing, { ...missing, required: true }]), false)

@@ -10,8 +10,8 @@ async function statuses(machine: FakeMachine): Promise<Record<string, string>> {
   )
 }
 
-describe('the doctor, about the machine,', () => {
-  test('is content with a good one', async () => {
+describe('the host checks', () => {
+  test('pass on a suitable machine', async () => {
     assert.deepEqual(await statuses({}), {
       Node: 'ok: v24.21.0',
       cores: 'ok: 8',
@@ -23,7 +23,7 @@ describe('the doctor, about the machine,', () => {
     })
   })
 
-  test('cannot do without a recent Node', async () => {
+  test('require a recent Node', async () => {
     const [node] = await Promise.all(
       HOST_CHECKS.map((check) => check(fakeMachine({ nodeVersion: 'v18.20.8' }))),
     )
@@ -31,7 +31,7 @@ describe('the doctor, about the machine,', () => {
     assert.equal(node?.required, true)
   })
 
-  test('warns of what distorts latencies', async () => {
+  test('warn about conditions that distort latencies', async () => {
     const ill = await statuses({
       cores: 1,
       memoryAvailableBytes: 1e8,
@@ -53,14 +53,14 @@ describe('the doctor, about the machine,', () => {
     })
   })
 
-  test('sees a virtual machine also without systemd', async () => {
+  test('detect a virtual machine without systemd', async () => {
     const { virtualization } = await statuses({
       files: { '/proc/cpuinfo': 'processor\t: 0\nflags\t\t: fpu vme hypervisor sse\n' },
     })
     assert.equal(virtualization, 'warn: a virtual machine')
   })
 
-  test('takes the answer none for what it is, though it comes with a failing exit code', async () => {
+  test('accept the answer none from systemd-detect-virt, despite its non-zero exit code', async () => {
     const { virtualization } = await statuses({
       programs: { 'systemd-detect-virt': { code: 1, text: 'none\n' } },
     })

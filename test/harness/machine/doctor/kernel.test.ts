@@ -12,14 +12,14 @@ async function findings(machine: FakeMachine): Promise<Record<string, Finding>> 
 const PARANOID = '/proc/sys/kernel/perf_event_paranoid'
 const SCOPE = '/proc/sys/kernel/yama/ptrace_scope'
 
-describe('the doctor, about the kernel,', () => {
-  test('looks for type information', async () => {
+describe('the kernel checks', () => {
+  test('look for BTF type information', async () => {
     assert.equal((await findings({}))['BTF']?.status, 'missing')
     const { BTF } = await findings({ files: { '/sys/kernel/btf/vmlinux': '\u009f\u00eb' } })
     assert.equal(BTF?.status, 'ok')
   })
 
-  test('tells root how to get the tracepoints that bpftrace needs', async () => {
+  test('tell root how to enable the tracepoints that bpftrace needs', async () => {
     assert.equal((await findings({}))['tracepoints']?.status, 'ok')
     const { tracepoints } = await findings({ isRoot: true })
     assert.equal(tracepoints?.advice, 'mount -t tracefs nodev /sys/kernel/tracing')
@@ -28,7 +28,7 @@ describe('the doctor, about the kernel,', () => {
     assert.equal(mounted['tracepoints']?.status, 'ok')
   })
 
-  test('warns when perf may not see the kernel, unless this is root', async () => {
+  test('warn when perf may not profile the kernel, except for root', async () => {
     const status = async (level: string, isRoot: boolean) =>
       (await findings({ isRoot, files: { [PARANOID]: level } }))['perf_event_paranoid']?.status
     assert.deepEqual(
@@ -42,7 +42,7 @@ describe('the doctor, about the kernel,', () => {
     )
   })
 
-  test('warns when strace may not attach', async () => {
+  test('warn when strace may not attach', async () => {
     const status = async (level: string, isRoot: boolean) =>
       (await findings({ isRoot, files: { [SCOPE]: level } }))['ptrace_scope']?.status
     assert.deepEqual(
@@ -57,7 +57,7 @@ describe('the doctor, about the kernel,', () => {
     )
   })
 
-  test('tries to make a virtual network, and says what forbids it', async () => {
+  test('try to create a virtual network, and name the setting that forbids it', async () => {
     const nested = 'unshare --net -- unshare --net -- true'
     const without = `unshare --user --map-current-user --keep-caps -- ${nested}`
     const found = async (machine: FakeMachine) => (await findings(machine))['virtual network']
@@ -74,7 +74,7 @@ describe('the doctor, about the kernel,', () => {
     assert.match(container?.advice ?? '', /--privileged/)
   })
 
-  test('names the limit on open files that can be had', async () => {
+  test('suggest the highest available limit on open files', async () => {
     const limits = (soft: string, hard: string) => ({
       files: {
         '/proc/self/limits': `Limit   Soft Limit  Hard Limit  Units\nMax open files            ${soft}                 ${hard}              files`,

@@ -11,8 +11,8 @@ async function findings(machine: FakeMachine): Promise<Record<string, Finding>> 
 
 const COUNTING = 'perf stat -e cycles -- true'
 
-describe('the doctor, about tools,', () => {
-  test('names the command that installs what is missing', async () => {
+describe('the tool checks', () => {
+  test('name the command that installs a missing tool', async () => {
     const found = await findings({})
     assert.deepEqual(
       Object.values(found).map(({ name, status, advice }) => [name, status, advice]),
@@ -28,11 +28,11 @@ describe('the doctor, about tools,', () => {
     assert.ok(Object.values(found).every(({ required }) => !required))
   })
 
-  test('leaves sudo out for root', () => {
+  test('omit sudo for root', () => {
     assert.equal(installCommand(fakeMachine({ isRoot: true }), 'strace'), 'apt-get install strace')
   })
 
-  test('tells versions', async () => {
+  test('report versions', async () => {
     const { strace, Chromium } = await findings({
       programs: {
         'strace --version': { text: 'strace -- version 6.1\nCopyright' },
@@ -42,7 +42,7 @@ describe('the doctor, about tools,', () => {
     assert.deepEqual([strace?.detail, Chromium?.detail], ['6.1', '131.0.6778.85'])
   })
 
-  test('knows whether perf has hardware counters', async () => {
+  test('detect whether perf has hardware counters', async () => {
     const version = { 'perf --version': { text: 'perf version 6.1.187' } }
     const counting = await findings({
       programs: { ...version, [COUNTING]: { text: '1,234 cycles' } },
@@ -64,12 +64,12 @@ describe('the doctor, about tools,', () => {
     assert.equal(forbidden['perf']?.advice, 'sudo sysctl kernel.perf_event_paranoid=1')
   })
 
-  test('knows of clinic, which is an npm package', async () => {
+  test('find clinic, which is an npm package', async () => {
     const { clinic } = await findings({ packages: { clinic: '13.0.0' } })
     assert.deepEqual([clinic?.status, clinic?.detail], ['ok', '13.0.0'])
   })
 
-  test('says that bpftrace needs root', async () => {
+  test('report that bpftrace needs root', async () => {
     const programs = { 'bpftrace --version': { text: 'bpftrace v0.17.0' } }
     assert.equal((await findings({ programs }))['bpftrace']?.status, 'warn')
     assert.equal((await findings({ programs, isRoot: true }))['bpftrace']?.status, 'ok')

@@ -11,7 +11,7 @@ async function folder(): Promise<string> {
   return await mkdtemp(join(tmpdir(), 'swimbench-capture-'))
 }
 
-test('a capture holds its lines in order, also more than may wait at a time', async () => {
+test('a capture keeps its lines in order, even beyond its buffer size', async () => {
   const path = join(await folder(), 'events.jsonl')
   const lines = Array.from({ length: 50_000 }, (_, index) => `${index} ${'x'.repeat(100)}`)
   {
@@ -21,7 +21,7 @@ test('a capture holds its lines in order, also more than may wait at a time', as
   assert.equal(await readFile(path, 'utf8'), lines.map((line) => `${line}\n`).join(''))
 })
 
-test('a full disk is one clear error, told once and to everybody who writes', {
+test('a full disk produces one clear error, which every writer receives', {
   skip: !existsSync('/dev/full') && 'this system has no /dev/full',
 }, async () => {
   await using capture = new Capture('/dev/full')
@@ -35,14 +35,14 @@ test('a full disk is one clear error, told once and to everybody who writes', {
   await assert.rejects(capture.append('another'), UserError)
 })
 
-test('those who wait for room hear of a full disk too', {
+test('a writer that is waiting for buffer space also gets the full-disk error', {
   skip: !existsSync('/dev/full') && 'this system has no /dev/full',
 }, async () => {
   await using capture = new Capture('/dev/full')
   await assert.rejects(capture.append('x'.repeat(2_000_000)), /ENOSPC/)
 })
 
-test('a folder that is not there is an error', async () => {
+test('a missing folder is an error', async () => {
   await using capture = new Capture(join(await folder(), 'missing', 'events.jsonl'))
   await assert.rejects(capture.failed, /missing\/events\.jsonl cannot be written/)
 })

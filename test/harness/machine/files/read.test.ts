@@ -23,7 +23,7 @@ describe('a file is read', () => {
     assert.deepEqual(await allLines(path), ['one', 'two ü'])
   })
 
-  test('only if it is one: a pipe, a socket and a folder are refused at once', async () => {
+  test('only if it is a regular file: a pipe, a socket and a folder are rejected at once', async () => {
     await using folder = await temporaryFolder()
     const pipe = join(folder.path, 'pipe')
     const socket = join(folder.path, 'socket')

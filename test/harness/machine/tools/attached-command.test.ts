@@ -8,7 +8,7 @@ const INTERRUPTED_TOOL = fileURLToPath(
   new URL('../../../support/interrupted-tool.ts', import.meta.url),
 )
 
-test('a tool that leaves a process behind keeps nobody from ending', async () => {
+test('a process left behind by a tool does not keep the harness from exiting', async () => {
   await using folder = await temporaryFolder()
   const run = await runCommand(process.execPath, [INTERRUPTED_TOOL, folder.path], {
     timeoutMs: 30_000,

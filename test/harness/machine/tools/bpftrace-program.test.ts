@@ -12,7 +12,7 @@ const names = new Map([
 ])
 const request = { pids: [12], names, wanted: undefined, descriptors: [], clock: 'boot' as const }
 
-describe('the program of bpftrace', () => {
+describe('the bpftrace program', () => {
   test('watches the processes that it was given, and no others', () => {
     const one = bpftraceProgram(request)
     assert.match(one, /sys_enter \/pid == 12\/ \{/)
@@ -30,7 +30,7 @@ describe('the program of bpftrace', () => {
     assert.doesNotMatch(program, /nsecs;/)
   })
 
-  test('notes the calls that are wanted, by number, and says what they are called', () => {
+  test('records the requested calls by number, and lists their names', () => {
     const program = bpftraceProgram({ ...request, wanted: new Set(['sendto', 'nosuch']) })
     assert.ok(program.includes('printf("# calls 44=sendto\\n");'))
     assert.ok(program.includes('if ($id == 44) { @call[tid] ='))
@@ -38,7 +38,7 @@ describe('the program of bpftrace', () => {
     assert.ok(bpftraceProgram(request).includes('# calls 0=read 44=sendto 299=recvmmsg'))
   })
 
-  test('says what descriptors are, and puts nothing into its text that could end it', () => {
+  test('lists descriptors, except those whose text could break out of a string', () => {
     const descriptors = ['UDP:[[::1]:9000]', '/tmp/%s"); exit(); printf("', '/tmp/a b'].map(
       (what, fd) => ({ pid: 12, fd, what }),
     )

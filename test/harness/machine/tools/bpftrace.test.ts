@@ -18,7 +18,7 @@ const BTF = { '/sys/kernel/btf/vmlinux': '' }
 const TRACEPOINT = { '/sys/kernel/tracing/events/raw_syscalls/sys_enter/id': '1234' }
 
 describe('bpftrace', () => {
-  test('is available to root, on a kernel that describes itself and its tracepoints', async () => {
+  test('is available to root, on a kernel with BTF and tracepoints', async () => {
     const whole = { programs, isRoot: true, files: { ...BTF, ...TRACEPOINT } }
     const reasonOf = async (machine: Parameters<typeof fakeMachine>[0]) => {
       const available = await bpftrace.availability(fakeMachine(machine))
@@ -40,7 +40,7 @@ describe('bpftrace', () => {
     )
   })
 
-  test('writes down calls with their times and bytes, and lets go', { skip }, async () => {
+  test('records calls with their times and bytes, and detaches', { skip }, async () => {
     await using folder = await temporaryFolder()
     const capturePath = join(folder.path, bpftrace.captureName)
     const { process, chat } = await startChatting()

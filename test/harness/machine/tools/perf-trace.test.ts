@@ -27,7 +27,7 @@ describe('perf as a tracer', () => {
     assert.match(await reasonOf({ programs, isRoot: true }), /tracepoints/)
   })
 
-  test('writes down calls with their times and sockets, and lets go', { skip }, async () => {
+  test('records calls with their times and sockets, and detaches', { skip }, async () => {
     await using folder = await temporaryFolder()
     const capturePath = join(folder.path, perfTrace.captureName)
     const { process, chat } = await startChatting()
@@ -35,7 +35,7 @@ describe('perf as a tracer', () => {
     const { signal } = new AbortController()
     const beforeNs = Number(globalThis.process.hrtime.bigint())
     const attached = await perfTrace.attach({ pids: [process.pid], calls, capturePath, signal })
-    // Those that it told of while perf attached come first.
+    // The calls that the program reported while perf was attaching come first.
     const attachedMs = performance.now()
     while (performance.now() < attachedMs + 400) await chat(10)
     assert.deepEqual(await attached.stop(), [])

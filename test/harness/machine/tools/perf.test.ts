@@ -1,4 +1,4 @@
-/** Whether perf can sample here, on machines of all kinds. */
+/** Tests the detection of perf's availability on various machines. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import {
@@ -17,11 +17,11 @@ function machine(paranoia: string, isRoot = false) {
 }
 
 describe('perf', () => {
-  test('is there with its version', async () => {
+  test('is available, with its version', async () => {
     assert.deepEqual(await perfAvailability(machine('1')), { ok: true, version: '6.1.187' })
   })
 
-  test('that is not installed is said, with what to do', async () => {
+  test('that is not installed is reported with advice', async () => {
     const available = await perfAvailability(fakeMachine())
     assert.ok(!available.ok)
     assert.match(available.reason, /perf is not installed/)
@@ -43,13 +43,13 @@ describe('perf', () => {
     assert.ok((await perfAvailability(machine('3', true))).ok)
   })
 
-  test('may be built without tracepoints, which is said', async () => {
+  test('built without tracepoints is reported', async () => {
     const options = 'perf version --build-options'
     const built = (is: string) =>
       fakeMachine({ programs: { [options]: { text: `  libtraceevent: [ ${is} ]  # HAVE_…\n` } } })
     const missing = await perfTracingMissing(built('OFF'))
     assert.match(missing?.reason ?? '', /built without tracepoints/)
-    // Older ones do not tell, and have them.
+    // Older versions do not list the option, and always have tracepoints.
     for (const machine of [built('on'), fakeMachine()]) {
       assert.equal(await perfTracingMissing(machine), undefined)
     }
@@ -61,7 +61,7 @@ describe('perf', () => {
     assert.equal(perfSeesSwitches(fakeMachine()), false)
   })
 
-  test('sees the kernel for root, and for others when it is let', () => {
+  test('can profile the kernel for root, and for other users if permitted', () => {
     assert.deepEqual([machine('2', true), machine('1'), machine('2')].map(perfSeesKernel), [
       true,
       true,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PerfTraceParser } from '../../../../analysis/index.ts'
-import { SpeltCalls } from '../../../../harness/machine/tools/spelt-calls.ts'
+import { PerfTraceLines } from '../../../../harness/machine/tools/spelt-calls.ts'
 import { namesOfCalls } from '../../../../harness/machine/tools/syscall-names.ts'
 import { CollectedCalls } from '../../../support/collected-calls.ts'
 
@@ -16,8 +16,8 @@ const SCRIPT = `
      tmux: server    2889 56336.319072391: raw_syscalls:sys_enter: NR 441 (1a, 7fb64410a880, 40, 7fb6442ec790, 0, 8)
 `
 
-test('what perf script says of calls reads as if perf trace had said it', () => {
-  const spelling = new SpeltCalls(namesOfCalls('x64'))
+test('the output of perf script is converted to the format of perf trace', () => {
+  const spelling = new PerfTraceLines(namesOfCalls('x64'))
   const pieces = SCRIPT.match(/[\s\S]{1,100}/g) ?? []
   const spelt = pieces.map((piece) => spelling.push(piece)).join('') + spelling.end()
   assert.equal(
@@ -44,7 +44,7 @@ test('what perf script says of calls reads as if perf trace had said it', () => 
 })
 
 test('rt_sigreturn keeps its name although it ends without a number', () => {
-  const spelt = new SpeltCalls(namesOfCalls('x64')).push(`
+  const spelt = new PerfTraceLines(namesOfCalls('x64')).push(`
       member 7 1.000001000: raw_syscalls:sys_enter: NR 15 (0, 0, 0, 0, 0, 0)
       member 7 1.000003000:  raw_syscalls:sys_exit: NR -1 = 0
 `)

@@ -45,7 +45,7 @@ describe('strace', () => {
     assert.deepEqual(await strace.availability(fakeMachine({ programs: installed })), ok)
   })
 
-  test('writes down calls with their times, sockets and bytes, and lets go', { skip }, async () => {
+  test('records calls with their times, sockets and bytes, and detaches', { skip }, async () => {
     await using folder = await temporaryFolder()
     const capturePath = join(folder.path, strace.captureName)
     const { process, chat } = await startChatting()
@@ -65,7 +65,7 @@ describe('strace', () => {
     assert.match(text, /= 15 <0\.\d{9}>$/m)
   })
 
-  test('that hangs is ended, and leaves nobody stopped', { skip }, async () => {
+  test('that hangs is killed, and leaves no process stopped', { skip }, async () => {
     await using folder = await temporaryFolder()
     const { process, chat } = await startChatting()
     await using _ = process
@@ -95,7 +95,7 @@ describe('strace', () => {
     assert.equal(tracersOf(process.pid), first.pid)
   })
 
-  test('is not started by somebody who has given up, and lets go of who was attached to', {
+  test('does not start after an abort, and detaches if aborted while attaching', {
     skip,
   }, async () => {
     await using folder = await temporaryFolder()

@@ -10,7 +10,7 @@ import { namesOfCalls } from '../../../../harness/machine/tools/syscall-names.ts
 const HEADER = '/usr/include/x86_64-linux-gnu/asm/unistd_64.h'
 const GENERIC_HEADER = '/usr/include/asm-generic/unistd.h'
 const TRACEPOINTS = '/sys/kernel/tracing/events/syscalls'
-/** Tracepoints are called after functions of the kernel, some of which have another name. */
+/** Tracepoints are named after kernel functions, some of which differ from their system call's name. */
 const RENAMED: Readonly<Record<string, string>> = {
   newfstat: 'fstat',
   newlstat: 'lstat',
@@ -87,7 +87,7 @@ describe('the names of system calls', () => {
     assert.ok(unknown.length < 10, `unknown: ${unknown.join(', ')}`)
   })
 
-  test('are known of all calls that network is made of', () => {
+  test('include every call in the network filter', () => {
     for (const name of NETWORK_CALLS) assert.ok(KNOWN_CALLS.has(name), name)
   })
 })
