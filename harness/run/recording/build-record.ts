@@ -60,14 +60,14 @@ export function buildRecord(
   const { options, measurement, addresses, faults } = facts
   const { durationS, endedAtNs = 0 } = measurement
   const { figures, source: rttSource } = measurement.cycles
-  const segments = parts.workOut('the RTT breakdown', null, () => {
+  const segments = parts.compute('the RTT breakdown', null, () => {
     measurement.cycles.join()
     return figures.segments
   })
-  const perAgent = parts.workOut('per-agent metrics', [], () =>
+  const perAgent = parts.compute('per-agent metrics', [], () =>
     agentRecords(measurement, addresses, facts.sampler, facts.witnessed),
   )
-  const { accusations, falsePositives, detection, interruptions } = parts.workOut(
+  const { accusations, falsePositives, detection, interruptions } = parts.compute(
     'detection times and false positives',
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
@@ -126,9 +126,9 @@ export function buildRecord(
     ...sumsOf(perAgent, measurement, facts.sampler, durationS),
     telemetry: telemetryOf(measurement, facts.spansReceived),
     perAgent: perAgent.slice(0, AGENTS_MAX),
-    slowest: parts.workOut('the slowest cycles', [], () => figures.slowest),
+    slowest: parts.compute('the slowest cycles', [], () => figures.slowest),
     sizes: members
-      ? parts.workOut('cluster size over time', null, () =>
+      ? parts.compute('cluster size over time', null, () =>
           clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
         )
       : null,

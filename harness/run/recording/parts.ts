@@ -6,7 +6,7 @@ export class Parts {
   readonly missing: Warning[] = []
 
   /** Returns `fallback` if `work` throws. */
-  workOut<T>(part: string, fallback: T, work: () => T): T {
+  compute<T>(part: string, fallback: T, work: () => T): T {
     try {
       return work()
     } catch (error) {

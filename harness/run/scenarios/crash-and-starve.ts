@@ -2,7 +2,7 @@
  * Members crash while others read their packets late. This tests both sides of a failure detector: one that declares
  * crashed members dead quickly also believes the slow members' suspicions of healthy ones.
  */
-import { crash, crashInTurn } from './crash.ts'
+import { crash, crashOneAtATime } from './crash.ts'
 import type { Scenario } from './scenario.ts'
 import { starve } from './starve.ts'
 
@@ -21,7 +21,7 @@ export const crashAndStarve: Scenario<'crashes' | 'starved' | 'late'> = {
     const slow = stage.pick(stage.members, starved)
     await stage.disturb({ to: slow, starvedMs: late })
     // The cluster may never converge while members are slow, so the pause between crashes is fixed.
-    await crashInTurn(stage, crashes, slow, () =>
+    await crashOneAtATime(stage, crashes, slow, () =>
       stage.wait(SETTLE_INTERVALS * stage.probeIntervalMs),
     )
   },

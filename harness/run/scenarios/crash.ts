@@ -25,7 +25,7 @@ export const crash: Scenario<'crashes'> = {
   membersMin: 3,
   crashMs: ({ probeIntervalMs, suspicionMs }) => 3 * probeIntervalMs + suspicionMs + RESTART_MS,
   run: (stage, { crashes }) =>
-    crashInTurn(stage, crashes, [], (isLast) => {
+    crashOneAtATime(stage, crashes, [], (isLast) => {
       const lastMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
       // One more interval, so that no crash follows a wait that was cut short.
       const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
@@ -34,7 +34,7 @@ export const crash: Scenario<'crashes'> = {
 }
 
 /** Members in `spared` are never killed. `settled` is awaited between a restart and the next crash. */
-export async function crashInTurn(
+export async function crashOneAtATime(
   stage: Stage,
   crashes: number,
   spared: readonly Member[],

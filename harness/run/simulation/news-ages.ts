@@ -15,7 +15,7 @@ const LOCAL_REASONS: ReadonlySet<MemberEvent['why']> = new Set([
   'suspicion-expired',
 ])
 
-export class NewsAges {
+export class UpdateAges {
   /** By state and member: the highest incarnation that any member has reported, and when it first did. */
   readonly #first = new Map<string, { readonly incarnation: number; readonly atNs: number }>()
   /** A joining member receives the whole member list, which does not count as dissemination. */

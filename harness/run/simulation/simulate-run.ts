@@ -1,4 +1,4 @@
-/** One simulated run, from start to record: with its tables and its report where somebody wants to read it. */
+/** Performs one simulated run and saves its record, with tables and a report if they are wanted. */
 import { join } from 'node:path'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -12,17 +12,17 @@ import { Parts } from '../recording/parts.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { RunPhases } from '../run-phases.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
-import { NewsAges } from './news-ages.ts'
+import { UpdateAges } from './news-ages.ts'
 
-const NOBODY_WATCHES = { enter() {} }
-const NOTHING_IS_KEPT = { event: async () => {}, failed: new Promise<never>(() => {}) }
+const NO_PROGRESS = { enter() {} }
+const NO_CAPTURES = { event: async () => {}, failed: new Promise<never>(() => {}) }
 
-/** What all runs have in common. */
+/** The machine and commit, which are the same for all runs. */
 export type Surroundings = Pick<RunRecord, 'environment' | 'commit'>
 
 type NamedOptions = RunOptions & { readonly name: string }
 
-/** What a simulated run has measured, with nothing on disk. */
+/** Performs a simulated run and returns its measurements, without writing any file. */
 export async function performSimulated(
   options: NamedOptions,
   surroundings: Surroundings,
@@ -33,7 +33,7 @@ export async function performSimulated(
   const run = new MeasuredRun(options)
   const sampler = new ProcessSampler(() => [], 1)
   const startedAt = new Date()
-  const newsAges = new NewsAges()
+  const updateAges = new UpdateAges()
   const state = () => run.state(options.nodes)
   using phases = observer && new RunPhases(observer, state, 'starting', () => run.nowMs)
   const parts = {
@@ -42,19 +42,19 @@ export async function performSimulated(
     scenario,
     sampler,
     observer,
-    captures: NOTHING_IS_KEPT,
-    phases: phases ?? NOBODY_WATCHES,
+    captures: NO_CAPTURES,
+    phases: phases ?? NO_PROGRESS,
   }
   const listener = run.observe(parts)
   const event: typeof listener.event = (process, event) => {
-    if (!options.simulator) newsAges.take(event, run.measurement.isMeasured(event.timeNs))
+    if (!options.simulator) updateAges.take(event, run.measurement.isMeasured(event.timeNs))
     listener.event(process, event)
   }
   const isPaced = observer?.spectator !== undefined
   await using cluster = await startSimulation({ ...options, isPaced }, { ...listener, event })
   run.measurement.views.table.begin(cluster.addresses, -options.warmupMs / 1000)
   run.measurement.timeline.startConverged(cluster.addresses)
-  const told = await run.measure(cluster, parts)
+  const result = await run.measure(cluster, parts)
   const { measurement, unaccounted } = run
   const { simulator, nodes } = options
   const faults = run.faults()
@@ -72,12 +72,12 @@ export async function performSimulated(
     warnings,
     unaccounted,
     ...surroundings,
-    ...told,
-    witnessed: simulator === undefined ? newsAges.witnessed : undefined,
+    ...result,
+    witnessed: simulator === undefined ? updateAges.witnessed : undefined,
   }
 }
 
-/** `options.name` is its id, and the name of its folder. `observer`: who looks at it while it goes on. */
+/** `options.name` is the run's id and the name of its folder. `observer` receives its progress. */
 export async function simulateRun(
   options: NamedOptions,
   surroundings: Surroundings,

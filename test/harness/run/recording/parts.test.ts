@@ -8,10 +8,10 @@ test('a part that fails is missing, and the rest is there', () => {
     throw new Error('no such file')
   }
   assert.equal(
-    parts.workOut('one', 0, () => 1),
+    parts.compute('one', 0, () => 1),
     1,
   )
-  assert.equal(parts.workOut('two', 0, fail), 0)
+  assert.equal(parts.compute('two', 0, fail), 0)
   assert.deepEqual(
     parts.missing.map(({ message }) => message),
     ['two could not be produced: no such file'],

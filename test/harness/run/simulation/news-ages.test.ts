@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { NewsAges } from '../../../../harness/run/simulation/news-ages.ts'
+import { UpdateAges } from '../../../../harness/run/simulation/news-ages.ts'
 
-type Heard = Parameters<NewsAges['take']>[0]
+type Heard = Parameters<UpdateAges['take']>[0]
 type Told = Extract<Heard, { event: 'member' }>
 
 const told = (
@@ -15,7 +15,7 @@ const told = (
 }
 
 test('an update ages from its first report, and joining members are left out', () => {
-  const ages = new NewsAges()
+  const ages = new UpdateAges()
   ages.take(told('a', 10, 'dead', 'suspicion-expired'), true)
   ages.take(told('b', 10.5, 'dead', 'gossip'), true)
   ages.take(told('c', 11.5, 'dead', 'exchange'), true)
