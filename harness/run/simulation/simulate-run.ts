@@ -12,7 +12,7 @@ import { Parts } from '../recording/parts.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { RunPhases } from '../run-phases.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
-import { UpdateAges } from './news-ages.ts'
+import { UpdateAges } from './update-ages.ts'
 
 const NO_PROGRESS = { enter() {} }
 const NO_CAPTURES = { event: async () => {}, failed: new Promise<never>(() => {}) }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { UpdateAges } from '../../../../harness/run/simulation/news-ages.ts'
+import { UpdateAges } from '../../../../harness/run/simulation/update-ages.ts'
 
 type Heard = Parameters<UpdateAges['take']>[0]
 type Told = Extract<Heard, { event: 'member' }>
