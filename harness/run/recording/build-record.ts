@@ -58,7 +58,7 @@ export function buildRecord(
   parts: Parts,
 ): Omit<RunRecord, 'warnings'> & { warnings: Warning[] } {
   const { options, measurement, addresses, faults } = facts
-  const { durationS, endedAtNs = 0 } = measurement
+  const { durationS } = measurement
   const { figures, source: rttSource } = measurement.cycles
   const segments = parts.compute('the RTT breakdown', null, () => {
     measurement.cycles.join()
@@ -67,24 +67,8 @@ export function buildRecord(
   const perAgent = parts.compute('per-agent metrics', [], () =>
     agentRecords(measurement, addresses, facts.sampler, facts.witnessed),
   )
-  const { accusations, falsePositives, detection, interruptions } = parts.compute(
-    'detection times and false positives',
-    { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
-    () => measurement.views.conclude(endedAtNs),
-  )
   const { cycles, lag } = measurement.told
-  // Simulated members start converged, so a quiet run has no state change to report.
-  const reportsStates = measurement.told.members || facts.scenario.world === 'simulated'
-  const members = reportsStates && measurement.beganAtNs !== undefined
   const suspectReports = suspectReportsOf(facts)
-  // Peers that are logged as dead while the cluster shuts down say nothing against the adapter's pattern.
-  const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
-  const omitsSuspicions =
-    reportsOwnStates(facts) &&
-    measurement.views.omitsSuspicions &&
-    (suspectReports === undefined || hasDeaths)
-  const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
-    goneAtS >= 0 && goneAtS < durationS
   const ready = measurement.lives.find((life) => life.ready !== undefined)?.ready
   return {
     schemaVersion: SCHEMA_VERSION,
@@ -114,28 +98,56 @@ export function buildRecord(
     runtime: runtimeUseOf(measurement.lives),
     lag: lag ? figures.lag : null,
     ...(measurement.exits.length > 0 && { exits: [...measurement.exits] }),
+    ...membershipMetrics(facts, parts),
+    ...sumsOf(perAgent, measurement, facts.sampler, durationS),
+    telemetry: telemetryOf(measurement, facts.spansReceived),
+    perAgent: perAgent.slice(0, AGENTS_MAX),
+    slowest: parts.compute('the slowest cycles', [], () => figures.slowest),
+    faults: [...faults],
+    ...measurement.timeline.recorded(),
+    thresholds: [],
+    warnings: [],
+  }
+}
+
+/** The metrics that are derived from membership state changes. */
+function membershipMetrics(
+  facts: RunFacts,
+  parts: Parts,
+): Pick<RunRecord, 'detection' | 'interruptions' | 'falsePositives' | 'accusations' | 'sizes'> {
+  const { measurement, addresses, faults } = facts
+  const { durationS, endedAtNs = 0 } = measurement
+  const { accusations, falsePositives, detection, interruptions } = parts.compute(
+    'detection times and false positives',
+    { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
+    () => measurement.views.conclude(endedAtNs),
+  )
+  // Simulated members start converged, so a quiet run has no state change to report.
+  const reportsStates = measurement.told.members || facts.scenario.world === 'simulated'
+  const areStatesKnown = reportsStates && measurement.beganAtNs !== undefined
+  // Peers that are logged as dead while the cluster shuts down say nothing against the adapter's pattern.
+  const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
+  const omitsSuspicions =
+    reportsOwnStates(facts) &&
+    measurement.views.omitsSuspicions &&
+    (suspectReportsOf(facts) === undefined || hasDeaths)
+  const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
+    goneAtS >= 0 && goneAtS < durationS
+  return {
     // If all members crash at once, no survivor can detect it.
     detection: detection.filter(
       (crash) => isMeasured(crash) && crash.survivors > 0 && isInjected(crash, faults),
     ),
     interruptions: interruptions.filter(isMeasured),
-    falsePositives: members
+    falsePositives: areStatesKnown
       ? { ...falsePositives, ...(omitsSuspicions && { suspicions: null }) }
       : UNKNOWN_ACCUSATIONS,
     accusations,
-    ...sumsOf(perAgent, measurement, facts.sampler, durationS),
-    telemetry: telemetryOf(measurement, facts.spansReceived),
-    perAgent: perAgent.slice(0, AGENTS_MAX),
-    slowest: parts.compute('the slowest cycles', [], () => figures.slowest),
-    sizes: members
+    sizes: areStatesKnown
       ? parts.compute('cluster size over time', null, () =>
           clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
         )
       : null,
-    faults: [...faults],
-    ...measurement.timeline.recorded(),
-    thresholds: [],
-    warnings: [],
   }
 }
 
