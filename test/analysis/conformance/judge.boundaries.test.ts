@@ -298,3 +298,11 @@ test('a suite in which no case could be simulated is inconclusive', () => {
   assert.equal(overallResult(cases('not-simulated', 'passed')), 'passed')
   assert.equal(countsText(cases('failed', 'passed', 'passed')), '2 passed, 1 failed')
 })
+
+test('a revival before the period is reported when it happened, despite later reports', () => {
+  const script = crashed()
+    .report(8, 'ab', 'c', 'dead')
+    .report(9, 'a', 'c', 'alive')
+    .report(30, 'a', 'c', 'dead')
+  assert.equal(finding(script.expect(10, 20, 'stays-removed', 'c')), 'violated 9')
+})

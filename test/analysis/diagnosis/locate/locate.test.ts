@@ -174,3 +174,44 @@ threshold(
     146: false,
   },
 )
+
+test('a death amid scattered failures is not held against the member', () => {
+  const noise = log(TCP_ONLY, '1>2 2>3 3>4 4>5 5>1 1>3 2>4 3>5 4>1 5>2', 20, 20)
+  const refuted = [log(DEAD, '1>5', 105), capture(probe('acked'), '2>5 3>5', 105, 0)]
+  assert.equal(blamed([cluster(5), noise, ...refuted]), '')
+})
+
+test('a false death goes to a reporter that has lost all its peers', () => {
+  const acked = capture(probe('acked'), '2>3 2>3', 105, 0)
+  assert.equal(blamed([cluster(3), log(DEAD, '1>2 1>3', 105, 0), acked]), '1:2')
+})
+
+describe('two members in most of the failures', () => {
+  /** Members 1 and 2 have `count` failures with the others, and members 3 and 4 have one with each other. */
+  const hubCount = (size: number, count: number) => {
+    const links = times(count, (at) => `${3 + ((at >> 1) % (size - 2))}>${1 + (at % 2)}`)
+    const failures = log(TCP_ONLY, `${links.join(' ')} 3>4 1>2`, 100, 20)
+    return locate(investigated(cluster(size), failures), []).troubles.length
+  }
+  threshold('are blamed from nine in ten on', (count) => hubCount(5, count) > 0, {
+    7: false,
+    8: true,
+  })
+  threshold('need 97 in 100 in a cluster of four', (count) => hubCount(4, count) > 0, {
+    31: false,
+    32: true,
+  })
+})
+
+// Among five members, each takes part in 2/5 of random failures, and in 2/4 of those that the first leaves.
+threshold(
+  'a second member must stand out among the failures that the first leaves',
+  (count) => {
+    const first = log(TCP_ONLY, '1>5 2>5 3>5 4>5 '.repeat(15), 100, 11)
+    const second = log(TCP_ONLY, times(count, (at) => `${1 + (at % 3)}>4`).join(' '), 800, 11)
+    const noise = log(TCP_ONLY, '1>2 2>3 3>1 '.repeat(4), 1500, 11)
+    const { troubles } = locate(investigated(cluster(5), first, second, noise), [])
+    return troubles.map(({ member }) => member).includes('node-4')
+  },
+  { 36: false, 42: true },
+)

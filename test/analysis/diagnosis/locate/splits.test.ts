@@ -157,3 +157,10 @@ describe('a split along a zone', () => {
     assert.equal(sides(zoned('12345'), deaths('1>6 1>7 1>8 9>2 9>3')), '')
   })
 })
+
+test('captured probes show a split, but gossiped suspicions alone do not', () => {
+  const cut = across('45', '123')
+  const deaths = [capture(SUSPECT, cut, 100, 0), log(DEAD, cut, 120, 0), log(ALIVE, cut, 200, 0)]
+  assert.equal(sides(cluster(5), ...deaths), '')
+  assert.equal(sides(cluster(5), ...deaths, capture(probe('failed'), cut, 101, 0)), '45')
+})

@@ -102,3 +102,13 @@ describe('rates', () => {
     assert.equal(shiftFrom100(1500, 10), undefined)
   })
 })
+
+// Trimmed, the values have a mean of 20 ± spread, and 29 degrees of freedom need a t of 4.06.
+test('a shift is found despite one outlier on each end, within the spread of the rest', () => {
+  const found = (spread: number) => {
+    const candidate = clusters([1e6 + 20, 1e6 + 20], spread)
+    candidate[0].splice(0, 2, 1e6 - 980, 1e6 + 1020)
+    return shiftOf({ base: clusters([1e6, 1e6]), candidate }, CRITERION) !== undefined
+  }
+  assert.deepEqual([found(19), found(19.5)], [true, false])
+})

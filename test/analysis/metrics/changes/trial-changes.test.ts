@@ -134,3 +134,7 @@ describe('a function', () => {
     assert.deepEqual(functions({ main: 100 }, { main: 100, ...added }), ['send', 'libCollect'])
   })
 })
+
+test('the size that growth is held against is that of the smallest member', () => {
+  assert.equal(changes(memory(MIB, 0), memory(100 * MIB, MIB)).length, 1)
+})

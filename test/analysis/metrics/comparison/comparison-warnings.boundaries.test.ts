@@ -118,3 +118,19 @@ test('only RTT metrics are weighted by the precision of their block', () => {
     ['0.333', undefined],
   )
 })
+
+test('interleaved runs count only as pairs, and recorded ones without regard to blocks', () => {
+  const shifted = side(6, (block) => ({ block: block + 1 }))
+  assert.deepEqual(
+    [warns('too-few-runs', side(6), shifted), warns('too-few-runs', side(6), shifted, RECORDED)],
+    [true, false],
+  )
+})
+
+test('a metric that one side lacks names that side, and the test of the design', () => {
+  const without = side(6, () => ({ values: {} }))
+  const [paired] = compared(without, side(6)).metrics
+  const [recorded] = compared(side(6), without, RECORDED).metrics
+  assert.deepEqual([paired.test, recorded.test], ['sign-flip', 'welch'])
+  assert.match(`${paired.reason}; ${recorded.reason}`, /base run; .*candidate run/)
+})
