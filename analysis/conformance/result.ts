@@ -1,6 +1,8 @@
 /** The format of `check.json` and `swimbench check --json`. */
+
 import { z } from 'zod'
 import { invalidRuns } from '../records/cpu-delay.ts'
+import { runFailure } from '../records/failures.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'
 import { EXPECTATIONS } from './expectations.ts'
 import { CASE_NAMES } from './guarantees.ts'
@@ -83,6 +85,8 @@ const checkResult = z.object({
     .object({ runs: z.number(), isRepeatable: z.boolean(), notes: z.array(text).readonly() })
     .optional(),
   invalidRuns: invalidRuns.optional(),
+  /** The runs in which a member exited unexpectedly, including discarded attempts. Absent if there were none. */
+  exits: z.array(runFailure).readonly().optional(),
 })
 
 export type Result = (typeof RESULTS)[number]

@@ -4,9 +4,13 @@ import { plural } from '../formatting/format.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
 import { cpuShortage } from './cpu-shortage.ts'
-import { hasNotConverged } from './record-warnings.ts'
+import { describeExits, exitsOf, lastLinesOf } from './member-exits.ts'
+import { hasNotConverged, MEMBERS_STALLED } from './record-warnings.ts'
 
-/** A `failed` run did not reach its end. The other kinds are invalid: they ran under the wrong conditions. */
+/**
+ * A `failed` run did not reach its end, or lost a member that exited or hung. The other kinds are invalid: they ran
+ * under the wrong conditions.
+ */
 export type RunProblem = { readonly kind: keyof InvalidRuns | 'failed'; readonly message: string }
 
 export const INVALID_ADVICE: Readonly<Record<keyof InvalidRuns, string>> = {
@@ -16,22 +20,25 @@ export const INVALID_ADVICE: Readonly<Record<keyof InvalidRuns, string>> = {
     'Raise --join-timeout, or use fewer --nodes. `swimbench run` shows which members do not see each other.',
 }
 
-/** Undefined for a valid run. */
-export function runProblem(record: RunRecord): RunProblem | undefined {
-  const shortage = record.outcome === 'interrupted' ? undefined : cpuShortage(record)
+/** Undefined for a valid run. `acceptsShortage` is for a run whose CPU shortage the other side shared. */
+export function runProblem(record: RunRecord, acceptsShortage = false): RunProblem | undefined {
+  const { outcome, warnings, config } = record
+  const exits = exitsOf(record)
+  if (exits.length > 0) {
+    const message = [describeExits(exits, config.nodes), ...lastLinesOf(exits).slice(0, 3)].join(
+      ': ',
+    )
+    return { kind: 'failed', message }
+  }
+  const shortage = outcome === 'interrupted' || acceptsShortage ? undefined : cpuShortage(record)
   if (shortage !== undefined) return { kind: 'cpuShortage', message: `short of CPU: ${shortage}` }
   if (hasNotConverged(record)) {
     return { kind: 'notConverged', message: 'the cluster had not converged when the run began' }
   }
-  if (record.outcome === 'complete') return undefined
-  return { kind: 'failed', message: failureOf(record) }
-}
-
-/** The first warning of a failed run says only when it ended, so the first member that exited is named too. */
-export function failureOf({ warnings, outcome }: RunRecord): string {
-  const [first] = warnings
-  const death = warnings.find((one) => one.code === 'agent-died' && one !== first)
-  return `${first?.message ?? `the run ${outcome}`}${death ? `: ${death.message}` : ''}`
+  if (outcome !== 'complete')
+    return { kind: 'failed', message: warnings[0]?.message ?? `the run ${outcome}` }
+  const stall = warnings.find(({ code }) => code === MEMBERS_STALLED)
+  return stall && { kind: 'failed', message: stall.message }
 }
 
 export function countInvalid(

@@ -20,6 +20,8 @@ import { processOf } from './process-of.ts'
 export const NOT_FORMED = 'cluster-not-formed'
 /** The code of the warning that signals and resource sampling may have missed the gossiping process. */
 export const MEMBERS_UNREACHED = 'members-unreached'
+/** The code of the warning that members stopped probing although nothing had been done to them. */
+export const MEMBERS_STALLED = 'members-stalled'
 
 type Unwarned = Omit<RunRecord, 'warnings'>
 type Rule = (record: Unwarned) => readonly Warning[]

@@ -2,9 +2,11 @@
  * The format of `results/<id>/bisection.json` and `bisect --json`: a bisection's plan and results. Changes are
  * commit ÷ GOOD − 1.
  */
+
 import { z } from 'zod'
 import { change } from './comparison.ts'
 import { invalidRuns } from './cpu-delay.ts'
+import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
 import { parseStored } from './parse-stored.ts'
 import { warning } from './run-record.ts'
@@ -26,6 +28,8 @@ const step = z.object({
   confidence: z.number().nullable(),
   /** Why it was skipped. */
   reason: z.string().nullable(),
+  /** Absent if no run failed. The base is GOOD. If BAD is blamed, the search is for its failure instead of the metric. */
+  failures: failures.optional(),
 })
 
 const bisection = z.object({
@@ -57,7 +61,7 @@ const bisection = z.object({
   culprit: bisectionCommit.nullable(),
   /** What untimed trials found between the culprit and its parent. Absent if there were none. */
   changes: z.array(change).readonly().optional(),
-  /** What those trials could not compare. */
+  /** What those trials could not compare, and any CPU shortage during the blocks. */
   warnings: z.array(warning).readonly().optional(),
   /** Commits that may have caused the change; exactly one if the outcome is `found`. */
   suspects: z.array(bisectionCommit),

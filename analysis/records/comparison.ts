@@ -2,8 +2,10 @@
  * The stored format of a comparison and its two sides. Changes are candidate ÷ base − 1, or candidate − base in
  * the metric's unit if a ratio is undefined (see `Scale`).
  */
+
 import { z } from 'zod'
 import { invalidRuns } from './cpu-delay.ts'
+import { failures } from './failures.ts'
 import { currentName } from './former-names.ts'
 import { parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
@@ -97,8 +99,8 @@ const unit = named(['seconds', 'bytes', 'share', 'count', 'per-second', 'number'
 /** An established difference between the sides. */
 export const change = z
   .object({
-    kind: z.enum(['metric', 'function', 'syscall', 'message']),
-    /** A metric id, or the name of the function, system call or message type. */
+    kind: z.enum(['metric', 'function', 'syscall', 'message', 'failure']),
+    /** A metric id; the name of the function, system call or message type; or `exit` or `convergence`. */
     name: z.string(),
     base: z.number(),
     candidate: z.number(),
@@ -164,14 +166,16 @@ const comparison = z
     base: z.string(),
     candidate: z.string(),
     options: compareOptions,
-    /** The worst verdict among the primary metrics. */
+    /** The worst verdict among the primary metrics, or a regression if the candidate is blamed for failures. */
     verdict,
-    /** Set if the verdict is inconclusive because runs were invalid. */
+    /** Set if the verdict is inconclusive because runs were invalid or failed. */
     reason: z.string().optional(),
     metrics: z.array(metricComparison).readonly(),
     /** Most important first. Absent in files of earlier releases. */
     changes: z.array(change).readonly().optional(),
     invalidRuns: invalidRuns.optional(),
+    /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
+    failures: failures.optional(),
     warnings: z.array(warning).readonly(),
   })
   .readonly()

@@ -4,7 +4,9 @@ import { plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
+import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
+import { soughtFailure } from '../searches/bisection/failure-search.ts'
 import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
 import {
   asideOf,
@@ -42,7 +44,7 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
   const skipped = steps.filter(({ reason }) => reason !== null)
   return {
     command: 'bisect',
-    title: `${metric} from ${named(good)} to ${named(bad)}`,
+    title: `${soughtFailure(steps) ? 'failing runs' : metric} from ${named(good)} to ${named(bad)}`,
     verdict: verdictOf(bisection),
     about: [
       id,
@@ -58,7 +60,7 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
       textOf(...skipped.map(({ sha, reason }) => `${sha.slice(0, 8)} was skipped: ${reason}`)),
       warningsOf([...invalidRunWarnings(bisection.invalidRuns), ...(bisection.warnings ?? [])]),
       asideOf(
-        steps.length === 0
+        steps.length === 0 || soughtFailure(steps)
           ? ''
           : 'Changes are relative to GOOD. Each interval is wider than 95 %, so that all verdicts together have 95 % confidence.',
       ),
@@ -68,27 +70,53 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
 }
 
 function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
-  return changes?.length === 0 && warnings.length === 0
+  return changes?.length === 0 && warnings.every(({ code }) => code === 'shared-cpu-shortage')
 }
 
 /** A step in a few words: `bad, +12.3 % (+8.1 … +16.7 %), 6 blocks, confidence 99.8 %`. */
 export function stepText(step: BisectionStep): Text {
   const { verdict, blocks, confidence, reason } = step
   const sure = confidence === null ? [] : [`confidence ${confidenceText(confidence)}`]
+  const change = step.change === null ? [] : [`${changeOf(step)} (${rangeOf(step)})`]
+  const failed = step.failures?.candidate.failed
+    ? [describeFailures(step.failures.candidate, 'the commit')]
+    : []
   const facts =
-    reason === null
-      ? [`${changeOf(step)} (${rangeOf(step)})`, plural(blocks, 'block'), ...sure]
-      : [reason]
+    reason === null ? [...change, ...failed, plural(blocks, 'block'), ...sure] : [reason]
   return [{ text: verdict, tone: TONES[verdict] }, `, ${facts.join(', ')}`]
 }
 
 function verdictOf(bisection: Bisection): Verdict {
-  const { outcome } = bisection
+  const { outcome, steps, suspects, reason } = bisection
+  const failing = steps.filter(({ failures }) => failures !== undefined)
+  const shown = failing.find(({ sha }) => sha === suspects.at(-1)?.sha) ?? failing[0]
+  const counts = shown?.failures ? [shown.failures.candidate, shown.failures.base] : []
+  const owners = [shown?.sha.slice(0, 8) ?? '', shortName(bisection.good)]
+  const failures = counts.flatMap(
+    (count, index) => describeFailures(count, owners[index] ?? '') || [],
+  )
+  const isSought = soughtFailure(steps) !== undefined && reason === undefined
+  const text = (isSought ? failureVerdictText(bisection) : undefined) ?? verdictText(bisection)
   return {
-    tone: outcome === 'found' ? 'good' : 'attention',
+    tone: outcome === 'found' && (isSought || shown === undefined) ? 'good' : 'attention',
     word: WORDS[outcome],
-    text: verdictText(bisection),
+    text: [text, ...failures.map((failure) => `${failure}.`)].join(' '),
+    ...(shown && { quote: quoteOf(counts) }),
   }
+}
+
+function failureVerdictText({
+  culprit,
+  suspects,
+  steps,
+  confidence,
+}: Bisection): string | undefined {
+  if (confidence === null) return undefined
+  const verb = soughtFailure(steps)?.example?.name === 'exit' ? 'crashes' : 'fails to converge'
+  const found = culprit
+    ? `${culprit.sha.slice(0, 8)} “${culprit.subject}” is the first commit that ${verb}`
+    : `The first commit that ${verb} is one of ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}`
+  return `${found}. Confidence ${confidenceText(confidence)}.`
 }
 
 function verdictText(bisection: Bisection): string {
@@ -138,7 +166,7 @@ function commitTable({ commits, steps, suspects }: Bisection): Table {
     return [
       mark,
       { text: verdict, tone: TONES[verdict] },
-      changeOf(step),
+      changeOf(step) || failedShare(step),
       rangeOf(step),
       String(blocks),
       confidence === null ? '' : confidenceText(confidence),
@@ -164,6 +192,10 @@ function commitTable({ commits, steps, suspects }: Bisection): Table {
 
 function changeOf({ change }: BisectionStep): string {
   return change === null ? '' : signed(change)
+}
+
+function failedShare({ failures }: BisectionStep): string {
+  return failures ? `${failures.candidate.failed} of ${failures.candidate.runs} failed` : ''
 }
 
 function rangeOf({ interval }: BisectionStep): string {

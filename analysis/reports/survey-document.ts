@@ -8,6 +8,7 @@ import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
+import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { RunRecord, Warning } from '../records/run-record.ts'
@@ -71,7 +72,8 @@ export function surveyDocument(survey: {
   const records = points.flatMap((point) => point.records)
   const invalid = invalidWarnings(survey)
   if (records[0] === undefined) {
-    const verdict = { tone: 'attention', word: 'Inconclusive', text: 'No run was valid.' } as const
+    const none = { tone: 'attention', word: 'Inconclusive', text: 'No run was valid.' } as const
+    const verdict = withFailures(none, survey.points) ?? none
     const blocks = presentOf([warningsOf(invalid)])
     return { command: survey.command, title: 'no valid runs', verdict, about: [survey.id], blocks }
   }
@@ -84,7 +86,7 @@ export function surveyDocument(survey: {
   const figures = figuresOf(points, survey.points.length)
   const isSimulated = world === 'simulated'
   const advice = survey.wish && adviceOf(points, survey.wish, survey)
-  const verdict = advice ? advice.verdict : verdictOn(points)
+  const verdict = withFailures(advice ? advice.verdict : verdictOn(points), survey.points)
   const skipped = (survey.skipped ?? []).map(({ side, reason }) => ({
     code: 'side-unavailable',
     message: `${side} was skipped: ${reason}`,
@@ -182,7 +184,7 @@ function invalidWarnings({
   const counts = invalidRunWarnings(invalidRuns)
   const missing = points
     .filter(({ side, records }) => !records[0] && !skipped.some((one) => one.side === side))
-    .map(({ side, settings }) => [side, ...Object.entries(settings).flat()].join(' '))
+    .map(pointName)
   if (counts.length === 0 || missing.length === 0) return counts
   const advice = `When the cause is fixed: swimbench compare --resume ${id}`
   return [
@@ -198,6 +200,24 @@ function unfinished(
   if (planned === undefined || planned <= runs) return undefined
   const message = `interrupted: ${runs} of ${plural(planned, 'run')} are finished. To continue: swimbench ${command} --resume ${id}`
   return warningsOf([{ message, advice: null }])
+}
+
+/** Members that exited or hung come first in the headline. Their runs are in no table. */
+function withFailures(
+  verdict: Document['verdict'],
+  points: readonly SurveyPoint[],
+): Document['verdict'] {
+  const failing = points.flatMap((point) =>
+    point.failures ? { name: pointName(point), count: point.failures } : [],
+  )
+  if (failing.length === 0) return verdict
+  const texts = failing.map(({ name, count }) => describeFailures(count, name))
+  const text = [...texts, ...(verdict ? [verdict.text] : [])].join('. ')
+  return { tone: 'bad', text, quote: quoteOf(failing.map(({ count }) => count)) }
+}
+
+function pointName({ side, settings }: SurveyPoint): string {
+  return [side, ...Object.entries(settings).flat()].join(' ')
 }
 
 function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {

@@ -4,6 +4,7 @@
  */
 
 import { type RunsFigure, type RunsFigureName, runsFigures } from '../metrics/repeated-runs.ts'
+import type { FailureCount } from '../records/failures.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { SearchRole } from './advising/library-search.ts'
 
@@ -13,6 +14,8 @@ export type SurveyPoint = {
   /** The value of each swept flag, as typed; `default` if omitted. */
   readonly settings: Readonly<Record<string, string>>
   readonly records: readonly RunRecord[]
+  /** Absent unless a member exited or hung. */
+  readonly failures?: FailureCount | undefined
   /** Equivalent configuration lines, by program. */
   readonly inOtherWords?: Readonly<Record<string, readonly string[]>> | undefined
   /** Only in a search for a library's settings. */

@@ -10,6 +10,7 @@ import {
   parseCheck,
 } from '../../analysis/conformance/result.ts'
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
+import { failureOf } from '../../analysis/metrics/run-failures.ts'
 import { LOOKS, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
@@ -23,7 +24,7 @@ import { removeFolder } from '../machine/files/write.ts'
 import { readJson, writeStored } from '../records/store/json-files.ts'
 import { CHECK_FILE } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
-import { abandonRun } from '../records/store/store.ts'
+import { abandonRun, listRuns } from '../records/store/store.ts'
 import { writePage } from '../records/write-report.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
@@ -79,7 +80,11 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   const pages = judged.cases.map((one) =>
     withTimeline(one, shownRun(one.name, plan, finished), folder, traces),
   )
-  const result = { ...judged, cases: await Promise.all(pages) }
+  const { runs } = simulation ? { runs: [] } : await listRuns(folder)
+  const exits = runs
+    .flatMap(({ record }) => failureOf(record) ?? [])
+    .filter(({ name }) => name === 'exit')
+  const result = { ...judged, cases: await Promise.all(pages), ...(exits.length > 0 && { exits }) }
   await writeStored(folder, CHECK_FILE, result)
   const page = join(folder, 'report.html')
   await writePage(

@@ -30,6 +30,10 @@ export type Plan<T extends Trial> = {
   readonly tracesDir: string
   /** Whether usable runs in `resultsDir` count as finished trials. */
   readonly reuses: boolean
+  /** Called with the attempts that were made at the same time, before any of them is judged. */
+  readonly attempted?: (attempts: readonly (Attempt & { readonly trial: T })[]) => void
+  /** The caller decides when to stop, so an arm is not given up after repeated failures. */
+  readonly neverGivesUp?: boolean
   /** Replaces the usual validity rule. An exception ends the experiment. */
   readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => RunProblem | undefined
   /** Stores and judges a finished group, and returns its step for the progress stream. An exception ends the experiment. */
@@ -55,8 +59,11 @@ export function expectedMs(trials: readonly Trial[]): number {
   )
 }
 
-function usualProblem({ record, error }: Attempt): RunProblem | undefined {
-  const problem = record && runProblem(record)
+export function usualProblem(
+  { record, error }: Attempt,
+  acceptsShortage = false,
+): RunProblem | undefined {
+  const problem = record && runProblem(record, acceptsShortage)
   // A cluster that did not form may have been short of CPU.
   if (error === undefined || problem?.kind === 'cpuShortage') return problem
   return { kind: 'failed', message: error.message }
@@ -157,7 +164,7 @@ class Scheduler<T extends Trial> {
       }
       return results.map((result) => {
         const { trial, problem } = result
-        if (trial.arm !== undefined)
+        if (trial.arm !== undefined && !this.#plan.neverGivesUp)
           this.#lostInARow.set(trial.arm, problem ? [...this.#lost(trial), problem] : [])
         return { ...result, isGivenUp: this.#lost(trial).length >= LOST_IN_A_ROW_MAX }
       })
@@ -179,6 +186,7 @@ class Scheduler<T extends Trial> {
     })
     const isCutShort = attempts.some(({ record }) => record?.outcome !== 'complete')
     if (this.#signal.aborted && isCutShort) return []
+    this.#plan.attempted?.(unit.map(({ trial }, index) => ({ ...attempts[index], trial })))
     return unit.map(({ trial, rejected }, index) => {
       const attempt = attempts[index] ?? {}
       const problem = this.#problemOf(attempt, trial)
@@ -231,7 +239,8 @@ class Scheduler<T extends Trial> {
   }
 
   #problemOf(attempt: Attempt, trial: T): RunProblem | undefined {
-    return (this.#plan.problemOf ?? usualProblem)(attempt, trial, this.#hasAnyFormed)
+    const { problemOf } = this.#plan
+    return problemOf ? problemOf(attempt, trial, this.#hasAnyFormed) : usualProblem(attempt)
   }
 
   async #report(results: readonly TrialResult<T>[]): Promise<void> {

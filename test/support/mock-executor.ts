@@ -26,6 +26,25 @@ export const SHORT_OF_CPU: Partial<RunRecord> = {
 }
 export const NOT_CONVERGED: Partial<RunRecord> = { convergenceS: null }
 
+/** A shortage that is not the whole machine's, so that a partner run need not share it. */
+export const STARVED: Partial<RunRecord> = {
+  cpuDelay: {
+    isShort: true,
+    delays: [{ source: 'members', peakS: 2, typicalS: null }],
+    limits: { peakS: 1, typicalS: 1 },
+  },
+}
+
+export const PANIC = 'panic: runtime error: integer divide by zero'
+
+export function withExits(count: number, afterS = 1.23): Partial<RunRecord> {
+  const exit = { code: 2, signal: null, afterS, lastLines: [PANIC] }
+  return {
+    config: { ...SAMPLE.config, nodes: 4 },
+    exits: Array.from({ length: count }, (_, index) => ({ ...exit, members: [`m${index}`] })),
+  }
+}
+
 /** Has values in every kind of field run. */
 export const FIELD_RUN: Partial<RunRecord> = {
   faults: [],

@@ -33,6 +33,10 @@ switch (mode) {
     strand()
     process.stdin.on('end', () => process.exit(0)).resume()
     break
+  case 'refuses':
+    writeSync(2, 'unknown setting\n')
+    process.exit(2)
+    break
   case 'dies':
     writeSync(2, 'the reason why\n')
     process.exit(3)

@@ -6,8 +6,9 @@ import {
   countsText,
   overallResult,
 } from '../../conformance/result.ts'
-import { formatDurationShort } from '../../formatting/format.ts'
+import { formatDurationShort, plural } from '../../formatting/format.ts'
 import { invalidRunWarnings } from '../../metrics/invalid-runs.ts'
+import { describeExits, lastLinesOf } from '../../metrics/member-exits.ts'
 import {
   asideOf,
   type Block,
@@ -17,6 +18,7 @@ import {
   presentOf,
   tableOf,
   textOf,
+  type Verdict,
   warningsOf,
 } from '../document.ts'
 import { caseFacts, LOOKS, repeatBlock, resultText } from './case-text.ts'
@@ -38,10 +40,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     command: 'check',
     title:
       `${simulation ? 'Simulated conformance' : 'Conformance'} of ${implementation.name} ${implementation.version ?? ''}`.trim(),
-    verdict: {
-      tone: LOOKS[overallResult(cases)].tone ?? 'attention',
-      text: `${countsText(cases)} in ${formatDurationShort(check.durationS)}${check.interrupted ? ' (interrupted)' : ''}`,
-    },
+    verdict: verdictOf(check),
     about: [check.id, `${simulation ? 'seeds from' : 'seed'} ${check.seed}`],
     blocks: presentOf([
       tableOf(
@@ -67,6 +66,20 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
         `Deadlines: ${formatDurationShort(limits.detectionS)} for detection (--detection-time), ${formatDurationShort(limits.repairS)} for repair (--repair-time).${having('failed').length > 0 ? ' If a failure is by design, declare it with --not-guaranteed.' : ''}`,
       ),
     ]),
+  }
+}
+
+function verdictOf({ cases, durationS, interrupted, exits = [] }: CheckResult): Verdict {
+  const tone = LOOKS[overallResult(cases)].tone ?? 'attention'
+  const text = `${countsText(cases)} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`
+  const [first, ...others] = exits
+  if (first === undefined) return { tone, text }
+  const more =
+    others.length === 0 ? '' : `, and members exited in ${plural(others.length, 'other run')}`
+  return {
+    tone: tone === 'good' ? 'attention' : tone,
+    text: `${text}. In ${first.run}, ${describeExits(first.exits, first.nodes)}${more}`,
+    quote: lastLinesOf(exits.flatMap((run) => run.exits)),
   }
 }
 

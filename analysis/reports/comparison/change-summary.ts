@@ -28,14 +28,16 @@ const PERIODS = { cycle: 'probe cycle', second: 'second', minute: 'minute' } as 
 /** The statistics of one distribution move together, and share a line. */
 const STATISTIC = /^(rtt|answer|lag)\./
 
-/** Leaves out the primary metrics, which the verdict states. */
+/** Leaves out failures and the primary metrics, which the verdict states. */
 export function changeSummary(
   changes: readonly Change[] = [],
   metrics: readonly MetricComparison[] = [],
 ): Block | undefined {
   const metricOf = ({ kind, name }: Change): MetricComparison | undefined =>
     metrics.find(({ metric }) => kind === 'metric' && metric === name)
-  const shown = changes.filter((change) => metricOf(change)?.role !== 'primary')
+  const shown = changes.filter(
+    (change) => change.kind !== 'failure' && metricOf(change)?.role !== 'primary',
+  )
   const lines = Map.groupBy(
     shown,
     (change) => (metricOf(change) && STATISTIC.exec(change.name)?.[1]) ?? change,

@@ -1,9 +1,11 @@
 /** What there is to say of a comparison: the verdict and its doubts, how it came to be, what explains it. */
+
 import { blocksChart } from '../../charts/comparison-blocks.ts'
 import { changesChart } from '../../charts/comparison-changes.ts'
 import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
+import { quoteOf } from '../../metrics/run-failures.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {
   asideOf,
@@ -29,12 +31,16 @@ import { segmentChangeBlocks } from './segment-changes.ts'
 /** The part of the report that comparison.json alone provides. */
 export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
   const others = metricTable(comparison, 'exploratory')
+  const { verdict, failures } = comparison
+  const isQualified = hasOtherRegressions(comparison) || (failures && verdict !== 'regression')
+  const hasFailed = failures?.blamed === 'both'
   return {
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
     verdict: {
-      tone: hasOtherRegressions(comparison) ? 'attention' : VERDICT_TONES[comparison.verdict],
-      word: VERDICT_WORDS[comparison.verdict],
+      tone: hasFailed ? 'bad' : isQualified ? 'attention' : VERDICT_TONES[verdict],
+      word: VERDICT_WORDS[verdict],
+      ...(failures && { quote: quoteOf([failures.candidate, failures.base]) }),
       text: headline(comparison),
       isLabelled: true,
     },

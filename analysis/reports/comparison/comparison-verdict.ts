@@ -7,6 +7,7 @@ import {
   isTooWide,
   sizeText,
 } from '../../formatting/metric-text.ts'
+import { failuresText } from '../../metrics/comparison/blame.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
 import { asSentence, type Tone } from '../document.ts'
@@ -26,7 +27,9 @@ export const VERDICT_TONES: Readonly<Record<Verdict, Tone>> = {
 }
 
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
-export function verdictSentences({ metrics, verdict, reason }: Comparison): string[] {
+export function verdictSentences({ metrics, verdict, reason, failures }: Comparison): string[] {
+  if (failures && isDecidedByFailures({ failures, reason }))
+    return [`${asSentence(failuresText(failures))}.`]
   if (reason !== undefined) {
     const measured = metrics.filter(({ change }) => change !== null)
     const lacksMetrics = measured.length > 0 && measured.every(({ role }) => role !== 'primary')
@@ -41,6 +44,26 @@ export function verdictSentences({ metrics, verdict, reason }: Comparison): stri
 
 /** The text that follows the verdict's word. What is established comes before what is only bounded. */
 export function headline(comparison: Comparison): string {
+  const { failures, metrics } = comparison
+  if (failures === undefined) return metricsHeadline(comparison)
+  if (!isDecidedByFailures(comparison))
+    return `${asSentence(failuresText(failures))}. In the other runs: ${metricsHeadline(comparison)}`
+  const decided = metrics.filter(
+    ({ role, verdict }) => role === 'primary' && verdict !== 'inconclusive',
+  )
+  const others =
+    decided.length === 0 ? '' : `. In the other runs: ${decided.map(clause).join('. ')}`
+  return asSentence(failuresText(failures)) + others
+}
+
+function isDecidedByFailures({
+  failures,
+  reason,
+}: Pick<Comparison, 'failures' | 'reason'>): boolean {
+  return failures?.blamed === 'candidate' || reason !== undefined
+}
+
+function metricsHeadline(comparison: Comparison): string {
   const { metrics, verdict, reason, options } = comparison
   const primary = metrics.filter(({ role }) => role === 'primary')
   const others = hasOtherRegressions(comparison) ? ['Other measurements got worse:'] : []

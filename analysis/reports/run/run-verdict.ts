@@ -12,7 +12,12 @@ import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.t
 import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import { describeExits, exitsOf, lastLinesOf } from '../../metrics/member-exits.ts'
-import { hasNotConverged, MEMBERS_UNREACHED, NOT_FORMED } from '../../metrics/record-warnings.ts'
+import {
+  hasNotConverged,
+  MEMBERS_STALLED,
+  MEMBERS_UNREACHED,
+  NOT_FORMED,
+} from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
 import { healingSentence, interruptionSentences } from './interruption-words.ts'
@@ -39,6 +44,9 @@ export function verdictOf(record: RunRecord): Verdict {
     bad.push(wasKilled ? 'the run was killed: results are incomplete' : 'the run was interrupted')
   }
   if (died > 0 && exits.length === 0) bad.push(`${plural(died, 'agent')} exited unexpectedly`)
+  bad.push(
+    ...record.warnings.filter(({ code }) => code === MEMBERS_STALLED).map(({ message }) => message),
+  )
   if (sent !== null && skipped !== null && skipped > sent) {
     bad.push('most probes could not be sent in time')
   }

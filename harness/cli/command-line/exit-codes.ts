@@ -1,5 +1,7 @@
 /** How a command ends by what it found out. What was asked to fail does; an interruption comes before every verdict. */
+
 import { type CheckResult, overallResult } from '../../../analysis/conformance/result.ts'
+import { neverStarts } from '../../../analysis/metrics/run-failures.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import {
@@ -9,15 +11,21 @@ import {
 } from '../../machine/errors.ts'
 
 export function comparisonExitCode(
-  { verdict, changes = [] }: Pick<Comparison, 'verdict' | 'changes'>,
+  { verdict, changes = [], failures }: Pick<Comparison, 'verdict' | 'changes' | 'failures'>,
   isInterrupted: boolean,
   failOn: readonly string[],
 ): number {
   if (isInterrupted) return INTERRUPTED_EXIT_CODE
   const isWorse = [{ verdict }, ...changes].some((one) => one.verdict === 'regression')
   if (isWorse && failOn.includes('any-regression')) return MISSED_EXIT_CODE
-  if (!failOn.includes(verdict)) return 0
-  return verdict === 'regression' ? MISSED_EXIT_CODE : INCONCLUSIVE_EXIT_CODE
+  if (verdict === 'regression' && failOn.includes(verdict)) return MISSED_EXIT_CODE
+  const counts = failures ? [failures.base, failures.candidate] : []
+  if (counts.some(neverStarts)) return 1
+  // A blamed candidate has no timing verdict either, so it fails every gate.
+  const isUndecided = verdict === 'inconclusive' || failures?.blamed === 'candidate'
+  if (isUndecided && failOn.includes('inconclusive')) return INCONCLUSIVE_EXIT_CODE
+  const hasExits = counts.some(({ example }) => example?.name === 'exit')
+  return failures?.blamed === 'both' && (hasExits || failOn.length > 0) ? 1 : 0
 }
 
 export function bisectionExitCode({ outcome }: Pick<Bisection, 'outcome'>): number {

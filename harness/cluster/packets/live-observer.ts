@@ -33,6 +33,8 @@ const [DELAY_MS, FAR_DELAY_MS] = [200, 1000]
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
+  /** When each host had sent packets at the last `catchUp`. Undefined if the members' probes are known. */
+  sendRhythms: CycleInference['rhythms'] | undefined
   readonly #options: LiveObserverOptions
   readonly #observer: RunObserver | undefined
   readonly #epochNs = monotonicEpochNs()
@@ -119,6 +121,7 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     this.#hasCaughtUp = true
+    this.sendRhythms = this.#inference?.rhythms
     this.#infer(atNs)
   }
 
@@ -148,6 +151,7 @@ export class LiveObserver {
     if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
     if (isBetterSource(source, this.#source)) this.#source = source
     this.#inference = undefined
+    this.sendRhythms = undefined
     return source === this.#source
   }
 

@@ -8,9 +8,14 @@ import { join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
 import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
+import {
+  blamedSide,
+  failuresText,
+  isSuspected,
+} from '../../../analysis/metrics/comparison/blame.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
-import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
+import { describeFailures } from '../../../analysis/metrics/run-failures.ts'
 import {
   type Bisection,
   type BisectionCommit,
@@ -26,9 +31,14 @@ import {
   type Decision,
   decideCommit,
   decideEnds,
+  type Look,
   lookSchedule,
   planLooks,
 } from '../../../analysis/searches/bisection/decide.ts'
+import {
+  decideByFailures,
+  soughtFailure,
+} from '../../../analysis/searches/bisection/failure-search.ts'
 import { differences, pinConditions, refuseChanges } from '../../experiment/storage.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -39,7 +49,6 @@ import {
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
-import { listRuns } from '../../records/store/store.ts'
 import { writePage } from '../../records/write-report.ts'
 import {
   decisiveOptions,
@@ -50,7 +59,9 @@ import {
 import {
   type BlockSet,
   holdsBlocks,
+  isComplete,
   type MeasuredBlock,
+  type MeasuredBlocks,
   readBlocks,
   storedPlan,
 } from '../blocks/block-set.ts'
@@ -62,6 +73,7 @@ import { checkContract } from '../building/check-contract.ts'
 import { commitsBetween } from '../building/commits.ts'
 import { type Revision, repositoryAt, resolveRevision } from '../building/revision.ts'
 import { type Build, buildSide } from '../building/side.ts'
+import { shortageWarnings } from '../comparison/sides.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 
 export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
@@ -114,8 +126,11 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
     })
     if (step === undefined) break
     if ('verdict' in step) steps.push(step)
-    const invalidRuns = await invalidRunsIn(folder)
-    Object.assign(bisection, 'verdict' in step ? conclude(bisection) : step, { invalidRuns })
+    Object.assign(
+      bisection,
+      'verdict' in step ? conclude(bisection) : step,
+      await conditionsIn(folder),
+    )
     await writeStored(folder, BISECTION_FILE, bisection)
     if (!('verdict' in step)) break
     observer.note(stepLine(step, bisection))
@@ -135,7 +150,7 @@ function revisionOf({ sha, subject }: BisectionCommit): Revision {
 async function explainCulprit({ request, folder, base, bisection }: Search): Promise<void> {
   const { repositoryFolder = process.cwd(), runOptions, signal, observer } = request
   const { culprit, commits } = bisection
-  if (culprit === null || signal.aborted) return
+  if (culprit === null || signal.aborted || soughtFailure(bisection.steps)) return
   const building = { signal, observer, project: runOptions.project }
   const build = (commit: BisectionCommit): Promise<Build> =>
     buildSide(repositoryFolder, revisionOf(commit), building, request.settings)
@@ -143,7 +158,10 @@ async function explainCulprit({ request, folder, base, bisection }: Search): Pro
   const builds = { base: parent ? await build(parent) : base, candidate: await build(culprit) }
   const explanation = await explainSides({ folder, builds, runOptions, set: bisection }, request)
   if (explanation === undefined) return
-  Object.assign(bisection, { changes: trialChanges(explanation), warnings: explanation.warnings })
+  Object.assign(bisection, {
+    changes: trialChanges(explanation),
+    warnings: [...((await conditionsIn(folder)).warnings ?? []), ...explanation.warnings],
+  })
   await writeStored(folder, BISECTION_FILE, bisection)
   await writePage(join(folder, 'report.html'), await bisectionReport(bisection, folder))
 }
@@ -154,10 +172,17 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
   return bisectionDocument(bisection, explanation && profileDiffOf(explanation))
 }
 
-async function invalidRunsIn(folder: string): Promise<InvalidRuns> {
+/** The runs that were discarded, and those that count despite a CPU shortage, over all steps. */
+async function conditionsIn(folder: string): Promise<Pick<Bisection, 'invalidRuns' | 'warnings'>> {
   const commits = await recordedFolders(folder, holdsBlocks)
-  const listed = await Promise.all(commits.map((commit) => listRuns(join(folder, commit))))
-  return countInvalid(listed.flatMap(({ runs }) => runs.map(({ record }) => runProblem(record))))
+  const measured = await Promise.all(
+    commits.map(async (commit) => readBlocks(await storedPlan(join(folder, commit), folder))),
+  )
+  const total = (kind: keyof InvalidRuns): number =>
+    measured.reduce((sum, { invalidRuns }) => sum + invalidRuns[kind], 0)
+  const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
+  const warnings = shortageWarnings({ blocks: measured.flatMap(({ blocks }) => blocks) })
+  return { invalidRuns, ...(warnings.length > 0 && { warnings }) }
 }
 
 export async function readBisection(folder: string): Promise<Bisection> {
@@ -236,7 +261,7 @@ async function measureCommit(
   revision: Revision,
 ): Promise<BisectionStep | Pick<Bisection, 'outcome' | 'reason'> | undefined> {
   const { repositoryFolder = process.cwd(), signal, observer } = request
-  const { commits, looks, steps, margin } = bisection
+  const { commits, looks } = bisection
   const building = { signal, observer, project: request.runOptions.project }
   const candidate = await buildSide(repositoryFolder, revision, building, request.settings)
   const id = revision.checkout.slice(0, 12)
@@ -270,27 +295,57 @@ async function measureCommit(
   }
   let step: BisectionStep | undefined
   for (const look of planLooks(commits.length, looks)) {
-    const invalid = await runBlocks(pairing, look.blocks, request)
+    await runBlocks(pairing, look.blocks, request)
     if (signal.aborted) return undefined
-    if (invalid !== undefined) {
-      const { trial, problem } = invalid
-      const isCommitsFault = trial.arm === 'candidate' && problem?.kind === 'notConverged'
-      if (isCommitsFault && steps.length > 0) throw new UnmeasurableError(problem.message)
-      return { outcome: 'undecided', reason: `${id.slice(0, 8)}: ${set.abandoned}` }
+    const measured = await readBlocks(pairing)
+    const { failures, abandoned } = measured
+    const failed = failures.base.failed + failures.candidate.failed
+    const blamed = blamedSide(failures) ?? null
+    if (abandoned !== undefined) {
+      const reason =
+        failed > 0 ? failuresText({ ...failures, blamed: blamed ?? 'both' }) : abandoned
+      return { outcome: 'undecided', reason: `${id.slice(0, 8)}: ${reason}` }
     }
-    const { blocks } = await readBlocks(pairing)
-    const logs = blockDifferences(
-      blocks.filter(({ block }) => block <= look.blocks),
-      request.metric,
-    )
-    const decision =
-      steps[0] === undefined
-        ? decideEnds(logs, Math.log1p(margin), look)
-        : decideCommit(logs, Math.log1p(steps[0].change ?? 0), look)
-    step = stepOf(revision.checkout, decision, logs.length)
+    step = {
+      ...judgeCommit(measured, look, bisection, request.metric),
+      ...(failed > 0 && { failures: { ...failures, blamed } }),
+    }
     if (step.verdict !== 'undecided') break
   }
   return step
+}
+
+/** The first step compares BAD with GOOD, and decides whether the search is for a failure or for the metric. */
+function judgeCommit(
+  { blocks, failures, candidate }: MeasuredBlocks,
+  look: Look,
+  { steps, margin, looks }: Bisection,
+  metric: Metric,
+): BisectionStep {
+  const [ends] = steps
+  const complete = blocks.filter(isComplete).slice(0, look.blocks)
+  const isBlamed = blamedSide(failures) === 'candidate'
+  const sought = ends === undefined && isBlamed ? failures.candidate : soughtFailure(steps)
+  if (sought !== undefined || isBlamed) {
+    const { verdict, confidence } = sought
+      ? decideByFailures(failures, sought, look.blocks === looks.at(-1))
+      : ({ verdict: 'skipped', confidence: null } as const)
+    const reason = verdict === 'skipped' ? describeFailures(failures.candidate, 'the commit') : null
+    const sha = candidate.checkout
+    return { sha, verdict, blocks: blocks.length, change: null, interval: null, confidence, reason }
+  }
+  const logs = blockDifferences(complete, metric)
+  const decision =
+    ends === undefined
+      ? decideEnds(logs, Math.log1p(margin), look)
+      : decideCommit(logs, Math.log1p(ends.change ?? 0), look)
+  // The ends are not called equal while only BAD has failed.
+  const isOpen = ends === undefined && decision.verdict === 'not-moved' && isSuspected(failures)
+  return stepOf(
+    candidate.checkout,
+    isOpen ? { ...decision, verdict: 'undecided' } : decision,
+    logs.length,
+  )
 }
 
 function stepOf(sha: string, decision: Decision, blocks: number): BisectionStep {

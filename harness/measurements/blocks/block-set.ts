@@ -2,10 +2,13 @@
 
 import { join } from 'node:path'
 import { z } from 'zod'
+import type { FailureCounts } from '../../../analysis/metrics/comparison/blame.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
 import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
+import { countFailures, outcomesOf } from '../../../analysis/metrics/run-failures.ts'
 import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import { type FailureCount, runFailure } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { hasSameScenarios } from '../../experiment/storage.ts'
 import { readPlan } from '../../records/store/json-files.ts'
@@ -38,6 +41,15 @@ const blockEntry = z.object({
   candidate: z.string().nullable(),
   /** Why runs failed, even if a later attempt succeeded. */
   problems: z.array(z.string()),
+  /** A run was short of CPU, and counts because the other side was affected too. */
+  isShortOfCpu: z.literal(true).optional(),
+})
+
+const warmUpRun = z.object({
+  side: z.enum(SIDES),
+  failure: runFailure.nullable(),
+  /** The clusters failed only when they ran at once, so this is reported but not held against the side. */
+  isConflict: z.literal(true).optional(),
 })
 
 const blockSet = z.object({
@@ -72,14 +84,17 @@ const blockSet = z.object({
       budgetMs: z.number().positive().optional(),
     })
     .optional(),
-  /** Why a sequential measurement ended. */
+  /** Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. */
   stopped: z.enum(['decided', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),
+  /** The discarded warm-up runs, if any of them failed. Their records are not in the measurement's folder. */
+  warmUps: z.array(warmUpRun).readonly().optional(),
   /** Why it was last stopped early: the runs of a side stayed invalid. */
   abandoned: z.string().optional(),
 })
 
 export type BlockSet = z.infer<typeof blockSet>
+export type WarmUpRun = z.infer<typeof warmUpRun>
 export type StoredBlocks = { readonly folder: string; readonly set: BlockSet }
 
 /** One run of each side. A side without a usable run is undefined, and makes the block incomplete. */
@@ -88,13 +103,14 @@ export type MeasuredBlock = Omit<BlockSet['blocks'][number], SideName> &
 
 export type MeasuredBlocks = Pick<
   BlockSet,
-  'id' | 'seed' | 'planned' | 'abandoned' | 'sequential' | 'stopped' | SideName
+  'id' | 'seed' | 'planned' | 'abandoned' | 'sequential' | 'stopped' | 'warmUps' | SideName
 > & {
   readonly options?: BlockSet['options']
   readonly folder: string
   readonly outcome: 'complete' | 'interrupted'
   readonly blocks: readonly MeasuredBlock[]
   readonly invalidRuns: InvalidRuns
+  readonly failures: FailureCounts
 }
 
 /** The usable runs of one side, each with its values and its place in the measurement. */
@@ -110,6 +126,10 @@ export function runsOf(
   })
 }
 
+export function isComplete(block: Readonly<Record<SideName, unknown>>): boolean {
+  return SIDES.every((side) => block[side])
+}
+
 export const holdsBlocks = holding(BLOCKS_FILE)
 
 /** `name` is an id, a unique prefix, `latest` or a folder. */
@@ -121,19 +141,35 @@ export async function storedPlan(name: string, resultsDir: string): Promise<Stor
 /** Earlier releases accepted invalid runs into blocks. Those are left out here. */
 export async function readBlocks({ folder, set }: StoredBlocks): Promise<MeasuredBlocks> {
   const { runs } = await listRuns(folder)
-  const usable = async (name: string | null): Promise<RunRecord | undefined> => {
+  const usable = async (
+    name: string | null,
+    acceptsShortage = false,
+  ): Promise<RunRecord | undefined> => {
     if (name === null) return undefined
     const { record } =
       runs.find(({ id }) => id === name) ?? (await resolveRun(join(folder, name), folder))
-    return runProblem(record) === undefined ? record : undefined
+    return runProblem(record, acceptsShortage) === undefined ? record : undefined
   }
   const blocks: MeasuredBlock[] = []
   for (const one of set.blocks) {
-    blocks.push({ ...one, base: await usable(one.base), candidate: await usable(one.candidate) })
+    const [base, candidate] = await Promise.all(
+      SIDES.map((side) => usable(one[side], one.isShortOfCpu)),
+    )
+    blocks.push({ ...one, base, candidate })
   }
   const { id, seed, planned, base, candidate, abandoned, sequential, stopped, options } = set
   const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
-  const invalidRuns = countInvalid(runs.map(({ record }) => runProblem(record)))
+  const used = new Set(blocks.flatMap((block) => SIDES.map((side) => block[side]?.id)))
+  const invalidRuns = countInvalid(
+    runs.map(({ record }) => (used.has(record.id) ? undefined : runProblem(record))),
+  )
+  const failuresOf = (side: SideName): FailureCount =>
+    countFailures([
+      ...outcomesOf(runs.flatMap(({ id, record }) => (id.split('-')[2] === side ? record : []))),
+      ...(set.warmUps ?? [])
+        .filter((one) => one.side === side && !one.isConflict)
+        .map(({ failure }) => failure),
+    ])
   return {
     id,
     folder,
@@ -144,9 +180,11 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     options,
     blocks,
     invalidRuns,
+    failures: { base: failuresOf('base'), candidate: failuresOf('candidate') },
     abandoned,
     sequential,
     stopped,
+    warmUps: set.warmUps,
     outcome: hasEnded ? 'complete' : 'interrupted',
   }
 }

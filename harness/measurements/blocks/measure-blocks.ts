@@ -30,7 +30,8 @@ import {
   type SideName,
   type StoredBlocks,
 } from './block-set.ts'
-import { blockTrials, type Pairing, runBlocks, type Sides } from './run-blocks.ts'
+import { blockTrials, type Sides } from './block-trials.ts'
+import { type Pairing, runBlocks } from './run-blocks.ts'
 import { asSizedBefore, beforeSizing, type Sizing, sizeRuns, withFastProbes } from './sizing.ts'
 import { planWithin } from './stopping.ts'
 
@@ -62,6 +63,7 @@ type PreparedSides = Sides & {
   readonly isSized: boolean
   /** Sizing has just run both sides, so they need no warm-up run. */
   readonly isWarm: boolean
+  readonly warmUps?: BlockSet['warmUps']
 }
 
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
@@ -156,6 +158,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
       }),
     ),
     blocks: stored?.blocks ?? [],
+    warmUps: sides.warmUps?.length ? sides.warmUps : stored?.warmUps,
   })
 }
 

@@ -1,208 +1,159 @@
-/** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
+/** Measures the blocks of a comparison or of one step of a bisection, and saves each as it finishes. */
 
-import { join } from 'node:path'
-import { ABSENT, formatDuration } from '../../../analysis/formatting/format.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
-import { failureOf } from '../../../analysis/metrics/invalid-runs.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { type Context, runPlan } from '../../experiment/engine.ts'
-import { clusterExecutor } from '../../experiment/executors.ts'
-import { type Position, roughly, type StepView } from '../../experiment/progress.ts'
-import {
-  adviceFor,
-  balancedPairs,
-  seedOf,
-  type Trial,
-  type TrialResult,
-} from '../../experiment/trial.ts'
+import { isSuspected } from '../../../analysis/metrics/comparison/blame.ts'
+import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { failureOf } from '../../../analysis/metrics/run-failures.ts'
+import { type Context, type Plan, runPlan, usualProblem } from '../../experiment/engine.ts'
+import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
+import type { Position, StepView } from '../../experiment/progress.ts'
+import { adviceFor, type TrialResult } from '../../experiment/trial.ts'
 import { UserError } from '../../machine/errors.ts'
-import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import { BLOCKS_FILE } from '../../records/store/recorded-folders.ts'
-import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
-import { describeRevision } from '../building/revision.ts'
-import type { Build } from '../building/side.ts'
-import { type BlockRunOptions, isParallel } from './block-run-options.ts'
-import { type BlockSet, type MeasuredBlock, readBlocks, SIDES, type SideName } from './block-set.ts'
-import { reasonToStop } from './stopping.ts'
+import { blockRow } from './block-row.ts'
+import { isParallel } from './block-run-options.ts'
+import { type BlockSet, isComplete, type MeasuredBlock, readBlocks, SIDES } from './block-set.ts'
+import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
+import { Shortages } from './shortage.ts'
+import { reasonToStop, shouldAbandon } from './stopping.ts'
+import { WARMING_UP, warmUp } from './warm-up.ts'
 
 /** `runBlocks` adds finished blocks to `set`. */
-export type Pairing = {
+export type Pairing = Sides & {
   readonly set: BlockSet
   readonly folder: string
   readonly tracesDir: string
-  readonly builds: Readonly<Record<SideName, Build>>
-  readonly runOptions: BlockRunOptions
   /** The id to pass to --resume. */
   readonly id: string
   isWarm?: boolean
 }
 
-export type Sides = Pick<Pairing, 'builds' | 'runOptions'>
+type Results = readonly TrialResult<BlockTrial>[]
 
-/** The records of a discarded block, and the time that it spent on starting and stopping. */
-export type Rehearsal = { readonly records: readonly RunRecord[]; readonly setupMs: number }
-
-type BlockTrial = Trial & { readonly block: number; readonly arm: SideName }
-
-/** Long enough for files to be cached and the CPU to reach its speed. */
-const WARM_UP_RUN_MS = 2000
-export const WARMING_UP = 'Warming up with one discarded run of each build.'
-const WIDE_COLUMNS = 112
-const COLUMN_TITLES: Readonly<Record<string, string>> = {
-  'rtt.p50': 'p50',
-  'rtt.p99': 'p99',
-  'detection.first': 'seen',
-  'detection.all': 'full',
-}
 const NO_RTT =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
-export function blockTrials(
-  { builds, runOptions }: Sides,
-  count: number,
-  seed: number,
-): BlockTrial[][] {
-  const programs = SIDES.map((side) => builds[side].program)
-  // Other programs need a host each, and then our agent must not have a shorter path.
-  const needsHosts = programs.some(({ isOurs }) => !isOurs)
-  return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
-    order.map((arm, place) => ({
-      name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
-      label: `block ${index + 1}, ${arm}`,
-      block: index + 1,
-      arm,
-      options: {
-        ...runOptions,
-        ...builds[arm].settings,
-        ...(needsHosts && { network: 'virtual' }),
-        program: withCommonRttSource(builds[arm].program, programs),
-        seed: seedOf(seed, index + 1),
-        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && place === 1 ? 1 : 0 }),
-      },
-    })),
-  )
-}
-
 /**
- * Measures the missing blocks among the first `count`, unless a sequential plan stops before. If the runs of a side stay
- * invalid, it stops, sets `abandoned` and returns the last of them. If they keep failing, it throws.
+ * Measures the missing blocks among the first `count`, and up to as many again to replace lost ones or to settle
+ * repeated failures of the candidate. It ends early, and sets `stopped` or `abandoned`, at a verdict or when blocks
+ * keep being lost. If runs keep failing for a reason other than the subject's own, it throws.
  */
-export async function runBlocks(
-  pairing: Pairing,
-  count: number,
-  context: Context,
-): Promise<TrialResult | undefined> {
-  const { set, folder, tracesDir, runOptions } = pairing
-  const groups = blockTrials(pairing, count, set.seed)
-  const showsStored = pairing.isWarm !== true
+export async function runBlocks(pairing: Pairing, count: number, context: Context): Promise<void> {
+  const { set, folder, runOptions } = pairing
   delete set.abandoned
   await writeStored(folder, BLOCKS_FILE, set)
   await using executor = context.executor ?? clusterExecutor(runOptions.jobs)
-  const complete = set.blocks.filter(({ base, candidate }) => base && candidate).length
-  if (!pairing.isWarm && complete < count && set.stopped === undefined) {
+  const runner = new BlockRunner(pairing, { ...context, executor })
+  const missing = (): number => count - set.blocks.filter(isComplete).length
+  if (!pairing.isWarm && missing() > 0 && set.stopped === undefined) {
     // Only RTT and CPU use depend on a warm machine.
     if (!isParallel(runOptions)) {
       context.observer.note(WARMING_UP)
-      await warmUp(pairing, { ...context, executor })
+      const { warmUps } = await warmUp(pairing, { ...context, executor })
+      if (warmUps.length > 0) set.warmUps = [...(set.warmUps ?? []), ...warmUps]
     }
     pairing.isWarm = true
   }
-  let hasWarned = false
-  let invalid: TrialResult | undefined
-  const stop = new AbortController()
-  const [startedAtMs, countBefore] = [performance.now(), set.blocks.length]
-  const stopIfDone = async (): Promise<void> => {
-    if (set.sequential === undefined) return
-    const { blocks } = await readBlocks(pairing)
-    const elapsedMs = performance.now() - startedAtMs
-    const blockMs = elapsedMs / Math.max(1, blocks.length - countBefore)
-    set.stopped = reasonToStop(set, { blocks, elapsedMs, blockMs })
-    if (set.stopped === undefined) return
-    await writeStored(folder, BLOCKS_FILE, set)
-    stop.abort()
+  await runner.run(0, count)
+  // A sequential plan has its own limit, and fewer blocks than the minimum give no verdict in any case.
+  if (set.sequential !== undefined || count < BLOCKS_MIN) return
+  for (let next = count; next < 2 * count && !runner.isOver; next++) {
+    const { failures } = await readBlocks(pairing)
+    if (missing() <= 0 && !(isSuspected(failures) && failures.candidate.failed > 1)) return
+    await runner.run(next, next + 1)
   }
-  if (set.stopped !== undefined) stop.abort()
-  const finished = async (results: readonly TrialResult<BlockTrial>[], position: Position) => {
-    const lost = results.filter(({ isGivenUp, problem }) => isGivenUp && problem)
-    const failed = lost.find(({ problem }) => problem?.kind === 'failed')
-    invalid ??= failed ? undefined : lost[0]
-    if (invalid !== undefined) {
-      set.abandoned = `the runs of the ${invalid.trial.arm} stayed invalid (${invalid.problem?.message})`
-      stop.abort()
-    }
-    const block = await saveBlock(pairing, results)
-    if (failed !== undefined) throw givenUp(failed, pairing.id)
-    const hasNoRtt = results.some(
-      ({ record }) => record?.rtt === null && !record.parallel && record.detection.length === 0,
-    )
-    if (hasNoRtt && !hasWarned) context.observer.note({ text: NO_RTT, tone: 'attention' })
-    hasWarned ||= hasNoRtt
-    const isStored = results.every((result) => result.isStored)
-    // Stored blocks are judged once, when the last of them has been shown.
-    if (invalid === undefined && position.finished >= countBefore && !stop.signal.aborted)
-      await stopIfDone()
-    return isStored && !showsStored
-      ? undefined
-      : blockRow(
-          block,
-          { ...position, ...(set.stopped && { leftMs: 0 }) },
-          set.sequential?.alpha !== undefined,
-        )
-  }
-  const isTogether = runOptions.isDuet
-  const plan = { groups, isTogether, resultsDir: folder, tracesDir, reuses: true, finished }
-  const signal = AbortSignal.any([context.signal, stop.signal])
-  await runPlan(plan, { ...context, signal, executor })
-  return invalid
 }
 
-/** One discarded run of each build, so that the first block is like the others. */
-export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal> {
-  const { builds, runOptions } = sides
-  await using scratch = await temporaryFolder()
-  await using opened = new AsyncDisposableStack()
-  const executor = context.executor ?? opened.use(clusterExecutor())
-  const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
-  const records: RunRecord[] = []
-  const startedAtMs = performance.now()
-  const trials = blockTrials(sides, 1, 0)
-    .flat()
-    .map(({ options, ...trial }) => {
-      return {
-        ...trial,
-        name: `warm-up-${trial.arm}`,
-        label: `warm-up, ${trial.arm}`,
-        options: { ...options, durationMs, bareRtt: false },
-      }
-    })
-  await runPlan(
-    {
-      groups: [trials],
+class BlockRunner {
+  readonly #pairing: Pairing
+  readonly #context: Context & { readonly executor: Executor }
+  readonly #stop = new AbortController()
+  readonly #shortages: Shortages
+  readonly #showsStored: boolean
+  readonly #storedCount: number
+  #startedAtMs: number | undefined
+  #lostInARow = 0
+  #hasWarned = false
+
+  constructor(pairing: Pairing, context: Context & { readonly executor: Executor }) {
+    this.#pairing = pairing
+    this.#context = { ...context, signal: AbortSignal.any([context.signal, this.#stop.signal]) }
+    this.#shortages = new Shortages(pairing.set)
+    this.#showsStored = pairing.isWarm !== true
+    this.#storedCount = pairing.set.blocks.length
+    if (pairing.set.stopped !== undefined) this.#stop.abort()
+  }
+
+  get isOver(): boolean {
+    return this.#context.signal.aborted
+  }
+
+  /** Measures the blocks from index `from` up to `to`, unless they are stored. */
+  async run(from: number, to: number): Promise<void> {
+    const { set, folder, tracesDir, runOptions } = this.#pairing
+    this.#startedAtMs ??= performance.now()
+    const plan: Plan<BlockTrial> = {
+      groups: blockTrials(this.#pairing, to, set.seed).slice(from),
       isTogether: runOptions.isDuet,
-      resultsDir: join(scratch.path, 'results'),
-      tracesDir: join(scratch.path, 'traces'),
-      reuses: false,
-      problemOf({ record, error }, { arm }) {
-        // The blocks deal with a busy machine, which is no fault of the build.
-        if ((!error && record?.outcome === 'complete') || record?.cpuDelay?.isShort) return
-        const reason = error?.message ?? (record && failureOf(record))
-        const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${reason}`
-        throw new (arm === 'base' ? UserError : UnmeasurableError)(message)
-      },
-      finished: (results) => void records.push(...results.flatMap(({ record }) => record ?? [])),
-    },
-    { ...context, executor },
-  )
-  const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
-  return { records, setupMs: Math.max(0, performance.now() - startedAtMs - measuredMs) }
+      resultsDir: folder,
+      tracesDir,
+      reuses: true,
+      neverGivesUp: true,
+      attempted: (attempts) => this.#shortages.take(attempts),
+      problemOf: (attempt) => usualProblem(attempt, this.#shortages.accepts(attempt.record)),
+      finished: (results, position) =>
+        this.#finished(results, { ...position, finished: from + position.finished, planned: to }),
+    }
+    await runPlan(plan, this.#context)
+  }
+
+  async #finished(results: Results, position: Position): Promise<StepView | undefined> {
+    const { set } = this.#pairing
+    const block = await saveBlock(this.#pairing, results)
+    const isStored = results.every((result) => result.isStored)
+    const lost = results.filter(({ problem }) => problem !== undefined)
+    this.#lostInARow = lost.length === 0 ? 0 : this.#lostInARow + 1
+    this.#warnOfMissingRtt(block)
+    // Stored blocks are judged once, when the last of them has been shown.
+    if ((!isStored || position.finished >= this.#storedCount) && !this.#stop.signal.aborted)
+      await this.#stopIfDone(lost)
+    if (isStored && !this.#showsStored) return undefined
+    const left = this.#stop.signal.aborted ? { leftMs: 0 } : {}
+    return blockRow(block, { ...position, ...left }, set.sequential?.alpha !== undefined)
+  }
+
+  async #stopIfDone(lost: Results): Promise<void> {
+    const { set, folder, id } = this.#pairing
+    const { blocks, failures } = await readBlocks(this.#pairing)
+    const elapsedMs = performance.now() - (this.#startedAtMs ?? 0)
+    const blockMs = elapsedMs / Math.max(1, blocks.length - this.#storedCount)
+    const error = lost.find(
+      ({ problem, record }) => problem?.kind === 'failed' && !(record && failureOf(record)),
+    )
+    if (error !== undefined && this.#lostInARow >= 2) throw givenUp(error, id)
+    const progress = { blocks, failures, elapsedMs, blockMs }
+    const stopped = reasonToStop(set, progress)
+    const [first] = lost
+    if (first !== undefined && stopped !== 'decided' && shouldAbandon(progress, this.#lostInARow))
+      set.abandoned = `the runs of the ${first.trial.arm} stayed invalid (${first.problem?.message})`
+    else if (stopped !== undefined) set.stopped = stopped
+    else return
+    await writeStored(folder, BLOCKS_FILE, set)
+    this.#stop.abort()
+  }
+
+  #warnOfMissingRtt(block: MeasuredBlock): void {
+    const hasNoRtt = SIDES.map((side) => block[side]).some(
+      (record) => record?.rtt === null && !record.parallel && record.detection.length === 0,
+    )
+    if (hasNoRtt && !this.#hasWarned)
+      this.#context.observer.note({ text: NO_RTT, tone: 'attention' })
+    this.#hasWarned ||= hasNoRtt
+  }
 }
 
-async function saveBlock(
-  { set, folder }: Pairing,
-  results: readonly TrialResult<BlockTrial>[],
-): Promise<MeasuredBlock> {
+async function saveBlock({ set, folder }: Pairing, results: Results): Promise<MeasuredBlock> {
   const { block, arm: first } = (results[0] as TrialResult<BlockTrial>).trial
   const [base, candidate] = SIDES.map(
     (side) => results.find(({ trial, problem }) => trial.arm === side && !problem)?.record,
@@ -213,7 +164,9 @@ async function saveBlock(
       kind === 'failed' ? `${trial.label}: ${message}` : [],
     ),
   )
-  const common = { block, first, problems: [...(before?.problems ?? []), ...failures] }
+  const isShort = [base, candidate].some((record) => record?.cpuDelay?.isShort)
+  const problems = [...(before?.problems ?? []), ...failures]
+  const common = { block, first, problems, ...(isShort && { isShortOfCpu: true as const }) }
   const entry = { ...common, base: base?.id ?? null, candidate: candidate?.id ?? null }
   set.blocks = [...set.blocks.filter((one) => one !== before), entry].sort(
     (a, b) => a.block - b.block,
@@ -231,46 +184,4 @@ function givenUp(lost: TrialResult<BlockTrial>, id: string): UserError {
   return new Failure(`2 blocks in a row failed: ${trial.label}: ${problem?.message}`, {
     suggestion,
   })
-}
-
-/** Shows no verdict: stopping by hand on a pleasing interim result finds differences that do not exist. */
-export function blockRow(
-  { block, first, base, candidate }: MeasuredBlock,
-  { planned, leftMs }: Position,
-  mayStopEarly = false,
-): StepView {
-  const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
-  const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetrics(hasCrashes)
-  const row = (number: string, side: string, cells: string[], ...rest: string[]): string =>
-    [number.padEnd(7), side.padEnd(9), ...cells.map((cell) => cell.padStart(12)), ...rest].join(
-      '  ',
-    )
-  const left = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
-  return {
-    line(columns) {
-      const metrics = METRICS.filter(({ id }) => ids.includes(id)).slice(
-        0,
-        columns >= WIDE_COLUMNS ? 2 : 1,
-      )
-      const titles = metrics.flatMap(({ id }) => [
-        `base ${COLUMN_TITLES[id]}`,
-        `cand. ${COLUMN_TITLES[id]}`,
-        'change',
-      ])
-      const heading = row('block', 'first', titles, 'left')
-      const number = `${block}/${planned}`
-      if (!base || !candidate)
-        return { heading, row: row(number, first, [], 'incomplete', ...left) }
-      const cells = metrics.flatMap(({ of }) => {
-        const [before, after] = [of(base), of(candidate)]
-        const change = before && after ? 100 * (after / before - 1) : undefined
-        const text =
-          change === undefined
-            ? ABSENT
-            : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
-        return [formatDuration(before), formatDuration(after), text]
-      })
-      return { heading, row: row(number, first, cells, ...left) }
-    },
-  }
 }

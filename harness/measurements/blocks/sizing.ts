@@ -2,8 +2,9 @@
  * Fits the runs of a steady-state comparison to its subjects: fast probes, enough members and samples, and both sides at
  * once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
  */
+
 import { availableParallelism } from 'node:os'
-import { hasNotConverged } from '../../../analysis/metrics/record-warnings.ts'
+import { failureOf } from '../../../analysis/metrics/run-failures.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Context } from '../../experiment/engine.ts'
@@ -13,12 +14,16 @@ import { interrupted, UserError } from '../../machine/errors.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
-import { type Rehearsal, type Sides, WARMING_UP, warmUp } from './run-blocks.ts'
+import type { Sides } from './block-trials.ts'
+import { type Rehearsal, WARMING_UP, warmUp } from './warm-up.ts'
 
 /** The run options that the user left open. */
 export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
-export type Sized = { readonly runOptions: BlockRunOptions; readonly blockMs: number }
+export type Sized = Pick<Rehearsal, 'warmUps'> & {
+  readonly runOptions: BlockRunOptions
+  readonly blockMs: number
+}
 
 /** Four members then give a p99 in five seconds. */
 const PROBE_INTERVAL_MS = 50
@@ -34,8 +39,6 @@ const SLOW_SAMPLES_PER_S = 20
 const QUICK_SETUP_MS = 5000
 /** Of all cores. Busier clusters would take CPU from each other. */
 const DUET_CPU_SHARE_MAX = 0.25
-const NOT_CONVERGED =
-  'The members did not all see each other, and such runs are invalid. A program without gossip needs {peers} instead of {seeds} (in an adapter: member.peers).'
 
 export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest {
   return {
@@ -77,43 +80,70 @@ export async function sizeRuns(
   metrics: readonly string[],
   context: Context,
 ): Promise<Sized> {
-  const note = (text: string): void => context.observer.note(text)
-  const attempt = (runOptions: BlockRunOptions) =>
-    warmUp({ ...sides, runOptions }, context).catch((error: unknown) => {
-      if (!(error instanceof UserError) || context.signal.aborted) throw error
-    })
-  note(WARMING_UP)
-  let options = sides.runOptions
-  let tried = options.isDuet ? await attempt(options) : undefined
-  if (tried === undefined || isTooBusy(tried)) {
-    const reason = tried ? 'use too much CPU to run at once' : 'failed when they ran at once'
-    options = { ...options, isDuet: undefined }
-    tried = await warmUp({ ...sides, runOptions: options }, context)
-    if (sides.runOptions.isDuet && !context.signal.aborted)
-      note(`The two clusters ${reason}, so they take turns.`)
-  }
-  if (tried.records.some(hasNotConverged) && !context.signal.aborted)
-    context.observer.note({ text: NOT_CONVERGED, tone: 'attention' })
-  const isSlow = rateOf(tried) < SLOW_SAMPLES_PER_S && tried.setupMs < QUICK_SETUP_MS
-  if (sizing.includes('nodes') && isSlow && !context.signal.aborted) {
-    const larger = { ...options, nodes: LARGER_NODES }
-    const again = await attempt(larger)
-    const hasFormed = again?.records.every(({ convergenceS }) => convergenceS !== null)
-    if (again && hasFormed && rateOf(again) > 2 * rateOf(tried) && !isTooBusy(again)) {
-      note(`Members probe slowly, so each cluster has ${LARGER_NODES}; --nodes sets another size.`)
-      ;[options, tried] = [larger, again]
-    }
-  }
+  context.observer.note(WARMING_UP)
+  let choice = await chooseDuet(sides, context)
+  const isSlow = rateOf(choice) < SLOW_SAMPLES_PER_S && choice.setupMs < QUICK_SETUP_MS
+  if (sizing.includes('nodes') && isSlow && choice.warmUps.length === 0 && !context.signal.aborted)
+    choice = await chooseNodes(sides, choice, context)
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
-  if (sizing.includes('durationMs'))
-    options = { ...options, durationMs: durationFor(rateOf(tried), metrics) }
-  const blockMs = tried.setupMs + (options.isDuet ? 1 : 2) * (options.warmupMs + options.durationMs)
-  return { runOptions: options, blockMs }
+  const { setupMs, warmUps } = choice
+  const runOptions = sizing.includes('durationMs')
+    ? { ...choice.runOptions, durationMs: durationFor(rateOf(choice), metrics) }
+    : choice.runOptions
+  const runMs = runOptions.warmupMs + runOptions.durationMs
+  return { runOptions, blockMs: setupMs + (runOptions.isDuet ? 1 : 2) * runMs, warmUps }
 }
 
-/** RTT samples per second of the side that has fewer. */
+/** Options with the trial run that was made with them. */
+type Choice = Rehearsal & Pick<Sides, 'runOptions'>
+
+/** Undefined if the run ended with an error. */
+async function attempt(sides: Sides, context: Context): Promise<Choice | undefined> {
+  try {
+    return { ...(await warmUp(sides, context)), runOptions: sides.runOptions }
+  } catch (error) {
+    if (!(error instanceof UserError) || context.signal.aborted) throw error
+    return undefined
+  }
+}
+
+async function chooseDuet(sides: Sides, context: Context): Promise<Choice> {
+  const duet = sides.runOptions.isDuet ? await attempt(sides, context) : undefined
+  const hasRun = duet?.records.every(({ outcome }) => outcome !== 'failed') === true
+  if (duet && hasRun && !isTooBusy(duet)) return duet
+  const runOptions = { ...sides.runOptions, isDuet: undefined }
+  const serial = await warmUp({ ...sides, runOptions }, context)
+  const isConflict = !hasRun && serial.warmUps.length === 0
+  if (sides.runOptions.isDuet && (hasRun || isConflict) && !context.signal.aborted) {
+    const reason = hasRun ? 'use too much CPU to run at once' : 'failed when they ran at once'
+    context.observer.note(`The two clusters ${reason}, so they take turns.`)
+  }
+  const earlier = (duet?.warmUps ?? []).map((run) => ({
+    ...run,
+    ...(isConflict && { isConflict }),
+  }))
+  return { ...serial, runOptions, warmUps: [...earlier, ...serial.warmUps] }
+}
+
+async function chooseNodes(sides: Sides, small: Choice, context: Context): Promise<Choice> {
+  const runOptions = { ...small.runOptions, nodes: LARGER_NODES }
+  const large = await attempt({ ...sides, runOptions }, context)
+  // The user did not ask for this size, so failing to converge at it is no finding. An exit is.
+  if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
+    return { ...small, warmUps: large.warmUps }
+  const hasFormed = large?.records.every(({ convergenceS }) => convergenceS !== null)
+  if (!large || !hasFormed || rateOf(large) <= 2 * rateOf(small) || isTooBusy(large)) return small
+  context.observer.note(
+    `Members probe slowly, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
+  )
+  return large
+}
+
+/** RTT samples per second of the side that has fewer, unless it failed. */
 function rateOf({ records }: Rehearsal): number {
-  const rates = records.map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
+  const rates = records
+    .filter((record) => !failureOf(record))
+    .map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
   return rates.length === 0 ? 0 : Math.min(...rates)
 }
 

@@ -1,16 +1,30 @@
-/** When a comparison without a fixed number of blocks ends: at a verdict, or when its time budget is spent. */
+/** When a comparison ends early: at a verdict, when its time budget is spent, or when blocks keep being lost. */
+import {
+  blamedSide,
+  type FailureCounts,
+  isSuspected,
+} from '../../../analysis/metrics/comparison/blame.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
-import { type BlockSet, type MeasuredBlock, runsOf, SIDES, type SideName } from './block-set.ts'
+import {
+  type BlockSet,
+  isComplete,
+  type MeasuredBlock,
+  runsOf,
+  SIDES,
+  type SideName,
+} from './block-set.ts'
 
 /** With the warm-up and the explanation, a comparison then takes less than five minutes. */
 const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
 const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 const BLOCKS_MAX = 1000
+/** How many blocks in a row may be lost: if none was ever complete, and otherwise. */
+const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4 }
 
 /** The tail is too noisy to be shown equivalent in minutes. Unless the user names it, it only has to be no worse. */
 const BOUNDED_BY_DEFAULT = ['rtt.p99']
@@ -46,6 +60,7 @@ export function designOptions(
 
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
+  readonly failures: FailureCounts
   /** Spent on this measurement since it was started or resumed, and the mean for one block. */
   readonly elapsedMs: number
   readonly blockMs: number
@@ -54,9 +69,10 @@ export type Progress = {
 /** Undefined while more blocks are needed. */
 export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopped'] {
   const { sequential, criteria, seed } = set
+  const { blocks, failures, elapsedMs, blockMs } = progress
+  if (blamedSide(failures) === 'candidate') return 'decided'
   if (sequential === undefined) return undefined
-  const { blocks, elapsedMs, blockMs } = progress
-  const complete = blocks.filter(({ base, candidate }) => base && candidate)
+  const complete = blocks.filter(isComplete)
   const records = complete.flatMap((block) => SIDES.flatMap((side) => block[side] ?? []))
   const hasCrashes = records.some(({ detection }) => detection.length > 0)
   const primary = criteria?.primary ?? usualMetrics(hasCrashes)
@@ -67,8 +83,8 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
         [base, candidate].every((run) => run && (of(run) ?? null) !== null),
       ),
   )
-  if (complete.length > 0 && !isMeasured) return 'unmeasurable'
-  if (sequential.looks.includes(blocks.length)) {
+  if (complete.length > 0 && !isMeasured && !isSuspected(failures)) return 'unmeasurable'
+  if (sequential.looks.includes(complete.length)) {
     const base = sideOf('base', complete, primary)
     const { verdict } = compareSides(base, sideOf('candidate', complete, primary), {
       margin: criteria?.margin ?? DEFAULT_MARGIN,
@@ -78,11 +94,21 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
       design: 'interleaved',
       ...designOptions(set, criteria?.primary),
     })
-    if (verdict !== 'inconclusive') return 'decided'
+    const isOpen = verdict === 'inconclusive' || (verdict !== 'regression' && isSuspected(failures))
+    if (!isOpen) return 'decided'
   }
   const isSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
-  const hasEnough = sequential.budgetMs !== undefined || blocks.length >= DEFAULT_BLOCKS_MIN
+  const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
   return blocks.length >= set.planned || (isSpent && hasEnough) ? 'budget' : undefined
+}
+
+/** While only one side fails, the measurement goes on until that side can be blamed. */
+export function shouldAbandon({ blocks, failures }: Progress, lostInARow: number): boolean {
+  const { atFirst, later } = LOST_IN_A_ROW_MAX
+  const failed = SIDES.map((side) => failures[side].failed)
+  const isBlamePending =
+    Math.min(...failed) === 0 && Math.max(...failed) >= lostInARow && !blamedSide(failures)
+  return lostInARow >= (blocks.some(isComplete) ? later : atFirst) && !isBlamePending
 }
 
 /** Has only the primary metrics, since judging the others would delay the next block. */

@@ -1,5 +1,7 @@
 /** Checks that a build of our agent starts with the measurement's settings, and reports `ready` in our contract version. */
+
 import { CONTRACT_VERSION } from '../../../agent/contract.ts'
+import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, messageOf } from '../../machine/errors.ts'
 import { takePorts } from '../../machine/ports.ts'
@@ -10,6 +12,8 @@ import type { Build } from './side.ts'
 
 const HOST = '127.0.0.1'
 const FLUSH_MS = 1000
+/** How our agent refuses an argument or a setting. */
+const USAGE_EXIT_CODE = 2
 
 export async function checkContract(
   { revision, program }: Pick<Build, 'revision' | 'program'>,
@@ -28,12 +32,17 @@ export async function checkContract(
   }
   const stop = AbortSignal.any([signal, otherVersion.signal])
   const spec = { program, protocol, transport, address: `${HOST}:${port}`, seed: 0, signal: stop }
+  let exitCode: number | undefined
+  const ended = ({ exit }: LaunchedProcess): void => {
+    exitCode = exit?.code
+  }
   try {
-    await (await startAgent(spec, { line })).stop(FLUSH_MS)
+    await (await startAgent(spec, { line, ended })).stop(FLUSH_MS)
   } catch (error) {
     if (signal.aborted)
       throw interrupted('interrupted while building, before anything was measured', error)
-    if (!otherVersion.signal.aborted) {
+    // A crash or a hang is left for the runs, which can tell which side is at fault.
+    if (!otherVersion.signal.aborted && exitCode === USAGE_EXIT_CODE) {
       throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {
         suggestion: 'It may not support every setting. Use only flags that both commits support.',
         cause: error,

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
+import { blamedSide, withFailures } from '../../../analysis/metrics/comparison/blame.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
@@ -14,6 +15,7 @@ import {
   shiftFunction,
 } from '../../../analysis/metrics/comparison/shift-function.ts'
 import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
+import { neverStarts, quoteOf } from '../../../analysis/metrics/run-failures.ts'
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
@@ -33,6 +35,7 @@ import {
   type BlockSet,
   findMeasuredBlocks,
   holdsBlocks,
+  isComplete,
   type MeasuredBlocks,
   readBlocks,
   storedPlan,
@@ -105,11 +108,22 @@ export async function compare(
   const findings = await judgeSides(sides, folder, judging)
   const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted
   const noise =
-    sides.isSelf && !isInterrupted
+    sides.isSelf && !isInterrupted && !findings.comparison.failures?.blamed
       ? await keepNoiseFloor(resultsDir, findings.comparison, sides.base.side, new Date())
       : undefined
   const written = await writeComparison(findings, noise, folder, destinations)
+  if (!isInterrupted) refuseUnstartable(findings.comparison, folder)
   return { ...written, findings, isInterrupted }
+}
+
+/** If neither side ever formed a cluster, the command or the adapter is probably wrong, and the advice says how. */
+function refuseUnstartable({ failures, reason }: Comparison, folder: string): void {
+  const counts = failures ? [failures.base, failures.candidate] : []
+  if (!reason || !counts.every(neverStarts) || counts.length === 0) return
+  const advice = counts.find(({ example }) => example?.advice)?.example?.advice ?? []
+  throw new UserError([reason, ...quoteOf(counts)].join('\n'), {
+    suggestion: [advice, `The report is in ${folder}`].flat().join('\n'),
+  })
 }
 
 /** Judges the finished blocks of a comparison that was killed before it wrote its result. */
@@ -195,7 +209,9 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Fou
   const blocks = await measureBlocks(request)
   if (blocks.blocks.length === 0)
     throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
-  const explains = request.explains && blocks.outcome === 'complete' && !blocks.abandoned
+  const isMeasured =
+    blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
+  const explains = request.explains && isMeasured && blamedSide(blocks.failures) !== 'candidate'
   const explanation = explains ? await explainSides(blocks.pairing, request) : undefined
   return { sides: measuredSides(blocks), folder: blocks.folder, blocks, explanation }
 }
@@ -251,14 +267,15 @@ export async function judgeSides(
   const { base, candidate } = sides
   const options = await compareOptionsFor(sides, judging)
   const { explanation } = judging
-  const judged = withChanges(compareSides(base.side, candidate.side, options), explanation)
-  const { invalidRuns } = sides
-  const reason = judged.verdict === 'inconclusive' ? sides.shortfall : undefined
-  const warnings = judged.warnings.filter(({ code }) => !(reason && SYMPTOMS.includes(code)))
+  const timed = withChanges(compareSides(base.side, candidate.side, options), explanation)
+  const { invalidRuns, failures, shortfall } = sides
+  const reason = timed.verdict === 'inconclusive' ? shortfall : undefined
+  const judged = withFailures({ ...timed, ...(reason && { reason }) }, failures, !!shortfall)
+  const isExplained = reason !== undefined || judged.failures?.blamed === 'candidate'
+  const warnings = judged.warnings.filter(({ code }) => !(isExplained && SYMPTOMS.includes(code)))
   const comparison: Comparison = {
     schemaVersion: 1,
     ...judged,
-    ...(reason && { reason }),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),

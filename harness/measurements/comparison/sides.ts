@@ -2,6 +2,7 @@
 
 import { join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
+import type { FailureCounts } from '../../../analysis/metrics/comparison/blame.ts'
 import {
   circumstanceName,
   circumstancesOf,
@@ -11,20 +12,34 @@ import {
 } from '../../../analysis/metrics/comparison/circumstances.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
+import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import {
   countInvalid,
   invalidRunWarnings,
   runProblem,
 } from '../../../analysis/metrics/invalid-runs.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
+import {
+  countFailures,
+  describeFailure,
+  failureOf,
+  outcomesOf,
+} from '../../../analysis/metrics/run-failures.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
-import { type MeasuredBlocks, runsOf, SIDES, type SideName } from '../blocks/block-set.ts'
+import {
+  isComplete,
+  type MeasuredBlocks,
+  runsOf,
+  SIDES,
+  type SideName,
+} from '../blocks/block-set.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { NamedSide, RecordedSide, SampleSide } from './named-side.ts'
 
@@ -44,6 +59,8 @@ export type ComparedSides = {
   readonly facts: readonly string[]
   readonly warnings: readonly Warning[]
   readonly invalidRuns?: InvalidRuns
+  /** Absent for plain samples. */
+  readonly failures?: FailureCounts
   /** Why there are too few valid runs or no primary metrics, if that is so. */
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
@@ -75,6 +92,10 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
     invalidRuns: countInvalid(
       [...base.runs, ...candidate.runs].map(({ record }) => runProblem(record)),
     ),
+    failures: {
+      base: failuresIn(base, chosen.base),
+      candidate: failuresIn(candidate, chosen.candidate),
+    },
     shortfall:
       lost?.runs[0] &&
       `every run of ${lost.label} is invalid (${runProblem(lost.runs[0].record)?.message})`,
@@ -82,9 +103,19 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
   }
 }
 
-/** A recorded run that ended early still counts. */
+/** A recorded run that ended early still counts, unless its members failed. */
 function isValid({ record }: StoredRun): boolean {
-  return (runProblem(record)?.kind ?? 'failed') === 'failed'
+  const problem = runProblem(record)
+  return problem === undefined || (problem.kind === 'failed' && !failureOf(record))
+}
+
+/** Only runs with the settings of those that are compared, because a subject may fail under others. */
+function failuresIn({ runs }: RecordedSide, chosen: readonly StoredRun[]): FailureCount {
+  const [sample] = chosen.map(({ record }) => circumstancesOf(record))
+  const alike = runs
+    .map(({ record }) => record)
+    .filter((record) => contradictions(sample ?? {}, circumstancesOf(record)).length === 0)
+  return countFailures(outcomesOf(alike))
 }
 
 function preferValid(side: RecordedSide): RecordedSide {
@@ -138,8 +169,6 @@ function brokenWarnings({ label, broken }: RecordedSide): Warning[] {
 export function measuredSides(measured: MeasuredBlocks): ComparedSides {
   const { base, candidate, blocks, planned, seed, id } = measured
   const isSelf = base.checkout === candidate.checkout
-  const failures = blocks.flatMap(({ problems }) => problems)
-  const advice = 'The run was retried once. If the retry also failed, its block was excluded.'
   const stopped = when(
     measured.abandoned !== undefined,
     'stopped-early',
@@ -159,16 +188,53 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       ...transportsOf(measured),
       id,
     ],
-    warnings: [...failures.map((message) => ({ code: 'run-failed', message, advice })), ...stopped],
+    warnings: [...failedRunWarnings(measured), ...shortageWarnings(measured), ...stopped],
     invalidRuns: measured.invalidRuns,
+    failures: measured.failures,
     shortfall:
       measured.stopped === 'unmeasurable'
         ? unmeasurable(measured)
         : (measured.abandoned ?? lostBlocks(measured)),
-    plannedBlocks: measured.stopped === undefined ? planned : blocks.length,
+    plannedBlocks: measured.stopped === undefined ? planned : blocks.filter(isComplete).length,
     plan: measured,
     isSelf,
   }
+}
+
+/** One warning per side, because a side that fails usually does so in the same way each time. */
+function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warning[] {
+  const problems = blocks.flatMap((block) => block.problems)
+  const advice = `A failed run is repeated once, and enters no timing. The members' output is in the traces folder, under ${id}.`
+  const bySide = Map.groupBy(problems, (text) => /^block \d+, (\w+)/.exec(text)?.[1])
+  const conflicts = warmUps.flatMap(({ side, failure, isConflict }) =>
+    failure && isConflict ? describeFailure(failure, `the ${side}`) : [],
+  )
+  return [
+    ...[...bySide.values()].map(([first, ...others]) => ({
+      code: 'run-failed',
+      message: `${first}${others.length === 0 ? '' : ` (and ${plural(others.length, 'more failed run')})`}`,
+      advice,
+    })),
+    ...when(
+      conflicts.length > 0,
+      'duet-failed',
+      `in a warm-up with both clusters at once, ${conflicts.join(', and ')}`,
+      'They then took turns. If they share a file or a port, pass --serial.',
+    ),
+  ]
+}
+
+export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Warning[] {
+  const complete = blocks.filter(isComplete)
+  const reasons = complete.flatMap((block) =>
+    SIDES.flatMap((side) => (block[side] && cpuShortage(block[side])) ?? []).slice(0, 1),
+  )
+  return when(
+    reasons.length > 0,
+    'shared-cpu-shortage',
+    `the machine was short of CPU in ${reasons.length} of ${plural(complete.length, 'block')} (${reasons[0]}). They are included, and widen the intervals`,
+    'The result describes a loaded machine. A quieter one gives a verdict sooner.',
+  )
 }
 
 function unmeasurable({ blocks }: MeasuredBlocks): string {
@@ -197,10 +263,10 @@ function describeBlocks({ blocks, planned, options, sequential, stopped }: Measu
 }
 
 function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined {
-  const lost = blocks.filter(({ base, candidate }) => !base || !candidate).length
-  const [warning] = invalidRunWarnings(invalidRuns)
-  if (warning === undefined || lost === 0 || blocks.length - lost >= BLOCKS_MIN) return undefined
-  return `${lost} of ${plural(blocks.length, 'block')} lost a run (${warning.message})`
+  const lost = blocks.filter((block) => !isComplete(block))
+  const reason = invalidRunWarnings(invalidRuns)[0]?.message ?? lost[0]?.problems[0]
+  if (!reason || lost.length === 0 || blocks.length - lost.length >= BLOCKS_MIN) return undefined
+  return `${lost.length} of ${plural(blocks.length, 'block')} lost a run (${reason})`
 }
 
 function sideOf(name: SideName, measured: MeasuredBlocks, about: string): ComparedSide {

@@ -5,7 +5,9 @@ import { join } from 'node:path'
 import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { healthyDeaths } from '../../../analysis/metrics/detection/healthy-members.ts'
 import { invalidRunWarnings } from '../../../analysis/metrics/invalid-runs.ts'
+import { neverStarts } from '../../../analysis/metrics/run-failures.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
 import { surveyDocument } from '../../../analysis/reports/survey-document.ts'
@@ -273,6 +275,8 @@ export type SurveySummary = {
   /** Implementations that could not be installed or built. */
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   readonly invalidRuns?: InvalidRuns
+  /** The points of which a member exited or hung. */
+  readonly failures?: readonly (Pick<SurveyPoint, 'side' | 'settings'> & FailureCount)[]
   /** Only with `--advise`; null if no settings meet the goal. */
   readonly advice?: Advised | null | undefined
 }
@@ -300,7 +304,11 @@ export async function writeSurvey(
   wanted: Destinations & { readonly isInterrupted?: boolean } = {},
 ): Promise<WrittenSurvey> {
   const { points, invalidRuns } = await surveyedPoints({ folder, plan })
-  if (points.every(({ records }) => records.length === 0)) {
+  const failing = points.flatMap(({ side, settings, failures }) =>
+    failures ? { side, settings, ...failures } : [],
+  )
+  const hasResult = failing.some((one) => !neverStarts(one))
+  if (points.every(({ records }) => records.length === 0) && !hasResult) {
     if (problems.length > 0) throw new UserError(`no run completed: ${problems[0]}`)
     if (invalidRunWarnings(invalidRuns).length === 0)
       throw interrupted('interrupted before a run was finished')
@@ -326,6 +334,7 @@ export async function writeSurvey(
       }
     }),
     invalidRuns,
+    ...(failing.length > 0 && { failures: failing }),
     ...(skipped.length > 0 && { skipped }),
     ...(plan.wish && { advice: adviceIn(points, plan.wish, plan.search) }),
   }

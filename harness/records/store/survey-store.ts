@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { z } from 'zod'
 import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
+import { countFailures, outcomesOf } from '../../../analysis/metrics/run-failures.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { STAGES } from '../../../analysis/searches/advising/library-search.ts'
@@ -146,7 +147,21 @@ export async function surveyedPoints({
       surveyRunName(point + 1, round + 1),
     )
     const records = names.flatMap((name) => usable.get(name) ?? [])
-    return { side, settings, records, ...(inOtherWords && { inOtherWords }), ...(role && { role }) }
+    const attempts = runs.filter(({ id }) => Number(id.split('-')[1]) === point + 1)
+    // Runs that did not converge are counted as invalid, and false deaths are what a sweep measures.
+    const failures = countFailures(
+      attempts.flatMap(({ record }) =>
+        runProblem(record)?.kind === 'failed' ? outcomesOf([record]) : [null],
+      ),
+    )
+    return {
+      side,
+      settings,
+      records,
+      ...(failures.failed > 0 && { failures }),
+      ...(inOtherWords && { inOtherWords }),
+      ...(role && { role }),
+    }
   })
   return { points, invalidRuns: countInvalid(runs.map(({ record }) => runProblem(record))) }
 }

@@ -2,7 +2,9 @@
  * One agent in one process: its counters at both ends of the measurement window, and its probe cycles that have no
  * reported outcome yet.
  */
+
 import type { AgentEvent, IdentityEvent } from '../../../agent/contract.ts'
+import { NO_RHYTHM, type Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 
 export type Totals = Extract<AgentEvent, { event: 'stats' | 'summary' }>
@@ -18,6 +20,8 @@ export type MeasuredProcess = Pick<
 export class AgentLife {
   readonly agent: string
   readonly process: MeasuredProcess
+  /** Includes the warm-up. Inferred cycles are left out, because inference has gaps of its own. */
+  probeRhythm: Rhythm = NO_RHYTHM
   ready: Ready | undefined
   /** Identities taken after `ready`; kept only for a timeline. */
   readonly renewals: IdentityEvent[] = []

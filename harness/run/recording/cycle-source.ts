@@ -24,6 +24,7 @@ export function concludeSource(
   }
   const { source, withheld, coverage, statistics, hasDecoded } = observer
   if (source === undefined) measurement.cycles.clear()
+  measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
   if (pattern && isBetterSource('log', source) && program.rttSource === undefined) {
     warnings.push({

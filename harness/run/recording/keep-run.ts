@@ -22,6 +22,7 @@ import { withSpans } from './cycle-spans.ts'
 import { leftOut } from './left-out.ts'
 import { Parts } from './parts.ts'
 import { metStrangers, packetsLeftOut, refusedReports, runWarnings } from './run-warnings.ts'
+import { stallWarnings } from './stalls.ts'
 
 const RECOVERED: Warning = {
   code: 'run-recovered',
@@ -71,6 +72,7 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
     // For a cluster that never formed, these would only bury the reason.
     ...(measurement.beganAtNs === undefined ? [] : recordWarnings(record)),
     ...facts.warnings,
+    ...stallWarnings(record, measurement),
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...packetsLeftOut(facts.networkUsage),
     ...metStrangers(views.strangers),

@@ -4,6 +4,7 @@
  */
 
 import type { AgentEvent } from '../../../agent/contract.ts'
+import { type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
 import type { HeardProbes } from '../../cluster/members/member-rows.ts'
@@ -45,6 +46,8 @@ export class Measurement {
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
+  /** When each host sent packets. Set only if the members' probes are not known. */
+  sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   beganAtNs: number | undefined
   endedAtNs: number | undefined
   isFrozen = false
@@ -178,6 +181,11 @@ export class Measurement {
 
   #takeProbes(life: AgentLife, event: HeardProbes): void {
     if (event.source === undefined) for (const row of event.rows) life.takeRow(row[3])
+    if (event.source !== 'inferred')
+      life.probeRhythm = withBatch(
+        life.probeRhythm,
+        event.rows.map((row) => row[3]),
+      )
     this.cycles.take(event, this)
   }
 

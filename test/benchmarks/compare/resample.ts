@@ -36,7 +36,13 @@ export async function resample(folders: readonly string[]): Promise<string> {
     for (const one of shuffle(pool, random)) {
       const swapped = random() < 0.5 && { base: one.candidate, candidate: one.base }
       blocks.push({ ...one, ...swapped, block: blocks.length + 1 })
-      if (reasonToStop({ ...set, seed }, { blocks, elapsedMs: 0, blockMs: 0 })) break
+      if (
+        reasonToStop(
+          { ...set, seed },
+          { blocks, failures: template.failures, elapsedMs: 0, blockMs: 0 },
+        )
+      )
+        break
     }
     const { base, candidate } = measuredSides({ ...template, blocks })
     const judged = compareSides(base.side, candidate.side, {

@@ -22,7 +22,7 @@ import {
   session,
   usual,
 } from '../../support/experiment-kinds.ts'
-import { mockContext, NOT_CONVERGED, SHORT_OF_CPU } from '../../support/mock-executor.ts'
+import { mockContext, NOT_CONVERGED, SHORT_OF_CPU, STARVED } from '../../support/mock-executor.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
 
@@ -212,7 +212,7 @@ describe('experiments', () => {
 
   for (const [kind, invalid, reason] of [
     ['cpuShortage', SHORT_OF_CPU, /short of CPU/],
-    ['notConverged', NOT_CONVERGED, /not converged/],
+    ['notConverged', NOT_CONVERGED, /failed to converge/],
   ] as const) {
     const counted = (count: number) => ({ cpuShortage: 0, notConverged: 0, [kind]: count })
 
@@ -221,12 +221,17 @@ describe('experiments', () => {
       const out = folder.path
       process.env['XDG_CACHE_HOME'] = join(out, 'cache')
       const busy = () => mockContext(() => invalid)
+      // A comparison goes on if both sides are short of CPU, so here only one is.
+      const isOneSided = kind === 'cpuShortage'
+      const busyPair = () =>
+        isOneSided ? mockContext(({ name }) => (/candidate/.test(name) ? STARVED : {})) : busy()
+      const lost = counted(isOneSided ? 6 : 12)
       const sides = [adapter(out), adapter(out, 'two')]
-      const pair = await performCompare(sides, { out }, session(busy()))
+      const pair = await performCompare(sides, { out }, session(busyPair()))
       assert.ok('findings' in pair)
       assert.partialDeepStrictEqual(pair, {
         isInterrupted: false,
-        result: { verdict: 'inconclusive', invalidRuns: counted(12) },
+        result: { verdict: 'inconclusive', invalidRuns: lost },
       })
       assert.match(pair.document.verdict?.text as string, reason)
       assert.match(pair.result.reason ?? '', reason)
@@ -234,7 +239,7 @@ describe('experiments', () => {
       assert.equal(pair.result.warnings.length, 2)
       assert.partialDeepStrictEqual(await resume(KINDS['compare'] as Kind, out), {
         verdict: 'regression',
-        invalidRuns: counted(12),
+        invalidRuns: lost,
       })
 
       const runsOf = (side: string) => join(pair.page, '..', `block-01-${side}`)
@@ -245,7 +250,7 @@ describe('experiments', () => {
       )
       assert.partialDeepStrictEqual(recorded.result, {
         verdict: 'inconclusive',
-        invalidRuns: counted(2),
+        invalidRuns: counted(isOneSided ? 1 : 2),
       })
 
       const sweep = await performCompare(
@@ -263,21 +268,18 @@ describe('experiments', () => {
         invalidRuns: counted(12),
       })
 
-      const search = (await KINDS['bisect']?.run({ out, context: busy() })) as Bisection
-      assert.deepEqual([search.outcome, search.invalidRuns], ['undecided', counted(12)])
+      const search = (await KINDS['bisect']?.run({ out, context: busyPair() })) as Bisection
+      assert.deepEqual([search.outcome, search.invalidRuns], ['undecided', lost])
       assert.match(search.reason ?? '', reason)
       const found = (await resume(KINDS['bisect'] as Kind, out)) as Bisection
-      assert.deepEqual(
-        [found.outcome, found.reason, found.invalidRuns],
-        ['found', undefined, counted(12)],
-      )
+      assert.deepEqual([found.outcome, found.reason, found.invalidRuns], ['found', undefined, lost])
     })
   }
 
-  test('a comparison that lost single blocks to invalid runs gives that as its reason', async () => {
+  test('a comparison whose lost blocks cannot be replaced gives that as its reason', async () => {
     await using folder = await temporaryFolder()
     const context = mockContext((run) =>
-      /^block-0[13]/.test(run.name) ? SHORT_OF_CPU : usual(run),
+      /^block-(?:0[13789]|1)\d?-candidate/.test(run.name) ? STARVED : usual(run),
     )
     const sides = [adapter(folder.path), adapter(folder.path, 'two')]
     const { result } = await performCompare(
@@ -287,22 +289,25 @@ describe('experiments', () => {
     )
     assert.partialDeepStrictEqual(result, {
       verdict: 'inconclusive',
-      reason: '2 of 6 blocks lost a run (12 invalid runs discarded: short of CPU)',
+      reason:
+        "the runs of the candidate stayed invalid (short of CPU: a member's run-queue wait reached 2.00 s (limit 1.00 s))",
     })
   })
 
   test('the valid blocks before a machine became busy keep their verdict', async () => {
     await using folder = await temporaryFolder()
-    const context = mockContext((run) => (run.name < 'block-09' ? usual(run) : SHORT_OF_CPU))
+    const context = mockContext((run) =>
+      run.name < 'block-09' || /base/.test(run.name) ? usual(run) : STARVED,
+    )
     const sides = [adapter(folder.path), adapter(folder.path, 'two')]
     const { result } = await performCompare(
       sides,
-      { out: folder.path, blocks: 12 },
+      { out: folder.path, blocks: 14 },
       session(context),
     )
     assert.ok('verdict' in result)
     assert.deepEqual([result.verdict, result.reason], ['regression', undefined])
-    assert.match(result.warnings.at(-1)?.message ?? '', /after 10 of 12 blocks/)
+    assert.match(result.warnings.at(-1)?.message ?? '', /after 12 of 14 blocks/)
   })
 
   test('no experiment resumes after its scenario file, or a file that it imports, was edited', async () => {

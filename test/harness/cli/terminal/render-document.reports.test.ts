@@ -108,7 +108,7 @@ test('a run says what came out, how far to trust it, and where the rest is', () 
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
     `3 agents, steady, 30 s, preset default
-✗ 1 agent exited unexpectedly; 2 probes timed out.
+✗ 1 of 3 members exited (code 0); 2 probes timed out.
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
 converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
 

@@ -8,7 +8,7 @@ import { UserError } from '../../../../harness/machine/errors.ts'
 import { storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import { durationFor } from '../../../../harness/measurements/blocks/sizing.ts'
 import { planWithin } from '../../../../harness/measurements/blocks/stopping.ts'
-import { mockContext, NOT_CONVERGED, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { mockContext, NOT_CONVERGED, STARVED } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -150,21 +150,21 @@ test('a candidate that fails alone too is not blamed on running at once', async 
   assert.ok(!notes.some((text) => /take turns/.test(text)))
 })
 
-test('a candidate whose members crash in a block is reported with the cause', async () => {
+test('a candidate whose runs fail for another reason than its members is an error, with the cause', async () => {
   await using out = await temporaryFolder()
-  const warnings = [
-    { code: 'run-failed', message: 'the run failed after 2 of 5 s', advice: null },
-    { code: 'agent-died', message: 'a member exited with SIGABRT', advice: null },
-  ]
+  const warnings = [{ code: 'scenario-failed', message: 'the scenario failed: x', advice: null }]
   const context = subject(same, ({ name }) =>
     /^block.*candidate/.test(name) ? { outcome: 'failed', warnings } : {},
   )
-  await assert.rejects(compare(out.path, context), /candidate: the run failed .*SIGABRT/)
+  await assert.rejects(compare(out.path, context), /block 2, candidate: the scenario failed: x/)
 })
 
 test('members that never see each other get advice before the first block', async () => {
   await using out = await temporaryFolder()
-  const context = subject(same, () => NOT_CONVERGED)
+  const warnings = [
+    { code: 'partial-views', message: 'a star', advice: '{peers} instead of {seeds}' },
+  ]
+  const context = subject(same, () => ({ ...NOT_CONVERGED, warnings }))
   await compare(out.path, context, { blocks: 1 })
   assert.ok(context.notes.some((text) => text.includes('{peers} instead of {seeds}')))
 })
@@ -177,7 +177,7 @@ test('an invalid run is repeated together with its partner, which waits for it t
     events.push(`formed ${name}`)
     await partner.meet('formed')
     events.push(`measures ${name}`)
-    return name === 'block-01-base' ? SHORT_OF_CPU : {}
+    return name === 'block-01-base' ? STARVED : {}
   })
   const { set } = await compare(out.path, context, { blocks: 1, nodes: 2 })
   assert.deepEqual(

@@ -49,12 +49,16 @@ describe('the agent of a build', () => {
     })
   }
 
-  test('that ends while it starts is refused with its last words', async () => {
-    await assert.rejects(checkContract(buildOf(ODD_AGENT, 'dies'), OPTIONS, NEVER), (error) => {
+  test('that crashes while it starts is left for the runs to judge', async () => {
+    assert.equal(await checkContract(buildOf(ODD_AGENT, 'dies'), OPTIONS, NEVER), undefined)
+  })
+
+  test('that refuses its settings is refused with its last words', async () => {
+    await assert.rejects(checkContract(buildOf(ODD_AGENT, 'refuses'), OPTIONS, NEVER), (error) => {
       assert.ok(error instanceof UnmeasurableError)
       assert.match(
         error.message,
-        /agent of main .* cannot be measured: .*exit code 3: the reason why/,
+        /agent of main .* cannot be measured: .*exit code 2: unknown setting/,
       )
       return true
     })

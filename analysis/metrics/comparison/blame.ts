@@ -1,0 +1,82 @@
+/**
+ * Decides which side of a comparison is at fault when runs fail. A subject that crashes now and then does so on both
+ * sides, so a side is blamed only if Fisher's exact test shows that it fails more often. The test is repeated after
+ * every block, and its levels allow for that.
+ */
+import type { Change, Comparison } from '../../records/comparison.ts'
+import type { FailureCount, Failures } from '../../records/failures.ts'
+import { fisherP } from '../../statistics/fisher.ts'
+import { describeFailures } from '../run-failures.ts'
+
+export type FailureCounts = Pick<Failures, 'base' | 'candidate'>
+
+/** For a side that alone has failed, and for one that has merely failed more often. */
+const ALPHA = { alone: 0.03, more: 0.002 }
+
+export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candidate' | undefined {
+  if (failsMoreOften(candidate, base)) return 'candidate'
+  return failsMoreOften(base, candidate) ? 'base' : undefined
+}
+
+function failsMoreOften(one: FailureCount, other: FailureCount): boolean {
+  return one.failed >= 2 && fisherP(one, other) <= (other.failed === 0 ? ALPHA.alone : ALPHA.more)
+}
+
+/** Whether only the candidate has failed, but too rarely to be blamed. More runs may settle that. */
+export function isSuspected(counts: FailureCounts): boolean {
+  return counts.candidate.failed > 0 && counts.base.failed === 0 && !blamedSide(counts)
+}
+
+/**
+ * Adds the failures to a comparison of the valid runs. A candidate that is blamed is a regression, whatever its
+ * timings. One that is suspected is neither equivalent nor an improvement. `lacksRuns`: too few valid runs were left.
+ */
+export function withFailures(
+  comparison: Comparison,
+  counts: FailureCounts | undefined,
+  lacksRuns: boolean,
+): Comparison {
+  if (counts === undefined || counts.base.failed + counts.candidate.failed === 0) return comparison
+  const { base, candidate } = counts
+  const isUndecided = comparison.verdict === 'inconclusive' && lacksRuns
+  const failsAlways = [base, candidate].some(({ runs, failed }) => failed === runs)
+  const side = blamedSide(counts)
+  const areBothBroken = isUndecided && base.failed > 0 && candidate.failed > 0
+  const failures = { ...counts, blamed: side ?? (areBothBroken ? ('both' as const) : null) }
+  const changes = [...(side ? [changeOf(counts, side)] : []), ...(comparison.changes ?? [])]
+  const { reason: _, ...judged } = { ...comparison, failures, changes }
+  if (side === 'candidate') return { ...judged, verdict: 'regression' }
+  if (comparison.verdict === 'regression') return judged
+  if (!isUndecided && !failsAlways && !isSuspected(counts))
+    return { ...comparison, failures, changes }
+  return { ...judged, verdict: 'inconclusive', reason: failuresText(failures) }
+}
+
+function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
+  const share = ({ runs, failed }: FailureCount): number => failed / runs
+  return {
+    kind: 'failure',
+    name: counts[side].example?.name ?? 'exit',
+    base: share(counts.base),
+    candidate: share(counts.candidate),
+    unit: 'share',
+    verdict: side === 'candidate' ? 'regression' : 'improvement',
+  }
+}
+
+/** What failed on which side, and what follows from it. */
+export function failuresText(failures: Failures): string {
+  const { base, candidate, blamed } = failures
+  const [ofBase, ofCandidate] = [
+    describeFailures(base, 'the base'),
+    describeFailures(candidate, 'the candidate'),
+  ]
+  if (ofBase === '') {
+    const doubt = blamed === null ? '. That is too few to rule out chance; measure more runs' : ''
+    return `${ofCandidate}, and none of the base's ${base.runs}${doubt}`
+  }
+  if (ofCandidate === '')
+    return `only the base failed: ${ofBase}, and none of the candidate's ${candidate.runs}`
+  const both = blamed === 'base' ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
+  return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}`
+}

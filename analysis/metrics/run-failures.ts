@@ -1,0 +1,78 @@
+/** Recognizes and counts the runs in which the subject itself failed: it exited, hung or did not converge. */
+import type { FailureCount, RunFailure } from '../records/failures.ts'
+import type { RunRecord, Warning } from '../records/run-record.ts'
+import { describeExits, exitsOf, lastLinesOf } from './member-exits.ts'
+import { hasNotConverged, MEMBERS_STALLED, NOT_FORMED } from './record-warnings.ts'
+
+/** Undefined if the subject did not fail. An interrupted run shows only exits. */
+export function failureOf(record: RunRecord): RunFailure | undefined {
+  const warning = (code: string): Warning | undefined =>
+    record.warnings.find((one) => one.code === code)
+  const notFormed = warning(NOT_FORMED)
+  const exits = exitsOf(record)
+  const common = { run: record.id, nodes: record.config.nodes, exits, isAtStart: !!notFormed }
+  if (exits.length > 0) return { name: 'exit', ...common, advice: notFormed?.advice ?? null }
+  if (record.outcome === 'interrupted') return undefined
+  const partial = hasNotConverged(record) ? (warning('partial-views') ?? NOT_CONVERGED) : undefined
+  const cause = notFormed ?? partial ?? warning(MEMBERS_STALLED) ?? lostConvergence(record)
+  return cause && { name: 'convergence', ...common, detail: cause.message, advice: cause.advice }
+}
+
+const NOT_CONVERGED = { message: 'the members did not all see each other', advice: null }
+
+/** Without any fault, a cluster that has declared members dead and is still incomplete at the end has fallen apart. */
+function lostConvergence({
+  faults,
+  falsePositives,
+  sizes,
+  config,
+}: RunRecord): Pick<Warning, 'message' | 'advice'> | undefined {
+  const least = sizes?.at(-1)?.least ?? config.nodes
+  if (faults.length > 0 || !falsePositives.deaths || least >= config.nodes) return undefined
+  const message = `healthy members were declared dead, and at the end a member saw only ${least} of ${config.nodes} alive`
+  return { message, advice: null }
+}
+
+/** `outcomes` has one entry per run. Interrupted runs without a failure are no evidence, so callers leave them out. */
+export function countFailures(outcomes: readonly (RunFailure | null | undefined)[]): FailureCount {
+  const failed = outcomes.flatMap((one) => one ?? [])
+  const [commonest] = [...Map.groupBy(failed, ({ name }) => name).values()].sort(
+    (a, b) => b.length - a.length,
+  )
+  return {
+    runs: outcomes.length,
+    failed: failed.length,
+    ...(commonest && { example: commonest[0] }),
+  }
+}
+
+/** One entry for each run that failed or lasted to its end. */
+export function outcomesOf(records: readonly RunRecord[]): (RunFailure | null)[] {
+  return records.flatMap(
+    (record) => failureOf(record) ?? (record.outcome === 'complete' ? [null] : []),
+  )
+}
+
+/** `3 of 4 members of the candidate exited (code 2) after 1.2 s`, or `the candidate failed to converge: …`. */
+export function describeFailure({ name, exits, nodes, detail }: RunFailure, owner: string): string {
+  return name === 'exit'
+    ? describeExits(exits, nodes, owner)
+    : `${owner} failed to converge: ${detail}`
+}
+
+/** The example with its frequency: `…, in 3 of 5 runs`. Empty if no run failed. */
+export function describeFailures({ runs, failed, example }: FailureCount, owner: string): string {
+  if (example === undefined) return ''
+  const share =
+    runs === 1 ? 'its only run' : failed === runs ? `all ${runs} runs` : `${failed} of ${runs} runs`
+  return `${describeFailure(example, owner)}; ${share} failed`
+}
+
+export function neverStarts({ runs, failed, example }: FailureCount): boolean {
+  return failed === runs && example?.isAtStart === true
+}
+
+/** The last output of the first of these subjects that left any. */
+export function quoteOf(counts: readonly FailureCount[]): string[] {
+  return lastLinesOf(counts.flatMap(({ example }) => example?.exits ?? []))
+}

@@ -1,0 +1,40 @@
+/** How often the runs of one subject failed through its own fault, as stored in comparisons, bisections and sweeps. */
+import { z } from 'zod'
+import { memberExit } from './member-exit.ts'
+
+export const runFailure = z
+  .object({
+    /** `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. */
+    name: z.enum(['exit', 'convergence']),
+    /** The run's folder name. */
+    run: z.string(),
+    nodes: z.number(),
+    exits: z.array(memberExit).readonly(),
+    /** What was observed, for a `convergence` failure. */
+    detail: z.string().optional(),
+    /** The cluster broke before its measurement could begin. */
+    isAtStart: z.boolean(),
+    advice: z.string().nullable(),
+  })
+  .readonly()
+
+/** Counts every attempt, including warm-ups and repeats. `example` is the first failure of the most frequent kind. */
+export const failureCount = z
+  .object({ runs: z.number(), failed: z.number(), example: runFailure.optional() })
+  .readonly()
+
+export const failures = z
+  .object({
+    base: failureCount,
+    candidate: failureCount,
+    /**
+     * A side that fails more often than chance explains, or `both` if their failures prevented a verdict. Null
+     * otherwise.
+     */
+    blamed: z.enum(['base', 'candidate', 'both']).nullable(),
+  })
+  .readonly()
+
+export type RunFailure = z.infer<typeof runFailure>
+export type FailureCount = z.infer<typeof failureCount>
+export type Failures = z.infer<typeof failures>

@@ -1,0 +1,55 @@
+/** The row that a finished block adds to the progress display. */
+import { ABSENT, formatDuration } from '../../../analysis/formatting/format.ts'
+import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { type Position, roughly, type StepView } from '../../experiment/progress.ts'
+import type { MeasuredBlock } from './block-set.ts'
+
+const WIDE_COLUMNS = 112
+const COLUMN_TITLES: Readonly<Record<string, string>> = {
+  'rtt.p50': 'p50',
+  'rtt.p99': 'p99',
+  'detection.first': 'seen',
+  'detection.all': 'full',
+}
+
+/** Shows no verdict: stopping by hand on a pleasing interim result finds differences that do not exist. */
+export function blockRow(
+  { block, first, base, candidate }: MeasuredBlock,
+  { planned, leftMs }: Position,
+  mayStopEarly = false,
+): StepView {
+  const hasCrashes = [base, candidate].some((run) => (run?.detection.length ?? 0) > 0)
+  const ids = !hasCrashes && (base ?? candidate)?.parallel ? [] : usualMetrics(hasCrashes)
+  const row = (number: string, side: string, cells: string[], ...rest: string[]): string =>
+    [number.padEnd(7), side.padEnd(9), ...cells.map((cell) => cell.padStart(12)), ...rest].join(
+      '  ',
+    )
+  const left = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
+  return {
+    line(columns) {
+      const metrics = METRICS.filter(({ id }) => ids.includes(id)).slice(
+        0,
+        columns >= WIDE_COLUMNS ? 2 : 1,
+      )
+      const titles = metrics.flatMap(({ id }) => [
+        `base ${COLUMN_TITLES[id]}`,
+        `cand. ${COLUMN_TITLES[id]}`,
+        'change',
+      ])
+      const heading = row('block', 'first', titles, 'left')
+      const number = `${block}/${planned}`
+      if (!base || !candidate)
+        return { heading, row: row(number, first, [], 'incomplete', ...left) }
+      const cells = metrics.flatMap(({ of }) => {
+        const [before, after] = [of(base), of(candidate)]
+        const change = before && after ? 100 * (after / before - 1) : undefined
+        const text =
+          change === undefined
+            ? ABSENT
+            : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
+        return [formatDuration(before), formatDuration(after), text]
+      })
+      return { heading, row: row(number, first, cells, ...left) }
+    },
+  }
+}

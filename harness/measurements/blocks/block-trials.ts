@@ -1,0 +1,39 @@
+/** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
+import { balancedPairs, seedOf, type Trial } from '../../experiment/trial.ts'
+import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
+import type { Build } from '../building/side.ts'
+import type { BlockRunOptions } from './block-run-options.ts'
+import { SIDES, type SideName } from './block-set.ts'
+
+export type Sides = {
+  readonly builds: Readonly<Record<SideName, Build>>
+  readonly runOptions: BlockRunOptions
+}
+
+export type BlockTrial = Trial & { readonly block: number; readonly arm: SideName }
+
+export function blockTrials(
+  { builds, runOptions }: Sides,
+  count: number,
+  seed: number,
+): BlockTrial[][] {
+  const programs = SIDES.map((side) => builds[side].program)
+  // Other programs need a host each, and then our agent must not have a shorter path.
+  const needsHosts = programs.some(({ isOurs }) => !isOurs)
+  return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
+    order.map((arm, place) => ({
+      name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
+      label: `block ${index + 1}, ${arm}`,
+      block: index + 1,
+      arm,
+      options: {
+        ...runOptions,
+        ...builds[arm].settings,
+        ...(needsHosts && { network: 'virtual' }),
+        program: withCommonRttSource(builds[arm].program, programs),
+        seed: seedOf(seed, index + 1),
+        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && place === 1 ? 1 : 0 }),
+      },
+    })),
+  )
+}

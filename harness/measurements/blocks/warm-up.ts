@@ -1,0 +1,76 @@
+/** One discarded run of each build, so that the first block is like the others. */
+import { join } from 'node:path'
+import { describeFailure, failureOf } from '../../../analysis/metrics/run-failures.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { type Context, runPlan, usualProblem } from '../../experiment/engine.ts'
+import { clusterExecutor } from '../../experiment/executors.ts'
+import { UserError } from '../../machine/errors.ts'
+import { removeFolder } from '../../machine/files/write.ts'
+import { newId } from '../../records/store/run-id.ts'
+import { UnmeasurableError } from '../building/build-checkout.ts'
+import { describeRevision } from '../building/revision.ts'
+import type { WarmUpRun } from './block-set.ts'
+import { blockTrials, type Sides } from './block-trials.ts'
+
+export type Rehearsal = {
+  readonly records: readonly RunRecord[]
+  /** The time that the block spent on starting and stopping. */
+  readonly setupMs: number
+  /** Both runs if either failed, and otherwise none. */
+  readonly warmUps: readonly WarmUpRun[]
+}
+
+/** Long enough for files to be cached and the CPU to reach its speed. */
+const WARM_UP_RUN_MS = 2000
+export const WARMING_UP = 'Warming up with one discarded run of each build.'
+
+/** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. */
+export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal> {
+  const { builds, runOptions } = sides
+  const folder = join(runOptions.tracesDir, newId('warm-up'))
+  const records: RunRecord[] = []
+  const runs: WarmUpRun[] = []
+  const hasFailed = (): boolean => runs.some(({ failure }) => failure !== null)
+  await using opened = new AsyncDisposableStack()
+  opened.defer(async () => void (hasFailed() || (await removeFolder(folder))))
+  const executor = context.executor ?? opened.use(clusterExecutor())
+  const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
+  const startedAtMs = performance.now()
+  const trials = blockTrials(sides, 1, 0)
+    .flat()
+    .map(({ options, ...trial }) => ({
+      ...trial,
+      name: `warm-up-${trial.arm}`,
+      label: `warm-up, ${trial.arm}`,
+      options: { ...options, durationMs, bareRtt: false },
+    }))
+  await runPlan(
+    {
+      groups: [trials],
+      isTogether: runOptions.isDuet,
+      resultsDir: join(folder, 'results'),
+      tracesDir: folder,
+      reuses: false,
+      problemOf(attempt, { arm, name }) {
+        const failure = (attempt.record && failureOf(attempt.record)) ?? null
+        runs.push({ side: arm, failure })
+        if (failure !== null) {
+          const text = `Warm-up: ${describeFailure(failure, `the ${arm}`)}. Its output is in ${join(folder, name)}`
+          const advice = failure.isAtStart || failure.advice === null ? '' : `. ${failure.advice}`
+          return void context.observer.note({ text: text + advice, tone: 'attention' })
+        }
+        const problem = usualProblem(attempt)
+        // The blocks deal with a busy machine, which is no fault of the build.
+        if (problem?.kind !== 'failed') return
+        const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
+        const Failure = arm === 'base' ? UserError : UnmeasurableError
+        throw new Failure(message, { suggestion: attempt.error?.suggestion })
+      },
+      finished: (results) => void records.push(...results.flatMap(({ record }) => record ?? [])),
+    },
+    { ...context, executor },
+  )
+  const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
+  const setupMs = Math.max(0, performance.now() - startedAtMs - measuredMs)
+  return { records, setupMs, warmUps: hasFailed() ? runs : [] }
+}
