@@ -68,6 +68,21 @@ test('a start with timeouts and much gossip does not hide the cycles after the w
   assert.equal(inference.analyze(15e9, (host) => host).length, steady.cycles.length)
 })
 
+test('acknowledged gossip during the warm-up does not hide the probe timer', () => {
+  const start = syntheticTraffic(1, { probed: 3, durationMs: 5000 })
+  const steady = syntheticTraffic(2, { durationMs: 8000 })
+  const inference = new CycleInference()
+  for (const packet of packetsOf(start.transfers)) inference.add(packet)
+  inference.restartCoverage(6e9)
+  for (const packet of packetsOf(steady.transfers, 6e9)) inference.add(packet)
+  const cycles = inference.analyze(15e9, (host) => host)
+  assert.deepEqual(
+    cycles.map(({ isAnsweredOnly }) => isAnsweredOnly),
+    steady.cycles.map(() => false),
+  )
+  assert.equal(inference.coverage, 1)
+})
+
 test('infers cycles if the decoder understands nothing', () => {
   const { transfers } = syntheticTraffic(1, { durationMs: 12_000 })
   const { observer } = observed(transfers, { decoder: swimbenchDecoder })

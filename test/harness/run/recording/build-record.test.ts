@@ -46,7 +46,12 @@ const options: RunOptions = {
 
 type Taken = Parameters<Measurement['take']>
 
-function build(before: readonly Taken[], during: readonly Taken[], faults: Fault[] = []) {
+function build(
+  before: readonly Taken[],
+  during: readonly Taken[],
+  faults: Fault[] = [],
+  program?: RunOptions['program'],
+) {
   const measurement = newMeasurement(faults)
   for (const taken of before) measurement.take(...taken)
   measurement.begin(ns(10))
@@ -57,7 +62,7 @@ function build(before: readonly Taken[], during: readonly Taken[], faults: Fault
     id: 'a-run',
     outcome: 'complete' as const,
     startedAt: new Date(0),
-    options,
+    options: { ...options, program },
     scenario: {
       name: 'steady',
       scenario: steady,
@@ -276,4 +281,28 @@ describe('a record', () => {
       received: 3,
     })
   })
+})
+
+test('a record says what evidence there is that another implementation reports suspicions', () => {
+  const evidence = (patterns: object, ...changes: [state: string, atS: number][]) => {
+    const program = {
+      name: 'other',
+      isOurs: false,
+      settings: [],
+      adapted: { adapter: { patterns } },
+    }
+    const lines = [['alive', 1], ...changes].map(([state, atS]) => [
+      first,
+      { ...aliveLine, agent: A, peer: B, state, timeNs: ns(atS) },
+    ])
+    const { implementation, falsePositives } = build([], lines, [], program)
+    return [implementation.suspectReports, falsePositives.suspicions]
+  }
+  const patterns = { suspect: /suspect/ }
+  assert.deepEqual(evidence({}), [undefined, 0])
+  assert.deepEqual(evidence({}, ['suspect', 2], ['alive', 3]), ['seen', 0])
+  assert.deepEqual(evidence(patterns), ['expected', 0])
+  // A death without a suspicion discredits the pattern, unless it was logged during the shutdown.
+  assert.deepEqual(evidence(patterns, ['dead', 15]), ['expected', null])
+  assert.deepEqual(evidence(patterns, ['dead', 21]), ['expected', 0])
 })
