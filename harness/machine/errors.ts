@@ -1,15 +1,15 @@
 /**
- * Failures that a person can do something about. The command line prints message and suggestion and ends
- * with the exit code; it never shows a stack. Anything else that is thrown is a bug.
+ * Errors that the user can act on. The command line prints the message and the suggestion, without a stack trace, and
+ * exits with the error's code. Any other exception is a bug.
  */
 import { maskSecrets } from './credentials.ts'
 
 /** Its texts may quote a command or that command's output, so they are masked. */
 export class UserError extends Error {
   override readonly name: string = 'UserError'
-  /** What to do about it: a sentence or a command. */
+  /** The remedy: a sentence or a command. */
   readonly suggestion: string | undefined
-  /** 1: it failed; 2: the command was used wrongly. */
+  /** 1 for a failure, 2 for a usage error. */
   readonly exitCode: number
 
   constructor(
@@ -35,7 +35,7 @@ export const INCONCLUSIVE_EXIT_CODE = 3
 /** A threshold was missed, or a regression found. */
 export const MISSED_EXIT_CODE = 99
 
-/** For Ctrl-C that comes before there is anything to keep. */
+/** The error for a Ctrl-C that comes before there is any result to keep. */
 export function interrupted(message: string, cause?: unknown): UserError {
   return new UserError(message, { exitCode: INTERRUPTED_EXIT_CODE, cause })
 }
@@ -51,7 +51,7 @@ export function systemCode(error: unknown): string | undefined {
   return typeof code === 'string' ? code : undefined
 }
 
-/** What an error says, for embedding in another message. */
+/** An error's message, for embedding in another message. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }

@@ -218,7 +218,7 @@ export function refuseUnknown(name: string, known: readonly string[]): never {
   return refuse(`unknown option ${name}`, advice)
 }
 
-/** Without dashes in front. */
+/** Converts an option's name to that of its flag, without the leading dashes. */
 export function flagName(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
 }

@@ -27,21 +27,21 @@ const TABLES = [
 ] as const
 const COMMAND_CHARS_MAX = 120
 
-/** Undefined when nobody holds the port, or only somebody that we may not see. */
+/** Undefined if no process holds the port, or if this user may not inspect the one that does. */
 export async function portOwner(port: number): Promise<PortOwner | undefined> {
   const [first] = await holdersOf((await boundSockets()).filter((one) => one.port === port))
   if (first === undefined) return undefined
   return { ...first, protocol: first.sockets[0]?.protocol ?? 'udp' }
 }
 
-/** Every socket that is bound to a port in the network namespace of a process; in ours when left out. */
+/** Every socket that is bound to a port in a process's network namespace, by default this process's. */
 export async function boundSockets(pid: number | 'self' = 'self'): Promise<BoundSocket[]> {
   const read = async ([protocol, table]: (typeof TABLES)[number]) =>
     socketsIn(await readFile(`/proc/${pid}/net/${table}`, 'utf8').catch(() => ''), protocol)
   return (await Promise.all(TABLES.map(read))).flat()
 }
 
-/** The same in all other network namespaces that this user may see: those of containers, for example. */
+/** The bound sockets of all other network namespaces that this user may inspect, such as those of containers. */
 export async function socketsElsewhere(): Promise<BoundSocket[]> {
   const namespaceOf = (pid: number | 'self') => readlink(`/proc/${pid}/ns/net`).catch(() => '')
   const seen = new Set(['', await namespaceOf('self')])
@@ -58,8 +58,7 @@ export async function socketsElsewhere(): Promise<BoundSocket[]> {
 export async function holdersOf(sockets: readonly BoundSocket[]): Promise<Holder[]> {
   if (sockets.length === 0) return []
   const holders = await holdersBy(openIn, sockets)
-  // Threads usually share their open files. They do not when the first thread has ended, or when one has
-  // asked for files of its own.
+  // Threads usually share their descriptors, but not after the main thread has exited or a thread has unshared them.
   return holders.length > 0 ? holders : holdersBy(openInThreads, sockets)
 }
 
