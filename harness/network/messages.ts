@@ -3,7 +3,7 @@ import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import type { Conditions } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
 
-export type WireOptions = {
+export type SwitchProcessOptions = {
   readonly seed: number
   /** How many bytes of pcapng written to descriptor 3 are kept in the capture file; null disables the capture. */
   readonly packetBytesMax: number | null

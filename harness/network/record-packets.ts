@@ -5,7 +5,7 @@ import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { JoinedPackets } from './join-packets.ts'
 import { type CaptureListener, type Kept, PacketReader, type SeenPacket } from './packet-reader.ts'
 import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './wire/pcapng.ts'
-import type { Wire } from './wire.ts'
+import type { VirtualSwitch } from './wire.ts'
 
 export type PacketOptions = {
   /** The path of the pcapng file. */
@@ -24,7 +24,7 @@ const INTERFACE_AT = 8
 const EMPTY = Buffer.alloc(0)
 
 export async function recordPackets(
-  switches: readonly Wire[],
+  switches: readonly VirtualSwitch[],
   { packetsPath, onPacket }: PacketOptions,
 ): Promise<void> {
   await using capture = packetsPath === undefined ? undefined : new Capture(packetsPath)
@@ -40,7 +40,7 @@ export async function recordPackets(
 
 /** Writes what `take` returns. After a failure it keeps draining, because a switch blocks on its pipe at exit. */
 async function read(
-  switches: readonly Wire[],
+  switches: readonly VirtualSwitch[],
   take: (index: number, piece: Buffer | undefined) => Buffer | Promise<Buffer>,
   capture: Capture | undefined,
 ): Promise<void> {
@@ -67,7 +67,7 @@ type Joined = SeenPacket & Kept
 
 /** Merges the captures of several switches into one, with times on the harness's clock. */
 class JoinedRecord {
-  readonly #switches: readonly Wire[]
+  readonly #switches: readonly VirtualSwitch[]
   readonly #onPacket: PacketOptions['onPacket']
   readonly #readers: readonly PacketReader[]
   readonly #epochNs = monotonicEpochNs()
@@ -77,7 +77,7 @@ class JoinedRecord {
   #interfaceCount = 0
   #written: Buffer[] = [sectionBlock('swimbench', this.#epochNs)]
 
-  constructor(switches: readonly Wire[], onPacket: PacketOptions['onPacket']) {
+  constructor(switches: readonly VirtualSwitch[], onPacket: PacketOptions['onPacket']) {
     this.#switches = switches
     this.#onPacket = onPacket
     this.#readers = switches.map(() => new PacketReader())
@@ -96,7 +96,7 @@ class JoinedRecord {
   }
 
   #listener(number: number): CaptureListener {
-    const vswitch = this.#switches[number] as Wire
+    const vswitch = this.#switches[number] as VirtualSwitch
     return {
       interface: (block) => {
         this.#interfaces[number]?.push(this.#interfaceCount++)

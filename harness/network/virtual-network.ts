@@ -9,10 +9,10 @@ import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
-import { combineUsage, type NetworkUsage, type WireOptions } from './messages.ts'
+import { combineUsage, type NetworkUsage, type SwitchProcessOptions } from './messages.ts'
 import { type PacketOptions, recordPackets } from './record-packets.ts'
-import { type VirtualHost, virtualHost, type Wire } from './wire.ts'
-import { WireProcess } from './wire-process.ts'
+import { type VirtualHost, type VirtualSwitch, virtualHost } from './wire.ts'
+import { SwitchProcess } from './wire-process.ts'
 
 export type NetworkOptions = PacketOptions & {
   /** The same seed gives the n-th packet between two members the same fate. */
@@ -22,7 +22,9 @@ export type NetworkOptions = PacketOptions & {
 }
 
 /** Starts a switch on each machine that the network spans. */
-export type StartWires = (options: Omit<WireOptions, 'listensAt'>) => Promise<readonly Wire[]>
+export type StartSwitches = (
+  options: Omit<SwitchProcessOptions, 'listensAt'>,
+) => Promise<readonly VirtualSwitch[]>
 
 /** A handle on active conditions. */
 export type Disturbance = {
@@ -38,14 +40,14 @@ const UNLIMITED = Number.MAX_SAFE_INTEGER
 /** Hosts are 10.77.0.1, 10.77.0.2 and so on. */
 const NETWORK = '10.77'
 
-const onThisMachine: StartWires = async (options) => [
-  await WireProcess.start({ ...options, listensAt: null }),
+const onThisMachine: StartSwitches = async (options) => [
+  await SwitchProcess.start({ ...options, listensAt: null }),
 ]
 
 export class VirtualNetwork implements AsyncDisposable {
   /** Rejects if the network fails or its packets can no longer be written. Never resolves. */
   readonly failed: Promise<never>
-  readonly #switches: readonly Wire[]
+  readonly #switches: readonly VirtualSwitch[]
   /** Resolves when all packets have been written to the capture file. */
   readonly #recorded: Promise<void>
   /** The index of each host's switch, by address. */
@@ -53,7 +55,7 @@ export class VirtualNetwork implements AsyncDisposable {
 
   static async open(
     options: NetworkOptions,
-    startSwitches: StartWires = onThisMachine,
+    startSwitches: StartSwitches = onThisMachine,
   ): Promise<VirtualNetwork> {
     if (platform() !== 'linux') throw new UserError('a virtual network needs Linux')
     const { seed, packetsPath, packetBytesMax = PACKET_BYTES_MAX, onPacket } = options
@@ -66,7 +68,7 @@ export class VirtualNetwork implements AsyncDisposable {
     return new VirtualNetwork(switches, options)
   }
 
-  private constructor(switches: readonly Wire[], options: NetworkOptions) {
+  private constructor(switches: readonly VirtualSwitch[], options: NetworkOptions) {
     this.#switches = switches
     this.#recorded = recordPackets(switches, options)
     this.failed = new Promise((_, reject) => {
@@ -104,7 +106,7 @@ export class VirtualNetwork implements AsyncDisposable {
   }
 
   /** The index of the switch that a host is attached to. */
-  wireOf(address: string): number | undefined {
+  switchOf(address: string): number | undefined {
     return this.#hosts.get(address)
   }
 
@@ -117,13 +119,13 @@ export class VirtualNetwork implements AsyncDisposable {
       .map((address) => `there is no host ${address}`)
     const [problem] = [...problems, ...unknownHosts]
     if (problem !== undefined) throw new UserError(problem)
-    const ids = new Map<Wire, number>()
+    const ids = new Map<VirtualSwitch, number>()
     const beganNs = await this.#askAll(async (vswitch) => {
       const { id, atNs } = await vswitch.ask({ ask: 'begin', conditions })
       ids.set(vswitch, id)
       return vswitch.toOurs(atNs)
     })
-    const end = async (vswitch: Wire) =>
+    const end = async (vswitch: VirtualSwitch) =>
       vswitch.toOurs(await vswitch.ask({ ask: 'end', id: ids.get(vswitch) ?? 0 }))
     return {
       atNs: Math.min(...beganNs),
@@ -164,7 +166,9 @@ export class VirtualNetwork implements AsyncDisposable {
   }
 
   /** Runs a request on every switch and collects the replies, skipping switches whose machine is lost. */
-  async #askAll<T>(ask: (vswitch: Wire, number: number) => Promise<T>): Promise<NonNullable<T>[]> {
+  async #askAll<T>(
+    ask: (vswitch: VirtualSwitch, number: number) => Promise<T>,
+  ): Promise<NonNullable<T>[]> {
     const asked = this.#switches.map(async (vswitch, number) => {
       try {
         return (await ask(vswitch, number)) ?? []

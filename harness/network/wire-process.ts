@@ -8,8 +8,8 @@ import { UserError } from '../machine/errors.ts'
 import { compileCache } from '../machine/files/user-cache.ts'
 import { namespaceAdvice, withOwnNetworks } from '../machine/namespaces.ts'
 import { type Gateway, openGateway } from './gateway.ts'
-import type { Replies, Reply, Request, WireOptions } from './messages.ts'
-import { virtualHost, type Wire } from './wire.ts'
+import type { Replies, Reply, Request, SwitchProcessOptions } from './messages.ts'
+import { type VirtualSwitch, virtualHost } from './wire.ts'
 
 const ENTRY = fileURLToPath(new URL(`./vswitch/main${extname(import.meta.url)}`, import.meta.url))
 /** How long the switch may take to flush its last captured packets. */
@@ -19,7 +19,7 @@ const LAST_GATEWAY = 254
 
 type PendingRequest = { resolve(value: never): void; reject(error: Error): void }
 
-export class WireProcess implements Wire {
+export class SwitchProcess implements VirtualSwitch {
   readonly failed: Promise<never>
   readonly isHere = true
   readonly isLost = false
@@ -31,7 +31,7 @@ export class WireProcess implements Wire {
   #isEnding = false
   #fail: (error: Error) => void
 
-  static async start(options: WireOptions): Promise<WireProcess> {
+  static async start(options: SwitchProcessOptions): Promise<SwitchProcess> {
     const isRoot = process.geteuid?.() === 0
     const program = [process.execPath, ENTRY, JSON.stringify(options)]
     const { file, args } = withOwnNetworks(isRoot, program)
@@ -43,7 +43,7 @@ export class WireProcess implements Wire {
       fourth: 'pipe',
       install: 'sudo apt-get install util-linux',
     })
-    const vswitch = new WireProcess(command)
+    const vswitch = new SwitchProcess(command)
     try {
       await vswitch.ask({ ask: 'usage' })
     } catch (error) {

@@ -2,7 +2,7 @@
 import { type CommandLine, inNetworkOf } from '../machine/namespaces.ts'
 import type { HostNamespace, Replies, Request } from './messages.ts'
 
-export interface Wire extends AsyncDisposable {
+export interface VirtualSwitch extends AsyncDisposable {
   /** Rejects if the switch exits unexpectedly. Never resolves. */
   readonly failed: Promise<never>
   /** The packets that it carries, as pcapng. */

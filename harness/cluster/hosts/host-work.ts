@@ -19,7 +19,7 @@ import {
   type ProcessUsage,
   readTicksPerSecond,
 } from '../../machine/process-sampler.ts'
-import type { Request, WireOptions } from '../../network/messages.ts'
+import type { Request, SwitchProcessOptions } from '../../network/messages.ts'
 import { examineImplementations } from '../../subjects/examine.ts'
 import type { Program } from '../members/member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
@@ -163,7 +163,7 @@ export class HostWork implements HostServices, AsyncDisposable {
     return Object.fromEntries(used)
   }
 
-  async openWire(number: number, options: WireOptions): Promise<void> {
+  async openWire(number: number, options: SwitchProcessOptions): Promise<void> {
     this.#wire = await WireHere.open(number, options, this.#outbox)
   }
 

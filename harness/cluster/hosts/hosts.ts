@@ -111,7 +111,7 @@ export class Hosts implements AsyncDisposable {
   hostOf(address: string): Host | undefined {
     const ip = address.slice(0, address.lastIndexOf(':'))
     const reached = this.#network
-      ? this.#reached[this.#network.wireOf(ip) ?? -1]
+      ? this.#reached[this.#network.switchOf(ip) ?? -1]
       : this.#reached.find((one) => one.address === ip)
     return reached?.host
   }

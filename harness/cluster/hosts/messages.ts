@@ -6,7 +6,7 @@ import type { Environment } from '../../../analysis/records/environment.ts'
 import type { Exit } from '../../machine/command.ts'
 import type { Finding } from '../../machine/doctor/finding.ts'
 import type { ProcessUsage } from '../../machine/process-sampler.ts'
-import type { Request, WireOptions } from '../../network/messages.ts'
+import type { Request, SwitchProcessOptions } from '../../network/messages.ts'
 import type { Program } from '../members/member-process.ts'
 
 /** An IPv4 address of a host, and the network that it is in: `10.0.0.7`, `10.0.0.0/24`. */
@@ -48,7 +48,7 @@ export type HostServices = {
   /** What each process has used since then, by its id. */
   endWatch(): Record<number, ProcessUsage>
   /** Starts what carries the packets of members here, if the host allows it; it is told of by that number. */
-  openWire(number: number, options: WireOptions): Promise<void>
+  openWire(number: number, options: SwitchProcessOptions): Promise<void>
   /** As `Wire.ask`. */
   askWire(request: Request): Promise<unknown>
   /** As `Wire.forward`. */

@@ -4,24 +4,28 @@
  */
 import { Readable } from 'node:stream'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import type { Replies, Request, WireOptions } from '../../network/messages.ts'
-import type { Wire } from '../../network/wire.ts'
-import { WireProcess } from '../../network/wire-process.ts'
+import type { Replies, Request, SwitchProcessOptions } from '../../network/messages.ts'
+import type { VirtualSwitch } from '../../network/wire.ts'
+import { SwitchProcess } from '../../network/wire-process.ts'
 import type { Host, HostedProcess } from './host.ts'
 import type { Told } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 
 /** The host's end. */
 export class WireHere {
-  readonly #wire: WireProcess
+  readonly #wire: SwitchProcess
   /** When the harness has been told of all packets. */
   readonly #told: Promise<void>
 
-  static async open(number: number, options: WireOptions, outbox: Outbox): Promise<WireHere> {
-    return new WireHere(await WireProcess.start(options), number, outbox)
+  static async open(
+    number: number,
+    options: SwitchProcessOptions,
+    outbox: Outbox,
+  ): Promise<WireHere> {
+    return new WireHere(await SwitchProcess.start(options), number, outbox)
   }
 
-  private constructor(wire: WireProcess, number: number, outbox: Outbox) {
+  private constructor(wire: SwitchProcess, number: number, outbox: Outbox) {
     this.#wire = wire
     wire.failed.catch((error) => outbox.say({ process: number, broken: messageOf(error) }))
     this.#told = this.#tell(number, outbox)
@@ -50,7 +54,7 @@ export class WireHere {
 }
 
 /** The harness's end. */
-export class RemoteWire implements Wire, HostedProcess {
+export class RemoteWire implements VirtualSwitch, HostedProcess {
   readonly failed: Promise<never>
   readonly packets = new Readable({ read: () => this.#room.resolve() })
   readonly isHere = false
@@ -60,7 +64,7 @@ export class RemoteWire implements Wire, HostedProcess {
   readonly #fail: (error: Error) => void
   #room = Promise.withResolvers<void>()
 
-  static async start(host: Host, options: WireOptions): Promise<RemoteWire> {
+  static async start(host: Host, options: SwitchProcessOptions): Promise<RemoteWire> {
     const wire = new RemoteWire(host)
     await host.call('openWire', wire.#number, options)
     return wire

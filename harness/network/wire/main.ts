@@ -5,7 +5,7 @@
  */
 import { readSync, writeSync } from 'node:fs'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
-import type { HostNamespace, Replies, Reply, Request, WireOptions } from '../messages.ts'
+import type { HostNamespace, Replies, Reply, Request, SwitchProcessOptions } from '../messages.ts'
 import { makeHost, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
@@ -35,7 +35,7 @@ const TIMER_SLACK_NS = 1
 /** The lowest real-time priority, which is still above every normal process. */
 const LOWEST_PRIORITY = 1
 
-const options = JSON.parse(process.argv[2] ?? '') as WireOptions
+const options = JSON.parse(process.argv[2] ?? '') as SwitchProcessOptions
 const { seed, packetBytesMax, listensAt } = options
 // The tunnel is opened first, so that its socket stays in the machine's real network. The rest uses a new namespace.
 const tunnel = listensAt === null ? undefined : new Tunnel(listensAt)

@@ -3,7 +3,7 @@
  * slowly, or the capture file has reached its limit, packets are omitted and counted.
  */
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
-import type { WireOptions } from '../messages.ts'
+import type { SwitchProcessOptions } from '../messages.ts'
 import {
   type CapturedPacket,
   crossedBlock,
@@ -49,7 +49,7 @@ export class PacketLog {
     fd: number,
     clock: SwitchClock,
     budgetBytes: number,
-    { isWatched, listensAt }: Pick<WireOptions, 'isWatched' | 'listensAt'>,
+    { isWatched, listensAt }: Pick<SwitchProcessOptions, 'isWatched' | 'listensAt'>,
   ) {
     this.#fd = fd
     this.#budgetBytes = budgetBytes

@@ -12,7 +12,7 @@ import { type RunningCommand, runCommand, startCommand } from '../../../harness/
 import { UserError } from '../../../harness/machine/errors.ts'
 import { PacketReader, type SeenPacket } from '../../../harness/network/packet-reader.ts'
 import { VirtualNetwork } from '../../../harness/network/virtual-network.ts'
-import type { VirtualHost, Wire } from '../../../harness/network/wire.ts'
+import type { VirtualHost, VirtualSwitch } from '../../../harness/network/wire.ts'
 import { COUNT, ECHO, HELLO } from '../../support/host-programs.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -243,7 +243,7 @@ describe('a virtual network', { skip }, () => {
   })
 
   test('continues after losing a machine, and rejects new hosts assigned to it', async () => {
-    const wire = (isLost: boolean): Wire => ({
+    const wire = (isLost: boolean): VirtualSwitch => ({
       failed: new Promise<never>(() => {}),
       packets: Readable.from([]),
       isHere: false,
