@@ -6,7 +6,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { startCommand } from '../machine/command.ts'
-import type { VirtualHost } from './wire.ts'
+import type { VirtualHost } from './virtual-switch.ts'
 
 const ENTRY = fileURLToPath(new URL(`./gateway-socket${extname(import.meta.url)}`, import.meta.url))
 

@@ -11,8 +11,8 @@ import { type Conditions, conditionsProblems } from './conditions/conditions.ts'
 import type { FaultCounts } from './conditions/network-conditions.ts'
 import { combineUsage, type NetworkUsage, type SwitchProcessOptions } from './messages.ts'
 import { type PacketOptions, recordPackets } from './record-packets.ts'
-import { type VirtualHost, type VirtualSwitch, virtualHost } from './wire.ts'
-import { SwitchProcess } from './wire-process.ts'
+import { SwitchProcess } from './switch-process.ts'
+import { type VirtualHost, type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
 export type NetworkOptions = PacketOptions & {
   /** The same seed gives the n-th packet between two members the same fate. */

@@ -7,7 +7,7 @@ import { RunObserver } from '../../harness/cluster/packets/run-observer.ts'
 import { type RunningCommand, startCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
-import type { VirtualHost } from '../../harness/network/wire.ts'
+import type { VirtualHost } from '../../harness/network/virtual-switch.ts'
 import { networkMissing } from './network-missing.ts'
 
 /** Why there can be none here, and what to do about it; false when there can. */

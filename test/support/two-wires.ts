@@ -1,7 +1,7 @@
 /** Two virtual switches, as if each were on its own machine. */
 import { takePorts } from '../../harness/machine/ports.ts'
+import { SwitchProcess } from '../../harness/network/switch-process.ts'
 import type { StartSwitches } from '../../harness/network/virtual-network.ts'
-import { SwitchProcess } from '../../harness/network/wire-process.ts'
 
 export const twoWires: StartSwitches = async (options) => {
   const ports = await takePorts('127.0.0.1', 0, 2)

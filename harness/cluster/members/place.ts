@@ -4,7 +4,7 @@ import { takePorts, USUAL_BASE_PORT } from '../../machine/ports.ts'
 import { addressOf } from '../../machine/socket-table.ts'
 import type { Members } from '../../network/conditions/conditions.ts'
 import type { VirtualNetwork } from '../../network/virtual-network.ts'
-import type { VirtualHost } from '../../network/wire.ts'
+import type { VirtualHost } from '../../network/virtual-switch.ts'
 import type { Cluster } from './cluster.ts'
 import { type StartProgram, startHere } from './member-process.ts'
 

@@ -9,8 +9,10 @@ import type { HostNamespace, Replies, Reply, Request, SwitchProcessOptions } fro
 import { makeHost, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
 import { PacketRing } from './packet-ring.ts'
+import { Poller } from './poller.ts'
 import { linkAddress } from './send-batch.ts'
 import { Switch } from './switch.ts'
+import { SwitchClock } from './switch-clock.ts'
 import {
   CLONE_NEWNET,
   checked,
@@ -22,8 +24,6 @@ import {
   unshare,
 } from './system-calls.ts'
 import { TUNNEL_MTU, Tunnel } from './tunnel.ts'
-import { Poller } from './waiting.ts'
-import { SwitchClock } from './wire-clock.ts'
 
 const REQUESTS = 0
 const REPLIES = 1

@@ -15,8 +15,8 @@ import {
   watermarkBlock,
   writePacket,
 } from './pcapng.ts'
+import type { SwitchClock } from './switch-clock.ts'
 import { MSG_DONTWAIT, MSG_NOSIGNAL, send } from './system-calls.ts'
-import type { SwitchClock } from './wire-clock.ts'
 
 const WAITING_BYTES_MAX = 4 * 1024 * 1024
 /** Leaves buffer space for arrival records. Without its arrival record, a tunnelled packet would count as lost. */

@@ -10,13 +10,13 @@ import { type Inbox, InFlight } from '../conditions/in-flight.ts'
 import { NetworkConditions, type Release } from '../conditions/network-conditions.ts'
 import { APART_MS, type Fate, type Link, ON_HOLD } from '../conditions/packet-fate.ts'
 import type { NetworkUsage } from '../messages.ts'
-import { ForwardingDelay } from './lateness.ts'
+import { ForwardingDelay } from './forwarding-delay.ts'
 import type { PacketLog } from './packet-log.ts'
 import type { PacketRing } from './packet-ring.ts'
 import { PacketStore, type Slot } from './packet-store.ts'
 import { type LinkAddress, SENDS_MAX, SendBatch } from './send-batch.ts'
+import type { SwitchClock } from './switch-clock.ts'
 import type { Tunnel } from './tunnel.ts'
-import type { SwitchClock } from './wire-clock.ts'
 
 /** As many packets as one system call sends. A longer turn would keep the first of them waiting. */
 const TURN_PACKETS = SENDS_MAX

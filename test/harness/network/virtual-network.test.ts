@@ -12,7 +12,7 @@ import { type RunningCommand, runCommand, startCommand } from '../../../harness/
 import { UserError } from '../../../harness/machine/errors.ts'
 import { PacketReader, type SeenPacket } from '../../../harness/network/packet-reader.ts'
 import { VirtualNetwork } from '../../../harness/network/virtual-network.ts'
-import type { VirtualHost, VirtualSwitch } from '../../../harness/network/wire.ts'
+import type { VirtualHost, VirtualSwitch } from '../../../harness/network/virtual-switch.ts'
 import { COUNT, ECHO, HELLO } from '../../support/host-programs.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'

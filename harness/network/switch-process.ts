@@ -9,7 +9,7 @@ import { compileCache } from '../machine/files/user-cache.ts'
 import { namespaceAdvice, withOwnNetworks } from '../machine/namespaces.ts'
 import { type Gateway, openGateway } from './gateway.ts'
 import type { Replies, Reply, Request, SwitchProcessOptions } from './messages.ts'
-import { type VirtualSwitch, virtualHost } from './wire.ts'
+import { type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
 const ENTRY = fileURLToPath(new URL(`./vswitch/main${extname(import.meta.url)}`, import.meta.url))
 /** How long the switch may take to flush its last captured packets. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PerfTraceParser } from '../../../../analysis/index.ts'
-import { PerfTraceLines } from '../../../../harness/machine/tools/spelt-calls.ts'
+import { PerfTraceLines } from '../../../../harness/machine/tools/perf-trace-lines.ts'
 import { namesOfCalls } from '../../../../harness/machine/tools/syscall-names.ts'
 import { CollectedCalls } from '../../../support/collected-calls.ts'
 
