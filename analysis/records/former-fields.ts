@@ -17,7 +17,8 @@ export function withFormerFields(record: RunRecord, add: AddFields = withFields)
     ...record,
     config: add(config, {
       protocol: implementation.settings,
-      crashes: config.scenarioOptions['crashes'] ?? null,
+      // Only a user's own scenario can give this name to an option that is not a number.
+      crashes: (config.scenarioOptions['crashes'] ?? null) as number | null,
     }),
     detection: detection.map((one) =>
       add(one, { crashedAtS: one.goneAtS, restartedAtS: one.backAtS }),

@@ -14,6 +14,14 @@ const ROOT = join(import.meta.dirname, '../..')
 const CLI = join(ROOT, 'dist/harness/cli/main.js')
 const execute = promisify(execFile)
 
+async function compile(args: readonly string[]): Promise<void> {
+  const options = ['--ignoreConfig', '--noEmit', '--skipLibCheck', '--module', 'nodenext']
+  const tsc = join(ROOT, 'node_modules/.bin/tsc')
+  await execute(tsc, [...options, ...args], { cwd: ROOT }).catch((error) =>
+    assert.fail(error.stdout || error),
+  )
+}
+
 function metricNames(path: string): string[] {
   return [...new Set(readFileSync(path, 'utf8').match(/(?<="name":")swim\.[\w.]+/g))]
 }
@@ -71,8 +79,13 @@ for (const release of RELEASES) {
 
 test('every released type is still exported', async () => {
   const files = RELEASES.flatMap((release) => globSync(releasedFile(release, '*-types.mts')))
-  const options = ['--ignoreConfig', '--noEmit', '--skipLibCheck', '--module', 'nodenext']
-  await assert.doesNotReject(execute(join(ROOT, 'node_modules/.bin/tsc'), [...options, ...files]))
+  await compile(files)
+})
+
+test('a strict program for each release still compiles', async () => {
+  const files = RELEASES.map((release) => releasedFile(release, 'strict-program.mts'))
+  const strict = ['--strict', '--exactOptionalPropertyTypes', '--noUncheckedIndexedAccess']
+  await compile([...strict, '--types', 'node', '--target', 'es2024', ...files])
 })
 
 test('the bundled explain command gives the results of the source', async () => {
