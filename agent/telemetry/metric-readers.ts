@@ -1,7 +1,6 @@
 /** The metric readers that `OTEL_METRICS_EXPORTER` selects, with OTLP going through the shared sender. */
 import { ExportResultCode } from '@opentelemetry/core'
 import { OTLPMetricExporterBase } from '@opentelemetry/exporter-metrics-otlp-http'
-import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import { JsonMetricsSerializer, ProtobufMetricsSerializer } from '@opentelemetry/otlp-transformer'
 import {
   ConsoleMetricExporter,
@@ -12,6 +11,7 @@ import {
 import { type Environment, exportersOf, positiveSetting, setting } from './environment.ts'
 import { type Destination, destinationOf } from './otlp/destination.ts'
 import { OtlpSender } from './otlp/sender.ts'
+import { PrometheusServer } from './prometheus-server.ts'
 
 /** `problem` is called for invalid settings and for each failed export. */
 export function metricReaders(
@@ -27,7 +27,9 @@ export function metricReaders(
   if (names.includes('prometheus')) {
     const host = setting(environment, 'OTEL_EXPORTER_PROMETHEUS_HOST')
     const port = positiveSetting(environment, 'OTEL_EXPORTER_PROMETHEUS_PORT')
-    readers.push(new PrometheusExporter({ ...(host && { host }), ...(port && { port }) }))
+    const server = new PrometheusServer({ ...(host && { host }), ...(port && { port }) })
+    server.startServer().catch((error) => problem(`cannot serve Prometheus metrics: ${error}`))
+    readers.push(server)
   }
   return readers
 }

@@ -1,6 +1,5 @@
 /** The metrics of `watch`, for Prometheus and the `OTEL_*` exporters. No label grows with the cluster. */
 import type { Meter } from '@opentelemetry/api'
-import { PrometheusExporter } from '@opentelemetry/exporter-prometheus'
 import {
   defaultResource,
   detectResources,
@@ -11,6 +10,7 @@ import { MeterProvider } from '@opentelemetry/sdk-metrics'
 import { ATTRIBUTES, METRIC_NAMES, WATCHER_NAME } from './attributes.ts'
 import type { Environment } from './environment.ts'
 import { metricReaders } from './metric-readers.ts'
+import { PrometheusServer } from './prometheus-server.ts'
 
 /** `made` by a member on this host, `got` by one, or between members `elsewhere`. */
 export type Side = 'made' | 'got' | 'elsewhere'
@@ -62,9 +62,7 @@ export async function startWatchMetrics(options: WatchMetricsOptions): Promise<W
       }),
     )
     .merge(detectResources({ detectors: [envDetector] }))
-  const server =
-    prometheus &&
-    new PrometheusExporter({ ...prometheus, preventServerStart: true, withoutScopeInfo: true })
+  const server = prometheus && new PrometheusServer({ ...prometheus, withoutScopeInfo: true })
   await server?.startServer()
   const readers = [
     ...(server ? [server] : []),
