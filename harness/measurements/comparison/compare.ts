@@ -51,7 +51,13 @@ import { resolveSide } from '../building/side.ts'
 import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { capturedChanges } from './captured-changes.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
-import { keepNoiseFloor, type NoiseFloor, noiseOf, readNoiseFloor } from './noise-floor.ts'
+import {
+  keepNoiseFloor,
+  type NoiseFloor,
+  noiseOf,
+  readNoiseFloor,
+  unusedNoiseFloorWarnings,
+} from './noise-floor.ts'
 import { type ComparedSide, type ComparedSides, measuredSides, recordedSides } from './sides.ts'
 
 export type CompareRequest = Omit<MeasureRequest, 'resumed' | 'criteria'> & {
@@ -273,6 +279,10 @@ export async function judgeSides(
   const judged = withFailures({ ...timed, ...(reason && { reason }) }, failures, !!shortfall)
   const isExplained = reason !== undefined || judged.failures?.blamed === 'candidate'
   const warnings = judged.warnings.filter(({ code }) => !(isExplained && SYMPTOMS.includes(code)))
+  const settled = options.primary.filter((id) => !options.bounded?.includes(id))
+  const unusedFloor = sides.isSelf
+    ? []
+    : await unusedNoiseFloorWarnings(judging.resultsDir, base.side, settled)
   const comparison: Comparison = {
     schemaVersion: 1,
     ...judged,
@@ -281,6 +291,7 @@ export async function judgeSides(
       ...invalidRunWarnings(invalidRuns),
       ...warnings,
       ...sides.warnings,
+      ...unusedFloor,
       ...(explanation?.warnings ?? []),
     ],
   }

@@ -6,11 +6,16 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
-import { contradictions } from '../../../analysis/metrics/comparison/circumstances.ts'
+import {
+  circumstanceName,
+  circumstanceText,
+  contradictions,
+} from '../../../analysis/metrics/comparison/circumstances.ts'
 import { noiseFloors } from '../../../analysis/metrics/comparison/judge.ts'
 import type { Circumstances, Comparison, Side } from '../../../analysis/records/comparison.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import { parseStored } from '../../../analysis/records/parse-stored.ts'
+import type { Warning } from '../../../analysis/records/run-record.ts'
 import { parseDuration } from '../../machine/duration.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
 
@@ -40,6 +45,34 @@ export async function readNoiseFloor(
   const circumstances = side.runs[0]?.circumstances
   if (circumstances === undefined) return undefined
   return (await readStored(resultsDir)).find((one) => isSame(one.circumstances, circumstances))
+}
+
+/** Says why no stored noise floor limits the margin of this comparison. Empty if one does, or if none is stored. */
+export async function unusedNoiseFloorWarnings(
+  resultsDir: string,
+  side: Side,
+  metrics: readonly string[],
+): Promise<Warning[]> {
+  const circumstances = side.runs[0]?.circumstances
+  if (circumstances === undefined) return []
+  const [closest] = (await readStored(resultsDir))
+    .map((noise) => ({ noise, differences: contradictions(circumstances, noise.circumstances) }))
+    .sort((a, b) => a.differences.length - b.differences.length)
+  if (closest === undefined) return []
+  const { noise, differences } = closest
+  if (differences.length === 0 && noiseOf(noise, metrics) !== undefined) return []
+  const named = differences.map(({ key, here, there }) => {
+    const [now, then] = [here, there].map((value) => circumstanceText(key, value ?? ''))
+    return `${circumstanceName(key)} was ${then} and is now ${now}`
+  })
+  const reason = named.join('; ') || `it has no value for ${metrics.join(' or ')}`
+  return [
+    {
+      code: 'noise-floor-unused',
+      message: `the noise floor of ${noise.measuredAt.slice(0, 10)} does not apply, so the margin is unchecked: ${reason}`,
+      advice: 'Measure it again with the flags of this comparison: swimbench compare HEAD --aa',
+    },
+  ]
 }
 
 /** Stores the result of an A/A test. Returns undefined if it had too few blocks. */

@@ -7,7 +7,10 @@ import {
   keepNoiseFloor,
   noiseOf,
   readNoiseFloor,
+  unusedNoiseFloorWarnings,
 } from '../../../../harness/measurements/comparison/noise-floor.ts'
+import { unpackStored } from '../../../compatibility/releases.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -32,6 +35,20 @@ describe('the noise floor', () => {
     assert.equal(await read(on('elsewhere', 10, sides.base)), undefined)
     assert.equal(await read(on('here', 1, sides.base)), undefined)
     assert.equal(await read(sides.base), undefined)
+  })
+
+  test('is reported as unused, with the difference, if it does not apply', async () => {
+    await using folder = await temporaryFolder()
+    const warnings = (side: Side, metric = 'rtt.p50') =>
+      unusedNoiseFloorWarnings(folder.path, side, [metric])
+    assert.deepEqual(await warnings(here), [])
+    await keepNoiseFloor(folder.path, comparison, on('elsewhere', 5, sides.base), AT)
+    await keepNoiseFloor(folder.path, comparison, here, AT)
+    assert.deepEqual(await warnings(here), [])
+    const [shorter] = await warnings(on('here', 1, sides.base))
+    assert.equal(shorter.code, 'noise-floor-unused')
+    assert.match(shorter.message, /2026-11-23.*: requested duration was 10 s and is now 1 s$/)
+    assert.match((await warnings(here, 'detection.all'))[0].message, /no value for detection.all$/)
   })
 
   test('is that of the newest measurement', async () => {
@@ -116,4 +133,23 @@ describe('the noise floor', () => {
     await writeFile(join(folder.path, 'noise-floor.json'), '{"schemaVersion": 7}')
     await assert.rejects(readNoiseFloor(folder.path, here), { suggestion: /compare HEAD --aa/ })
   })
+})
+
+test('compare warns about a noise floor of 37d17c4 only for runs that it does not apply to', async () => {
+  await using folder = await temporaryFolder()
+  unpackStored('a3ca451', folder.path)
+  unpackStored('37d17c4', folder.path)
+  const compare = async (id: string) => {
+    const args = ['compare', `results/${id}/*-base`, `results/${id}/*-candidate`, '--margin', '50%']
+    const { stdout } = await cliInProcess([...args, '--primary', 'rtt.p50', '--json'], {
+      cwd: folder.path,
+    })
+    const { options, warnings } = JSON.parse(stdout)
+    return [
+      options.noiseFloor?.toFixed(2),
+      warnings.some(({ code }) => code === 'noise-floor-unused'),
+    ]
+  }
+  assert.deepEqual(await compare('20261225-112235-compare-76zz'), ['0.34', false])
+  assert.deepEqual(await compare('20261226-172526-compare-eueo'), [undefined, true])
 })
