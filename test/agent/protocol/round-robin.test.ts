@@ -62,20 +62,38 @@ test('an empty order has no next target', () => {
   assert.equal(new RoundRobin('probeIndex', Math.random).next(), undefined)
 })
 
-test('adding and removing take as long in a large order as in a small one', () => {
-  const durationMs = (size: number): number => {
-    const order = new RoundRobin('probeIndex', seededRandom(3, 0))
-    const members = membersOf(size)
-    const startedMs = performance.now()
-    for (const member of members) order.add(member)
-    for (const _ of members) order.next()
-    for (const member of members) order.remove(member)
-    return performance.now() - startedMs
-  }
-  const shortest = (size: number): number =>
-    Math.min(...Array.from({ length: 5 }, () => durationMs(size)))
-  shortest(1000)
-  // With O(n) operations this ratio was about 4,000. A busy machine can raise the ideal 32 to a few hundred.
-  const growth = shortest(32_000) / shortest(1000)
-  assert.ok(growth < 1500, `${growth}`)
+test('adding, choosing and removing each touch at most three members, in an order of any size', () => {
+  const order = new RoundRobin('probeIndex', seededRandom(3, 0))
+  const touched = new Set<Member>()
+  const members = membersOf(1000).map(
+    (member) =>
+      new Proxy(member, {
+        get: (target, key) => touched.add(target) && Reflect.get(target, key),
+        set: (target, key, value) => touched.add(target) && Reflect.set(target, key, value),
+      }),
+  )
+  const mostTouchedBy = (operation: (member: Member) => unknown, some = members): number =>
+    Math.max(
+      ...some.map((member) => {
+        touched.clear()
+        operation(member)
+        return touched.size
+      }),
+    )
+  assert.equal(
+    mostTouchedBy((member) => order.add(member), members.slice(0, 900)),
+    1,
+  )
+  assert.equal(
+    mostTouchedBy(() => order.next(), members.slice(0, 500)),
+    2,
+  )
+  assert.equal(
+    mostTouchedBy((member) => order.add(member), members.slice(900)),
+    2,
+  )
+  assert.equal(
+    mostTouchedBy((member) => order.remove(member)),
+    3,
+  )
 })

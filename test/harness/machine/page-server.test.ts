@@ -50,7 +50,7 @@ describe('a page', () => {
     assert.equal(await statusOf(server.address), 200)
   })
 
-  test('ends at once, whoever is connected and asks for nothing', async () => {
+  test('closes idle connections without waiting for a timer', async (t) => {
     const server = await PageServer.open(CONTENT)
     const { hostname, port } = new URL(server.address)
     const idle = connect(Number(port), hostname)
@@ -58,9 +58,11 @@ describe('a page', () => {
     const events = await fetch(`${server.address}events`)
     await fetch(server.address)
     server.send('end', {})
-    const beganMs = performance.now()
-    await server[Symbol.asyncDispose]()
-    assert.ok(performance.now() - beganMs < 1000)
+    // The grace period for unfinished answers never ends, so waiting for it would hang this test.
+    const timers = t.mock.method(globalThis, 'setTimeout', () => undefined)
+    const closing = server[Symbol.asyncDispose]()
+    timers.mock.restore()
+    await Promise.all([closing, once(idle.resume(), 'close')])
     assert.match(await events.text(), /event: end/)
   })
 

@@ -12,12 +12,23 @@ test('a pause never ends early', async () => {
   }
 })
 
-test('what has passed is not waited for', async () => {
-  await waitFor(-5, never)
+test('a duration that has passed starts no timer', async () => {
+  for (const durationMs of [-5, 0]) assert.equal(await stateOf(waitFor(durationMs, never)), 'ended')
 })
 
-test('an abort cuts a pause short, without an error', async () => {
+test('an abort ends a pause, without an error', async () => {
   const controller = new AbortController()
-  setTimeout(() => controller.abort(), 10)
-  await waitFor(3_600_000, controller.signal)
+  const pause = waitFor(3_600_000, controller.signal)
+  assert.equal(await stateOf(pause), 'waiting')
+  controller.abort()
+  assert.equal(await stateOf(pause), 'ended')
 })
+
+/** The state before any timer has had a chance to fire. */
+function stateOf(pause: Promise<void>): Promise<string> {
+  // A tick that is queued from a microtask runs after all other microtasks.
+  const waiting = Promise.resolve().then(
+    () => new Promise<string>((resolve) => process.nextTick(resolve, 'waiting')),
+  )
+  return Promise.race([pause.then(() => 'ended'), waiting])
+}

@@ -31,8 +31,11 @@ for (const [command, args] of Object.entries(COMMANDS)) {
   })
 }
 
-test('the draft has no secret of the command', () => {
-  assert.ok(!startingAdapter('./mine --token hunter22 {address} {seeds}', {}).includes('hunter22'))
+test('the draft keeps a secret flag, but not its value', async () => {
+  const draft = startingAdapter('./mine --token hunter22 {address} {seeds}', {})
+  assert.ok(!draft.includes('hunter22'))
+  const { program } = await openSubject(await load(draft))
+  assert.deepEqual(program.start(MEMBER).args, ['--token', '***', '10.0.0.3:9', '10.0.0.1:9'])
 })
 
 /** The example, a later line of the same kind about 10.77.0.12, and a line of another kind. */

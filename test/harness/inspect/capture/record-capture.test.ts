@@ -102,6 +102,7 @@ for (const [name, record] of Object.entries(RECORDERS)) {
   describe(`${name} leaves nothing behind`, () => {
     test('when the machine cannot be looked at', async (t) => {
       const wanted = await wantedIn(t)
+      await replaceTools(t, wanted.folder, 'exit 0')
       t.mock.method(os, 'hostname', () => {
         throw new Error('this machine has no name')
       })
@@ -110,7 +111,7 @@ for (const [name, record] of Object.entries(RECORDERS)) {
         t.mock.restoreAll()
         syncBuiltinESMExports()
       })
-      await assert.rejects(record(wanted, silent), /has no name|is not installed/)
+      await assert.rejects(record(wanted, silent), /this machine has no name/)
       assert.deepEqual(await left(wanted), [])
     })
 

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { configFrom } from '../../../../agent/index.ts'
 import { balancedPairs } from '../../../../harness/experiment/trial.ts'
 import { readBlocks, storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import {
@@ -27,7 +28,7 @@ describe('a measurement in blocks', () => {
   let repository: TinyRepository
   const cacheBefore = process.env['XDG_CACHE_HOME']
   const quick = { delayUs: 0 }
-  const slow = { delayUs: 3000 }
+  const slow = { delayUs: 50_000 }
   const measure = (some: Partial<MeasureRequest>, observer = watch()) =>
     measureBlocks({
       base: repository.shas[0],
@@ -56,7 +57,14 @@ describe('a measurement in blocks', () => {
 
   test('runs both builds in the planned order, keeps every run with its commit, and sees what differs', async () => {
     const observer = watch()
-    const { pairing: _, ...measured } = await measure({}, observer)
+    const protocol = configFrom('default', {
+      probeIntervalMs: 150,
+      probeTimeoutMs: 140,
+      leaveMs: 0,
+    })
+    const untilSamples = { samples: 10, maxMs: 60_000 }
+    const runOptions = tinyRuns(base.path, { protocol, untilSamples, durationMs: 600 })
+    const { pairing: _, ...measured } = await measure({ runOptions }, observer)
     assert.equal(measured.outcome, 'complete')
     assert.deepEqual(
       measured.blocks.map(({ block, first }) => [block, first]),
@@ -69,7 +77,7 @@ describe('a measurement in blocks', () => {
       assert.equal(block.base.seed, block.candidate.seed)
       assert.equal(block.base.implementation.name, 'tiny')
       const [before, now] = [block.base.rtt?.p50, block.candidate.rtt?.p50]
-      assert.ok((now ?? 0) > 0.003, 'the delay is there')
+      assert.ok((now ?? 0) > 0.05, 'the delay is there')
       assert.ok((before ?? 1) < (now ?? 0))
       const [one, other] = [block.base.startedAt, block.candidate.startedAt]
       assert.equal(one < other, block.first === 'base')
@@ -77,7 +85,7 @@ describe('a measurement in blocks', () => {
     assert.equal(observer.steps.length, 2)
     assert.match(
       observer.notes.join('\n'),
-      /against .*: 2 blocks of two runs of 300 ms, about .*seed 5/,
+      /against .*: 2 blocks of two runs of 600 ms, about .*seed 5/,
     )
     assert.match(observer.notes.join('\n'), /Warming up/)
     assert.deepEqual(await readMeasuredBlocks(measured.folder), measured)

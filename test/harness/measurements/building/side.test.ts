@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { PRESETS } from '../../../../agent/index.ts'
@@ -12,6 +12,7 @@ import {
   type ProjectCommands,
   resolveSide,
 } from '../../../../harness/measurements/building/side.ts'
+import { isGone } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
 
@@ -99,15 +100,16 @@ describe('a commit of a project that nobody here knows', () => {
 
   test('is built as somebody would type it in the folder where they are', async () => {
     await using shop = await workshop()
-    const build = 'NAME=built; cp ../member "$NAME" && (sleep 20 & echo a server stays)'
-    const beganAtMs = performance.now()
+    // Waiting for the server that the build leaves running would hang this test.
+    const build = 'NAME=built; cp ../member "$NAME" && (sleep 3600 & echo $! >server.pid)'
     const { program } = await shop.build(
       'main',
       { build, start: './built {address} {seeds}' },
       'part/',
     )
-    assert.ok(performance.now() - beganAtMs < 15_000, 'what it leaves running is not waited for')
     const { file, cwd } = program.start(MEMBER)
+    const server = Number(readFileSync(join(cwd ?? '', 'server.pid'), 'utf8'))
+    if (!isGone(server)) process.kill(server)
     assert.match(cwd ?? '', /\/part\/?$/)
     assert.ok(existsSync(file))
     shop.repository.write('nowhere/new', '')
