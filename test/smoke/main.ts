@@ -19,12 +19,15 @@ import { library as serf } from '../../harness/subjects/serf/library.ts'
 import { chooseSettings } from '../../harness/subjects/settings.ts'
 import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { COLUMNS, tryMainJob } from './main-job.ts'
+import { COLUMNS, MAIN_COMMANDS } from './main-job.ts'
 
 const NODES = 4
-const CLUSTERS_AT_ONCE = 3
+/** One build downloads while the other compiles. */
+const BUILDS_AT_ONCE = 2
+/** Clusters of four mostly wait. */
+const CLUSTERS_AT_ONCE = 5
 /** A profile can take dozens of members. */
-const MAIN_JOBS_AT_ONCE = 2
+const PROFILES_AT_ONCE = 2
 /** A bare name would select an installed copy of these, which `npm run test:full` covers. */
 const PINNED: readonly Library[] = [memberlist, serf]
 
@@ -33,6 +36,9 @@ type Target = {
   readonly argument: string
   readonly version: string | undefined
 }
+
+/** A name for the output, and a function that returns a summary or throws. */
+type Attempt = readonly [string, () => Promise<string>]
 
 const { values, positionals } = parseArgs({
   options: { available: { type: 'boolean' } },
@@ -48,22 +54,21 @@ if (values.available) {
     if (!chosen.some((one) => one.name === name)) report('failed', name, 'no such adapter')
   }
   // All builds come first, so that no compiler competes with a cluster.
-  const queue: Target[] = []
-  for (const implementation of chosen) {
-    const target = await prepare(implementation)
-    if (target !== undefined) queue.push(target)
-  }
-  await tryEach(queue, CLUSTERS_AT_ONCE, async (target) =>
-    verify(target, await crashOneMember(target)),
+  const prepared = new Map<KnownImplementation, Target | undefined>()
+  await inParallel(
+    chosen,
+    BUILDS_AT_ONCE,
+    async (one) => void prepared.set(one, await prepare(one)),
+  )
+  const targets = chosen.flatMap((one) => prepared.get(one) ?? [])
+  await tryEach(
+    targets
+      .toReversed()
+      .map((target) => [target.name, async () => verify(target, await crashOneMember(target))]),
+    CLUSTERS_AT_ONCE,
   )
   const own = { name: 'swimbench', argument: 'swimbench', version: undefined }
-  const subjects = positionals.length === 0 ? [own, ...queue] : queue
-  const rows = new Map<string, string[]>()
-  await tryEach(subjects, MAIN_JOBS_AT_ONCE, async ({ name, argument }) => {
-    rows.set(name, await tryMainJob(name, argument))
-    return 'run, trace-syscalls, flamegraph, perf-stat'
-  })
-  const table = subjects.map(({ name }) => rows.get(name)).filter((row) => row !== undefined)
+  const table = await tryMainCommands(positionals.length === 0 ? [own, ...targets] : targets)
   for (const row of [COLUMNS, COLUMNS.map(() => '---'), ...table])
     console.log(`| ${row.join(' | ')} |`)
   console.log(`smoke: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
@@ -96,18 +101,41 @@ async function prepare(implementation: KnownImplementation): Promise<Target | un
   }
 }
 
-async function tryEach(
-  targets: readonly Target[],
-  atOnce: number,
-  attempt: (target: Target) => Promise<string>,
-): Promise<void> {
-  await inParallel(targets.toReversed(), atOnce, async (target) => {
+async function tryEach(attempts: readonly Attempt[], atOnce: number): Promise<void> {
+  await inParallel(attempts, atOnce, async ([name, attempt]) => {
     try {
-      report('passed', target.name, await attempt(target))
+      report('passed', name, await attempt())
     } catch (error) {
-      report('failed', target.name, messageOf(error))
+      report('failed', name, messageOf(error))
     }
   })
+}
+
+/** Returns a row for each subject on which all commands passed. */
+async function tryMainCommands(subjects: readonly Target[]): Promise<string[][]> {
+  const cells = new Map<string, string[]>()
+  const attemptsOf = (command: keyof typeof MAIN_COMMANDS) =>
+    subjects.toReversed().map((subject): Attempt => {
+      const name = `${command} ${subject.name}`
+      return [
+        name,
+        async () => {
+          await using out = await temporaryFolder()
+          const found = await MAIN_COMMANDS[command](subject, out.path)
+          cells.set(name, found)
+          return found.join(', ')
+        },
+      ]
+    })
+  const waiting = ['run', 'trace-syscalls', 'perf-stat'] as const
+  await tryEach(waiting.flatMap(attemptsOf), CLUSTERS_AT_ONCE)
+  await tryEach(attemptsOf('flamegraph'), PROFILES_AT_ONCE)
+  return subjects
+    .map(({ name, argument }) => [
+      `\`${argument}\``,
+      ...Object.keys(MAIN_COMMANDS).flatMap((command) => cells.get(`${command} ${name}`) ?? []),
+    ])
+    .filter((row) => row.length === COLUMNS.length)
 }
 
 async function crashOneMember({ argument }: Target): Promise<RunRecord> {

@@ -3,6 +3,7 @@
  * planted busy function. A language without its compiler is skipped; running nothing fails.
  */
 import assert from 'node:assert/strict'
+import { inParallel } from '../../harness/cluster/processes/in-parallel.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
 import { cli } from '../support/cli.ts'
@@ -13,15 +14,18 @@ import {
 } from '../support/profiled-members.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
+/** A profile can take dozens of members. */
+const PROFILES_AT_ONCE = 2
+
 const wanted = process.argv.slice(2)
 const counts = { passed: 0, failed: 0, skipped: 0 }
 
-for (const [language, member] of Object.entries(PROFILED_MEMBERS)) {
-  if (wanted.length > 0 && !wanted.includes(language)) continue
+await inParallel(Object.entries(PROFILED_MEMBERS), PROFILES_AT_ONCE, async ([language, member]) => {
+  if (wanted.length > 0 && !wanted.includes(language)) return
   if (findProgram(member.build[0]) === undefined) {
     console.log(`skipped ${language}: ${member.build[0]} is not installed`)
     counts.skipped += 1
-    continue
+    return
   }
   await using folder = await temporaryFolder()
   try {
@@ -43,7 +47,7 @@ for (const [language, member] of Object.entries(PROFILED_MEMBERS)) {
     console.log(`FAILED ${language}: ${messageOf(error).slice(0, 4000)}`)
     counts.failed += 1
   }
-}
+})
 
 console.log(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`)
 process.exitCode = counts.failed === 0 && counts.passed > 0 ? 0 : 1

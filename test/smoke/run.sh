@@ -64,10 +64,19 @@ for entry in "${PACKAGES[@]}"; do
 done
 
 "$NODE" test/smoke/main.ts "$@"
-"$NODE" test/smoke/simulators.ts "$@"
-"$NODE" test/smoke/advice.ts "$@"
-if [[ $# -gt 0 ]]; then exit; fi
-"$NODE" test/smoke/planted-profiles.ts
+if [[ $# -eq 0 ]]; then "$NODE" test/smoke/planted-profiles.ts; fi
+
+simulate() { "$NODE" test/smoke/simulators.ts "$@" && "$NODE" test/smoke/advice.ts "$@"; }
+if [[ $# -gt 0 ]]; then
+  simulate "$@"
+  exit
+fi
+# The simulations only compute, and the Kubernetes test mostly downloads and waits.
+simulate &
+simulations=$!
 has kube-apiserver || install_from_conda kubernetes-server=1.34.3 kubernetes-client etcd ||
   say "cannot install a Kubernetes API server; continuing without it"
-"$NODE" test/smoke/kubernetes.ts
+status=0
+"$NODE" test/smoke/kubernetes.ts || status=$?
+wait "$simulations"
+exit "$status"
