@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { learnPatterns } from '../../harness/inspect/doctor/learn-patterns.ts'
 import { run } from '../../harness/library/api.ts'
@@ -67,71 +67,73 @@ const scenario: Scenario = {
   },
 }
 
-for (const adapter of ADAPTERS) {
-  test(`${adapter.name}: a restart keeps the data folder, and a replacement gets a new one`, {
-    skip,
-  }, async () => {
-    await using out = await temporaryFolder()
-    const folders: string[] = []
-    const environment = ({ dataDir }) => {
-      folders.push(dataDir)
-      return { MESH_TOKEN: SECRET }
-    }
-    const record = await run({
-      implementation: { ...adapter, environment, timeoutMs: PATIENCE_MS },
-      scenario,
-      scenarioOptions: { rounds: 1 },
-      nodes: 2,
-      warmup: 0,
-      bareRtt: false,
-      out: out.path,
+describe('an adapter', { concurrency: true }, () => {
+  for (const adapter of ADAPTERS) {
+    test(`${adapter.name}: a restart keeps the data folder, and a replacement gets a new one`, {
+      skip,
+    }, async () => {
+      await using out = await temporaryFolder()
+      const folders: string[] = []
+      const environment = ({ dataDir }) => {
+        folders.push(dataDir)
+        return { MESH_TOKEN: SECRET }
+      }
+      const record = await run({
+        implementation: { ...adapter, environment, timeoutMs: PATIENCE_MS },
+        scenario,
+        scenarioOptions: { rounds: 1 },
+        nodes: 2,
+        warmup: 0,
+        bareRtt: false,
+        out: out.path,
+      })
+      const [observer, first, restarted, replacement] = record.timeline.lives
+      assert.equal(restarted.identity, first.identity)
+      assert.notEqual(replacement.identity, first.identity)
+      const seen = record.timeline.reports.filter(
+        ({ agent, member }) => agent === observer.member && member === first.member,
+      )
+      assert.deepEqual(
+        seen.map(({ status, identity }) => [status, identity]),
+        [
+          ...['alive', 'dead', 'alive', 'dead'].map((status) => [status, first.identity]),
+          ['alive', replacement.identity],
+        ],
+      )
+      assert.deepEqual(
+        record.detection.map(({ detectedBy }) => detectedBy),
+        [1, 1],
+      )
+      assert.equal(record.implementation.name, adapter.name)
+      assert.deepEqual(folders.filter(existsSync), [])
+      const output = await readFile(join(out.path, 'traces', record.id, 'events.jsonl'), 'utf8')
+      assert.match(output, /using \*\*\*/)
+      assert.ok(!(output + JSON.stringify(record)).includes(SECRET))
     })
-    const [observer, first, restarted, replacement] = record.timeline.lives
-    assert.equal(restarted.identity, first.identity)
-    assert.notEqual(replacement.identity, first.identity)
-    const seen = record.timeline.reports.filter(
-      ({ agent, member }) => agent === observer.member && member === first.member,
-    )
-    assert.deepEqual(
-      seen.map(({ status, identity }) => [status, identity]),
-      [
-        ...['alive', 'dead', 'alive', 'dead'].map((status) => [status, first.identity]),
-        ['alive', replacement.identity],
-      ],
-    )
+  }
+
+  test('a program with plain logs and no gossip gets a working adapter, and converges with peers', {
+    skip: skip || (findProgram('python3') === undefined && 'needs python3'),
+  }, async () => {
+    await using folder = await temporaryFolder()
+    const program = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
+    const command = `${program} {address} {peers}`
+    const { adapted } = (await openSubject(command)).program
+    const examples = await learnPatterns(adapted.adapter, AbortSignal.timeout(PATIENCE_MS))
+    const file = join(folder.path, 'mine.ts')
+    await writeFile(file, startingAdapter(command, examples))
+    const record = await run({
+      implementation: file,
+      scenario: 'crash',
+      crashes: 1,
+      warmup: '0s',
+      bareRtt: false,
+      out: folder.path,
+    })
+    assert.notEqual(record.convergenceS, null)
     assert.deepEqual(
       record.detection.map(({ detectedBy }) => detectedBy),
-      [1, 1],
+      [3],
     )
-    assert.equal(record.implementation.name, adapter.name)
-    assert.deepEqual(folders.filter(existsSync), [])
-    const output = await readFile(join(out.path, 'traces', record.id, 'events.jsonl'), 'utf8')
-    assert.match(output, /using \*\*\*/)
-    assert.ok(!(output + JSON.stringify(record)).includes(SECRET))
   })
-}
-
-test('a program with plain logs and no gossip gets a working adapter, and converges with peers', {
-  skip: skip || (findProgram('python3') === undefined && 'needs python3'),
-}, async () => {
-  await using folder = await temporaryFolder()
-  const program = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
-  const command = `${program} {address} {peers}`
-  const { adapted } = (await openSubject(command)).program
-  const examples = await learnPatterns(adapted.adapter, AbortSignal.timeout(PATIENCE_MS))
-  const file = join(folder.path, 'mine.ts')
-  await writeFile(file, startingAdapter(command, examples))
-  const record = await run({
-    implementation: file,
-    scenario: 'crash',
-    crashes: 1,
-    warmup: '0s',
-    bareRtt: false,
-    out: folder.path,
-  })
-  assert.notEqual(record.convergenceS, null)
-  assert.deepEqual(
-    record.detection.map(({ detectedBy }) => detectedBy),
-    [3],
-  )
 })

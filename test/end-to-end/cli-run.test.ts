@@ -29,7 +29,7 @@ function recordIn(text: string): ToldRecord {
   return told(parsed.record)
 }
 
-describe('swimbench run', () => {
+describe('swimbench run', { concurrency: 2 }, () => {
   test('measures, reports to a person, and leaves what the other commands read', async () => {
     await using folder = await temporaryFolder()
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]

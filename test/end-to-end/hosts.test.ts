@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { PRESETS } from '../../agent/index.ts'
+import { configFrom, PRESETS } from '../../agent/index.ts'
 import { Hosts } from '../../harness/cluster/hosts/hosts.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunObserver } from '../../harness/run/run-options.ts'
@@ -14,8 +14,16 @@ import { makeHosts } from '../support/virtual-hosts.ts'
 
 const NEVER = new AbortController().signal
 const SILENT: RunObserver = { progress() {}, note() {} }
-/** Ours are told to end when the connection does; where that was cut without a word, they end after twenty seconds. */
-const GONE_MS_MAX = 5000
+/** Runners end when their connection does. After 20 s of silence they would end anyway, which must not count. */
+const GONE_MS_MAX = 15_000
+/** No stall of a busy machine gets a member declared dead, and every cut outlasts the suspicion timeout. */
+const protocol = configFrom('default', {
+  probeIntervalMs: 300,
+  probeTimeoutMs: 200,
+  suspicionMs: 2000,
+  gossipIntervalMs: 100,
+  leaveMs: 200,
+})
 
 const made = makeHosts()
 const skip = typeof made === 'string' && made
@@ -33,7 +41,9 @@ describe('on other hosts', { skip }, () => {
   }
 
   test('swimbench brings itself along, and knows what time it is there', async () => {
+    const startMs = performance.now()
     await using reached = await Hosts.open({ by: 'ssh', hosts: names.slice(0, 1) }, 0, NEVER)
+    const openingNs = (performance.now() - startMs) * 1e6
     const [host] = reached.all
     assert.ok(host !== undefined && hosts !== undefined)
     const theirsNs = await host.call('nowNs')
@@ -43,13 +53,14 @@ describe('on other hosts', { skip }, () => {
       Math.abs(host.clock.toOurs(theirsNs) - trueNs) <= boundNs,
       `more than ${boundNs} ns off`,
     )
-    assert.ok(boundNs < 5e6)
+    // The bound comes from the best of 100 round trips, which all happened while opening.
+    assert.ok(boundNs > 0 && boundNs < openingNs / 100, `${boundNs} ns`)
   })
 
   test('a crash is seen by all, spans arrive, and all is told of each host', async () => {
     await using base = await temporaryFolder()
     const run = { nodes: 8, scenario: 'crash', scenarioOptions: { crashes: 1 }, spans: true }
-    const record = await recordRun(shortRun(base.path, { ...run, hosts: bySsh }), SILENT)
+    const record = await recordRun(shortRun(base.path, { ...run, protocol, hosts: bySsh }), SILENT)
     const [crash] = record.detection
     assert.equal(crash?.detectedBy, 7)
     assert.equal(record.falsePositives.deaths, 0)
@@ -68,9 +79,10 @@ describe('on other hosts', { skip }, () => {
       nodes: 8,
       hosts: bySsh,
       packets: true,
-      durationMs: 6000,
+      protocol,
+      durationMs: 10_000,
       scenario: 'partition',
-      scenarioOptions: { cutFor: 2000 },
+      scenarioOptions: { cutFor: 6000 },
       weather: { delayMs: 15 },
     }
     const record = await recordRun(shortRun(base.path, run), SILENT)
@@ -107,14 +119,15 @@ describe('on other hosts', { skip }, () => {
     await using base = await temporaryFolder()
     const cables: Promise<void>[] = []
     const record = await recordRun(
-      shortRun(base.path, { nodes: 4, hosts: bySsh, durationMs: 20_000 }),
+      shortRun(base.path, { nodes: 4, protocol, hosts: bySsh, durationMs: 25_000 }),
       {
         ...SILENT,
         progress({ phase }) {
           if (phase !== 'measuring' || cables.length > 0) return
           hosts?.cut('h2')
           hosts?.cut('h3')
-          cables.push(sleep(3000).then(() => hosts?.mend('h2')))
+          // A host counts as cut off after 2 s of silence, and as lost after 15 s.
+          cables.push(sleep(6000).then(() => hosts?.mend('h2')))
         },
       },
     )
@@ -129,8 +142,8 @@ describe('on other hosts', { skip }, () => {
       ['h3'],
     )
     assert.ok(record.warnings.some(({ code }) => code === 'host-lost'))
-    // Each of the others accuses whoever is cut off. A machine short of CPU time may add a false one of its own.
-    assert.ok((record.falsePositives.deaths ?? 0) <= 1, 'those who were cut off do not count')
+    // Every other member reports those that are cut off, so counting these would give several false positives.
+    assert.ok((record.falsePositives.deaths ?? 0) <= 1, JSON.stringify([record.accusations, cut]))
   })
 
   test('Ctrl-C keeps what was measured and leaves nothing running', async () => {

@@ -66,7 +66,7 @@ for (const implementation of [serf, memberlist]) {
   })
 }
 
-describe('the example of a member in', async () => {
+describe('the example of a member in', { concurrency: true }, async () => {
   const missing = await networkMissing()
   const isWithout = (program: string) =>
     findProgram(program) === undefined && `${program} is not installed`

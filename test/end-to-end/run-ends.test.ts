@@ -21,7 +21,7 @@ const PLAIN_RUN = [...RUN, '--no-bare-rtt']
 /** After a pause, because npm hands one signal on as two. */
 const AGAIN_AFTER_MS = 700
 
-describe('Ctrl-C', () => {
+describe('Ctrl-C', { concurrency: 2 }, () => {
   for (const [phase, isMeasured] of [
     ['baseline RTT', false],
     ['starting', false],

@@ -46,7 +46,7 @@ function doubts(record: RunRecord): string[] {
 }
 
 describe('a steady run', () => {
-  test('leaves a whole record, captures and report, and no process', async () => {
+  test('leaves a whole record, captures and report, and no process', async (t) => {
     await using base = await temporaryFolder()
     const { protocol } = shortRun(base.path)
     const options = shortRun(base.path, {
@@ -120,32 +120,29 @@ describe('a steady run', () => {
       pids.filter((pid) => !isGone(pid)),
       [],
     )
-  })
 
-  test('has the same RTTs in its spans as in its report', async () => {
-    await using base = await temporaryFolder()
-    const options = shortRun(base.path, { spans: true })
-    const record = await runShort(options)
-    const text = await readFile(join(options.tracesDir, record.id, 'spans.jsonl'), 'utf8')
-    const inSpans = new Set<number>()
-    for (const line of text.trimEnd().split('\n')) {
-      for (const span of spansOf(JSON.parse(line)) ?? []) {
-        if (span.name !== SPAN_NAMES.probe) continue
-        const attributes = plainAttributes(span.attributes)
-        inSpans.add(Math.round(Number(attributes[ATTRIBUTES.rtt]) * 1e9))
+    await t.test('has the same RTTs in its spans as in its report', async () => {
+      const text = await readFile(join(options.tracesDir, record.id, 'spans.jsonl'), 'utf8')
+      const inSpans = new Set<number>()
+      for (const line of text.trimEnd().split('\n')) {
+        for (const span of spansOf(JSON.parse(line)) ?? []) {
+          if (span.name !== SPAN_NAMES.probe) continue
+          const attributes = plainAttributes(span.attributes)
+          inSpans.add(Math.round(Number(attributes[ATTRIBUTES.rtt]) * 1e9))
+        }
       }
-    }
-    const { probes, problems } = await readRunData(join(options.resultsDir, record.id))
-    assert.deepEqual(problems, [])
-    const answered = [...(probes?.answerS ?? [])].filter((answerS) => !Number.isNaN(answerS))
-    assert.equal(answered.length, record.rtt.count + record.relayed.count)
-    assert.deepEqual(
-      answered.filter((answerS) => !inSpans.has(Math.round(answerS * 1e9))),
-      [],
-    )
-    assert.equal(record.slowest.length, 10)
-    assert.equal(slowestAnswered(record), record.rtt.max)
-    for (const { spans } of record.slowest) assert.ok(spans.length >= 2)
+      const { probes, problems } = await readRunData(join(options.resultsDir, record.id))
+      assert.deepEqual(problems, [])
+      const answered = [...(probes?.answerS ?? [])].filter((answerS) => !Number.isNaN(answerS))
+      assert.equal(answered.length, record.rtt.count + record.relayed.count)
+      assert.deepEqual(
+        answered.filter((answerS) => !inSpans.has(Math.round(answerS * 1e9))),
+        [],
+      )
+      assert.equal(record.slowest.length, 10)
+      assert.equal(slowestAnswered(record), record.rtt.max)
+      for (const { spans } of record.slowest) assert.ok(spans.length >= 2)
+    })
   })
 
   test('joins the answering side to the trace when context travels on the wire', async () => {

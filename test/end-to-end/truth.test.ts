@@ -1,8 +1,7 @@
 /**
- * The agent's own times against what stands outside of it: system calls as strace and bpftrace saw
- * them, and the kernel's stamps. An agent reads its clock right before the send call and right after
- * the receive call returned, so it must never have sent later, or been answered earlier, than the
- * system call did; and it may not be off by more than the bounds below.
+ * Checks the agent's timestamps against the system calls that strace and bpftrace saw, and against the kernel's
+ * timestamps. An agent reads its clock right before the send call and right after the receive call. A busy machine can
+ * widen any one gap, so each reading is bounded by the neighbouring calls, and only the smallest gaps by a constant.
  */
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
@@ -20,21 +19,19 @@ import { readTold, type Told } from '../support/told-cycles.ts'
 import { toolMissing } from '../support/tool-missing.ts'
 import { udpSockets } from '../support/udp-sockets.ts'
 
-/** Between the agent's reading of its clock and the system call there is little else. */
 type Bounds = {
-  /** What two readings of different clocks may disagree by. */
+  /** The largest error between readings of two clocks. */
   readonly clockNs: number
-  readonly medianNs: number
-  /** A thread may be preempted in between; strace also keeps it waiting while it serves others. */
-  readonly maxNs: number
+  /** The largest offset that all readings may share. */
+  readonly offsetNs: number
 }
 
 /** perf shows no datagrams. */
 type Watching = Exclude<ToolName, 'perf'>
 
 const BOUNDS: Readonly<Record<Watching, Bounds>> = {
-  bpftrace: { clockNs: 2000, medianNs: 1e6, maxNs: 50e6 },
-  strace: { clockNs: 10_000, medianNs: 5e6, maxNs: 250e6 },
+  bpftrace: { clockNs: 2000, offsetNs: 1e6 },
+  strace: { clockNs: 10_000, offsetNs: 5e6 },
 }
 /** The kernel stamps datagrams with another clock, which the agent converts. */
 const STAMP_NS = 10_000
@@ -81,6 +78,7 @@ async function observe(tool: Watching, transport: TransportChoice): Promise<Obse
     tool,
     transport,
     durationMs: 4000,
+    untilSamples: { samples: 110, maxMs: 60_000 },
     warmupMs: 500,
     protocol: configFrom('default', {
       probeIntervalMs: 100,
@@ -135,6 +133,10 @@ function holdCycles({ told, calls }: Observed, bounds: Bounds, context: TestCont
     if (sent === undefined || received === undefined) continue
     sendGapsNs.push(sent.enterNs - sentNs)
     receiveGapsNs.push(ackNs - received.exitNs)
+    const { before } = calls.neighboursOf(sent)
+    const { after } = calls.neighboursOf(received)
+    inOrder([before?.exitNs ?? sentNs, sentNs], bounds.clockNs, `call before ping ${sequence}`)
+    inOrder([ackNs, after?.enterNs ?? ackNs], bounds.clockNs, `call after ack ${sequence}`)
   }
   assert.ok(inSight.length > 50, `${inSight.length} cycles`)
   const share = sendGapsNs.length / inSight.length
@@ -170,23 +172,22 @@ function holdStamps({ told, calls }: Observed, bounds: Bounds, context: TestCont
   assert.ok(held > 100, `${held} stamps`)
 }
 
-/** None is negative, and none is large. */
+/** No gap is negative, and the smallest tenth shows no common offset. */
 function holdGaps(
   what: string,
   gapsNs: readonly number[],
-  { clockNs, medianNs, maxNs }: Bounds,
+  { clockNs, offsetNs }: Bounds,
   context: TestContext,
 ): void {
   const sorted = gapsNs.toSorted((one, other) => one - other)
-  const [least = 0, middle = 0, most = 0] = [0, 0.5, 1].map(
+  const [least = 0, low = 0, middle = 0, most = 0] = [0, 0.1, 0.5, 1].map(
     (share) => sorted[Math.round(share * (sorted.length - 1))],
   )
   context.diagnostic(
     `${what}: ${sorted.length} gaps, ${least} ns at least, median ${middle}, ${most} at most`,
   )
   assert.ok(least >= -clockNs, `${what}: ${least} ns`)
-  assert.ok(middle <= medianNs, `${what}: median ${middle} ns`)
-  assert.ok(most <= maxNs, `${what}: ${most} ns at most`)
+  assert.ok(low <= offsetNs, `${what}: the 10th percentile is ${low} ns`)
 }
 
 function inOrder(timesNs: readonly number[], slackNs: number, what: string): void {

@@ -122,11 +122,13 @@ function callsIn(said: string, enterNs: number): DatagramCall[] {
 /** Finds who sent or received a message of some kind and number. */
 export class CallIndex {
   readonly #calls = new Map<string, DatagramCall>()
+  readonly #inOrder: readonly DatagramCall[]
   /** While these were captured, both directions were: a tool attaches to calls, and lets go, one by one. */
   readonly fromNs: number
   readonly toNs: number
 
   constructor(calls: readonly DatagramCall[]) {
+    this.#inOrder = calls.toSorted((one, other) => one.enterNs - other.enterNs)
     for (const call of calls) {
       this.#calls.set(`${call.whose} ${call.direction} ${call.kind} ${call.sequence}`, call)
     }
@@ -135,6 +137,15 @@ export class CallIndex {
     const lastNs = (some: readonly DatagramCall[]) => Math.max(...some.map((call) => call.exitNs))
     this.fromNs = Math.max(firstNs(sent), firstNs(received))
     this.toNs = Math.min(lastNs(sent), lastNs(received))
+  }
+
+  /** The nearest other calls on the same socket and in the same direction. */
+  neighboursOf({ whose, direction, enterNs }: DatagramCall) {
+    const alike = this.#inOrder.filter((one) => one.whose === whose && one.direction === direction)
+    return {
+      before: alike.findLast((one) => one.enterNs < enterNs),
+      after: alike.find((one) => one.enterNs > enterNs),
+    }
   }
 
   find(

@@ -1,14 +1,18 @@
 /** `swimbench overhead` with runs from the mock executor. */
 import assert from 'node:assert/strict'
-import { describe, test } from 'node:test'
+import { after, describe, test } from 'node:test'
 import type { Overhead } from '../../../../analysis/index.ts'
 import { assertReleasedKeys } from '../../../compatibility/releases.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const FAST = ['--nodes', '2', '--duration', '500ms', '--warmup', '0', '--probe-interval', '50ms']
 const ARGS = ['overhead', ...FAST, '--leave', '100ms', '--arm', 'spans-on']
 const { executor } = mockContext(() => withRtt(100e-6))
+const cache = await temporaryFolder()
+const environment = { XDG_CACHE_HOME: cache.path }
+after(() => cache[Symbol.asyncDispose]())
 
 describe('swimbench overhead', () => {
   test('tells a person what spans cost, and of its progress on stderr', async () => {
@@ -33,6 +37,7 @@ describe('swimbench overhead', () => {
     let isTold = false
     const { code, stdout, stderr } = await cliInProcess([...ARGS, '--rounds', '500', '--json'], {
       executor,
+      environment,
       onOutput: ({ stderr: soFar }, kill) => {
         if (isTold || !/^round 1 of 500/m.test(soFar)) return
         isTold = true
