@@ -129,16 +129,15 @@ describe('an agent process on the fast path', { skip: FAST_PATH_MISSING }, () =>
     assert.deepEqual(child.of('member'), [])
   })
 
-  test('receives commands while it waits for datagrams', async (t) => {
-    const child = startAgent(t)
+  // If commands waited for libuv's periodic turn, these rounds would take over eight minutes.
+  test('receives commands while it waits for datagrams', { timeout: 120_000 }, async (t) => {
+    const child = startAgent(t, { more: ['--report-ms', '60000'] })
     await child.addresses()
-    const startMs = performance.now()
-    for (let round = 1; round <= 10; round++) {
+    for (let round = 1; round <= 100; round++) {
       child.command({ command: 'report' })
       await child.until('stats', () => true, round)
     }
-    // libuv gets a turn every few seconds anyway; this must not be what they waited for.
-    assert.ok(performance.now() - startMs < 8000)
+    assert.ok(child.of('stats').length >= 100)
   })
 
   test('survives peers that crash, and accepts new ones', async (t) => {

@@ -1,6 +1,7 @@
 /** No span is lost without being counted, whatever the collector does. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Telemetry } from '../../../agent/telemetry/telemetry.ts'
 import { scriptedCollector } from '../../support/scripted-collector.ts'
 import { AGENT, ackedCycle, telemetryBench } from '../../support/telemetry-bench.ts'
@@ -61,9 +62,9 @@ test('a collector that does not respond blocks nothing', async (t) => {
   const { telemetry, receiver, problems } = await telemetryBench(t, IMPATIENT)
   receiver.status = undefined
   record(telemetry, 10_000)
-  const startMs = performance.now()
-  await telemetry.shutdown(100)
-  assert.ok(performance.now() - startMs < 3000)
+  // Timers fire in order, however busy the machine is.
+  const first = await Promise.race([telemetry.shutdown(100), sleep(200, 'later timer')])
+  assert.equal(first, undefined)
   const { spansStarted, spansDropped, eventsDropped } = telemetry.totals()
   assertBalanced(telemetry)
   assert.equal(spansDropped, spansStarted)

@@ -15,6 +15,10 @@ type Watched = {
   readonly send: () => void
 }
 
+/** If each round waited for libuv's periodic turn, they would take over eight minutes together. */
+const ROUNDS = 100
+const WITHOUT_WAITING = { timeout: 120_000 }
+
 const nowMs = (): number => linuxThread().nowMs()
 
 /** A socket that keeps the loop running to the end of the test; `readable` is called after it was read. */
@@ -48,6 +52,11 @@ function rung(dueMs: number): Promise<number> {
     })
     alarm.set(dueMs)
   })
+}
+
+/** Runs the loop until the condition holds. */
+async function until(holds: () => boolean): Promise<void> {
+  while (!holds()) await rung(nowMs() + 5)
 }
 
 describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
@@ -116,7 +125,7 @@ describe('an alarm', { skip: FAST_PATH_MISSING }, () => {
       if (order.filter((name) => name === 'again').length < 3) again.set(nowMs() + 0.5)
     })
     again.set(startMs + 10)
-    await rung(startMs + 30)
+    await until(() => order.length >= 6)
     assert.deepEqual(order, ['first', 'second', 'third', 'again', 'again', 'again'])
   })
 
@@ -225,26 +234,25 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
     assert.deepEqual(order, ['sent', 'datagram', 'deferred'])
   })
 
-  test('postpone deferred work only briefly if nothing arrives', async (t) => {
+  test('postpone deferred work only briefly if nothing arrives', WITHOUT_WAITING, async (t) => {
     watched(t)
-    const order: string[] = []
     const { loop } = linuxThread()
     loop.alarm(() => {}).set(nowMs() + 3_600_000)
-    const beganMs = nowMs()
-    await new Promise<void>((resolve) => {
-      const alarm = loop.alarm(() => {
-        loop.holdBack(noted(order, 'a'))
-        loop.defer(() => {
-          order.push('deferred')
-          loop.letLibuvRun()
-          resolve()
+    for (let round = 0; round < ROUNDS; round++) {
+      const order: string[] = []
+      await new Promise<void>((resolve) => {
+        const alarm = loop.alarm(() => {
+          loop.holdBack(noted(order, 'a'))
+          loop.defer(() => {
+            order.push('deferred')
+            loop.letLibuvRun()
+            resolve()
+          })
         })
+        alarm.set(nowMs() + 2)
       })
-      alarm.set(nowMs() + 2)
-    })
-    assert.deepEqual(order, ['a sent', 'a reported', 'deferred'])
-    // Without that limit, the work would wait seconds for libuv's next turn.
-    assert.ok(nowMs() - beganMs < 4000)
+      assert.deepEqual(order, ['a sent', 'a reported', 'deferred'])
+    }
   })
 
   test('postpone deferred work only once', async (t) => {
@@ -258,48 +266,48 @@ describe('datagrams that an alarm sends', { skip: FAST_PATH_MISSING }, () => {
       if (rings < 4) alarm.set(nowMs() + 0.2)
     })
     alarm.set(nowMs() + 2)
-    await rung(nowMs() + 30)
+    await until(() => order.includes('4 reported'))
     assert.ok(order.includes('deferred'))
     assert.ok(order.indexOf('deferred') < order.indexOf('3 sent'), order.join(', '))
   })
 })
 
 describe('the loop', { skip: FAST_PATH_MISSING }, () => {
-  test('wakes up for a datagram, however far away the next alarm is', async (t) => {
-    const { loop } = linuxThread()
-    const { send, awakeMs } = watched(t, () => loop.letLibuvRun())
-    loop.alarm(() => {}).set(nowMs() + 3_600_000)
-    const startMs = nowMs()
-    for (let round = 1; round <= 20; round++) {
-      send()
-      while (awakeMs.length < round) await nextTurn()
-    }
-    assert.ok(awakeMs.every((atMs) => startMs <= atMs && atMs <= nowMs()))
-    // If only libuv's turns woke the loop, each round would take seconds.
-    assert.ok(nowMs() - startMs < 10_000)
-  })
+  test(
+    'wakes up for a datagram, however far away the next alarm is',
+    WITHOUT_WAITING,
+    async (t) => {
+      const { loop } = linuxThread()
+      const { send, awakeMs } = watched(t, () => loop.letLibuvRun())
+      loop.alarm(() => {}).set(nowMs() + 3_600_000)
+      const startMs = nowMs()
+      for (let round = 1; round <= ROUNDS; round++) {
+        send()
+        while (awakeMs.length < round) await nextTurn()
+      }
+      assert.ok(awakeMs.every((atMs) => startMs <= atMs && atMs <= nowMs()))
+    },
+  )
 
-  test('wakes up for a message of another thread', async (t) => {
+  test('wakes up for a message of another thread', WITHOUT_WAITING, async (t) => {
     watched(t)
     const code = `
       const { parentPort } = require('node:worker_threads')
       parentPort.on('message', (number) => parentPort.postMessage(number + 1))`
     const worker = new Worker(code, { eval: true })
     t.after(() => worker.terminate())
-    const startMs = nowMs()
-    for (let number = 0; number < 10; number++) {
+    for (let number = 0; number < ROUNDS; number++) {
       worker.postMessage(number)
       assert.deepEqual(await once(worker, 'message'), [number + 1])
     }
-    assert.ok(nowMs() - startMs < 8000)
   })
 
-  test('lets libuv’s timers fire, although seconds late', async (t) => {
+  test('lets libuv’s timers fire, although seconds late', { timeout: 60_000 }, async (t) => {
     watched(t)
     const startMs = nowMs()
     await sleep(10)
     const waitedMs = nowMs() - startMs
-    assert.ok(waitedMs >= 9 && waitedMs < 20_000, `${waitedMs} ms`)
+    assert.ok(waitedMs >= 9, `${waitedMs} ms`)
   })
 
   test('runs deferred work after the pending datagrams and alarms', async (t) => {
@@ -323,7 +331,7 @@ describe('the loop', { skip: FAST_PATH_MISSING }, () => {
     assert.ok(order.indexOf('after one') < order.indexOf('later'))
   })
 
-  test('ends with the last socket, and can be started again', async (t) => {
+  test('ends with the last socket, and can be started again', WITHOUT_WAITING, async (t) => {
     const thread = linuxThread()
     const { loop } = thread
     const socket = bindUdp('127.0.0.1', 0, thread)
@@ -333,9 +341,7 @@ describe('the loop', { skip: FAST_PATH_MISSING }, () => {
     loop.unwatch(socket.fd)
     socket.close()
     // libuv has the thread for itself: its timers are not late.
-    const startMs = nowMs()
-    for (let timer = 0; timer < 10; timer++) await sleep(1)
-    assert.ok(nowMs() - startMs < 5000)
+    for (let timer = 0; timer < ROUNDS; timer++) await sleep(1)
     watched(t)
     const dueMs = nowMs() + 5
     assert.ok((await rung(dueMs)) >= dueMs)

@@ -103,16 +103,18 @@ describe('the shift function', () => {
     assert.deepEqual(shiftFunction(empty, empty, { seed: 1 }).points, [])
   })
 
-  test('of 2 × 100 runs of 1,000,000 samples takes less CPU time than the 3 s that all of compare may', () => {
-    const [run = new Float64Array()] = samplesOf(
-      { runs: 1, samples: 250_000, factor: 1 },
-      normalFrom(6),
-    )
-    const million = encodeHistogram(histogramOf([run, run, run, run]))
-    const runs = Array.from({ length: 100 }, (_, block) => ({ encoded: million, block }))
-    const before = process.threadCpuUsage()
-    const { points } = shiftFunction(runs, runs, { seed: 1 })
-    const { user, system } = process.threadCpuUsage(before)
-    assert.ok(points.length > 20 && user + system < 3e6, `${user + system} µs`)
+  test('works on counts, so that runs may have more samples than could be listed', () => {
+    const runsOf = (slowNs: number) => {
+      const histogram = histogramOf([])
+      histogram.recordValueWithCount(100_000, 3e9)
+      histogram.recordValueWithCount(slowNs, 1e9)
+      const encoded = encodeHistogram(histogram)
+      return Array.from({ length: 100 }, (_, block) => ({ encoded, block }))
+    }
+    const { points, runs } = shiftFunction(runsOf(200_000), runsOf(400_000), { seed: 1 })
+    assert.deepEqual(runs, { base: 100, candidate: 100 })
+    assert.ok(points.length > 20)
+    for (const { quantile, change } of points)
+      assert.ok(Math.abs(change - (quantile <= 0.75 ? 0 : 1)) < 0.01, `${change} at ${quantile}`)
   })
 })

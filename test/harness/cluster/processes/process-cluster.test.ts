@@ -192,7 +192,7 @@ test('a cluster that cannot start leaves no process behind', async () => {
   assert.equal(pids.length, 1)
 })
 
-test('starting a cluster ends soon after it is called off', async () => {
+test('an aborted start does not wait for the deadline of a silent agent', async () => {
   const oddAgent = fileURLToPath(new URL('../../../support/odd-agent.ts', import.meta.url))
   const program = ownAgent({ file: process.execPath, args: [oddAgent, 'silent'] })
   const controller = new AbortController()
@@ -202,7 +202,5 @@ test('starting a cluster ends soon after it is called off', async () => {
     NOBODY,
   )
   setTimeout(() => controller.abort(), 200)
-  const beganAtMs = performance.now()
-  await assert.rejects(starting)
-  assert.ok(performance.now() - beganAtMs < 20_000)
+  await assert.rejects(starting, ({ message }: Error) => !/was not ready within/.test(message))
 })
