@@ -221,3 +221,18 @@ describe('a closed port', () => {
     }
   })
 })
+
+test('a TCP ping is closed as soon as it is answered, and records when it connected and ended', () => {
+  const { bench, to, tcpStep } = timedOut({ tcpPing: true })
+  const [{ id, checksUdpPort }] = effectsOf(bench, 'tcp-ping')
+  const sentMs = bench.nowMs
+  tcpStep('connected')
+  bench.nowMs = sentMs + 5
+  bench.feed({ kind: 'tcp-ping-answer', id, from: to, members: [update(to, 'alive', 2)] })
+  assert.deepEqual([effectsOf(bench, 'tcp-ping-end').length, checksUdpPort], [1, false])
+  assert.equal(bench.events('member')[0]?.incarnation, 2)
+  bench.pass(496)
+  const [{ tcp, ackMs }] = bench.events('probe-cycle')
+  assert.deepEqual(tcp, { sentMs, connectedMs: sentMs, endedMs: sentMs + 5, result: 'ack' })
+  assert.equal(ackMs, sentMs + 5)
+})

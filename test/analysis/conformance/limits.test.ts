@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { limitsOf } from '../../../analysis/conformance/limits.ts'
+import { limitsOf, limits as storedLimits } from '../../../analysis/conformance/limits.ts'
 import { threshold } from '../../support/thresholds.ts'
 
 const STATED = { detectionMs: 12_000, repairMs: 30_000, toleratedOutageMs: undefined }
@@ -49,3 +49,8 @@ threshold(
     100: 1000,
   },
 )
+
+test('stored limits of an earlier release exempt nothing', () => {
+  const { isCrashExempt: _, leavesBySignal: __, ...stored } = limits()
+  assert.deepEqual(storedLimits.parse(stored), limits())
+})

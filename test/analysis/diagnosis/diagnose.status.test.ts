@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'
 import { capture, cluster, log, node, type Observations } from '../../support/investigated.ts'
-import { ALIVE, diagnosed, logged, PLANTERS, SUSPECT } from '../../support/planted-observations.ts'
+import {
+  ALIVE,
+  DEAD,
+  diagnosed,
+  logged,
+  PLANTERS,
+  SUSPECT,
+} from '../../support/planted-observations.ts'
 import { probe, stream, threshold } from '../../support/thresholds.ts'
 
 /** The status, or for an inconclusive diagnosis its reasons. */
@@ -112,4 +120,22 @@ describe('the status', () => {
       assert.match(status([cluster(5), log(fact, '1>2')]), /^(?:problems|unexplained)$/)
     }
   })
+})
+
+test('recent ring errors, an unexplained failure and dropped observations each prevent a healthy status', () => {
+  const ring = own({ kind: 'ring', reason: 'unhealthy', graceS: 60 }, 2000)
+  assert.equal(status([cluster(3), ring]), 'unsettled')
+  assert.equal(status([cluster(5), log(probe('tcp-only'), '1>2')]), 'unexplained')
+  const store = new ObservationStore({ capacity: 8 })
+  assert.ok(diagnosed(cluster(5), {}, store).gaps.some(({ kind }) => kind === 'dropped'))
+})
+
+test('a single member is not healthy after its own death, a warning, or a failure to find intended peers', () => {
+  for (const event of [
+    log(DEAD, '1>2'),
+    size(1, { isUnintended: true }),
+    own({ kind: 'degraded' }, 10),
+  ]) {
+    assert.doesNotMatch(status([ITSELF, event]), /healthy/)
+  }
 })

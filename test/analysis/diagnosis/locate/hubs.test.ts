@@ -123,3 +123,8 @@ describe('rejected traffic', () => {
     assert.deepEqual(rejected(cluster(3), joins.slice(1)), ['node-2?'])
   })
 })
+
+test('working connections do not clear a member that also failed a probe', () => {
+  const failures = [log(stream('connect-timeout', 'ping'), '1>2'), log(SUSPECT, '1>2', 101)]
+  assert.equal(hubs(cluster(5), ...failures, log(stream('ok'), '2>3', 110)), '2:2')
+})

@@ -215,3 +215,33 @@ threshold(
   },
   { 36: false, 42: true },
 )
+
+test('loss in the whole cluster takes only the brief outage of a member that also has a later one', () => {
+  const links = times(24, (at) => `${(at % 8) + 1}>${((at + 1 + (at >> 3)) % 8) + 1}`).join(' ')
+  const later = outage(200).map((one) => ({ ...one, atS: one.atS + 1000 }))
+  const { troubles, widespread } = locate(
+    investigated(cluster(8), log(TCP_ONLY, links, 60, 4), outage(135), later),
+    [],
+  )
+  assert.deepEqual(
+    troubles.map(({ member, symptoms, outages }) => [
+      member,
+      symptoms.length,
+      outages.map(({ fromS }) => fromS),
+    ]),
+    [['node-5', 3, [1100]]],
+  )
+  assert.equal(widespread[0].symptoms.length, 27)
+})
+
+test('a blackout during loss in the whole cluster is a fault of its own if it lasts over 30 s', () => {
+  const links = times(24, (at) => `${(at % 8) + 1}>${((at + 1 + (at >> 3)) % 8) + 1}`).join(' ')
+  const during = (gapS: number) =>
+    blamed([
+      cluster(9),
+      log(TCP_ONLY, links, 60, 4),
+      capture(probe('acked'), '1>2 '.repeat(300), 500),
+      capture(probe('failed'), '1>9 2>9 3>9 4>9 5>9', 100, gapS),
+    ])
+  assert.deepEqual([during(7.5), during(7.6)], ['', '9:5'])
+})

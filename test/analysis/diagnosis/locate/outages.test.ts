@@ -240,3 +240,48 @@ describe('the trouble of a member', () => {
     assert.deepEqual(starts(narrowed(whole, whole.symptoms.slice(3))), [[300], []])
   })
 })
+
+describe('a death that a faulty reporter learned of by gossip', () => {
+  test('is no outage if it was only captured', () => {
+    assert.equal(
+      isOutage(log(SUSPECT, '1>5'), capture(GOSSIPED, '1>5', 105), faultyReporter),
+      false,
+    )
+  })
+
+  test('in an excerpt is an outage only if the member returns', () => {
+    const inExcerpt = (...more: Observations) =>
+      takeOutages(investigated(death(GOSSIPED as never), faultyReporter, ...more)).episodes.has(
+        node(5),
+      )
+    assert.deepEqual([inExcerpt(), inExcerpt(back(120))], [false, true])
+    assert.equal(isOutage(death(GOSSIPED as never), faultyReporter), true)
+  })
+})
+
+test('a death whose suspicions are already explained needs a confirmation and no return', () => {
+  const after = (...observations: Observations) => {
+    const investigation = investigated(cluster(5), ...observations)
+    investigation.explain(investigation.open('suspicion'))
+    return takeOutages(investigation).episodes.has(node(5))
+  }
+  const confirmed = death({ ...DEAD, confirmations: 1 } as never)
+  assert.deepEqual(
+    [after(confirmed), after(confirmed, back(120)), after(death())],
+    [true, false, false],
+  )
+})
+
+test('sampled successes rule out a blackout, and count with their weight in a miss rate', () => {
+  const investigation = investigated(
+    cluster(5),
+    capture(FAILED, '1>5 2>5 5>3'),
+    capture(ACKED, '4>5', 104),
+    capture(FAILED, '1>5', 105),
+  )
+  Object.assign(investigation.history, { successWeight: 4 })
+  const faults = takeOutages(investigation)
+  assert.equal(faults.blackouts.size, 0)
+  faults.symptoms.set(node(5), investigation.open())
+  assert.equal(troubleOf(node(5), faults, investigation.history).missRate, 0.5)
+})

@@ -143,6 +143,20 @@ describe('a split along a zone', () => {
     assert.equal(sides(zoned('123'), deaths('1>4 1>5 1>6 1>7 9>1')), '')
   })
 
+  test('places a log without a known writer inside if it lost only members outside, and another lost the zone', () => {
+    const labelsWith = (pairs: string) => {
+      const investigation = investigated(zoned('123'), deaths(pairs))
+      for (const label of [20, 21, 22, 23, 24]) investigation.history.members.delete(node(label))
+      return splitsOf(investigation).map(({ labels }) => labels?.join(' '))
+    }
+    const inside = (count: number) =>
+      times(count, (at) => `${20 + at}>4 ${20 + at}>5 ${20 + at}>6`).join(' ')
+    assert.deepEqual(labelsWith(`${inside(1)} 24>1 24>2`), ['node-20'])
+    assert.deepEqual(labelsWith(`${inside(3)} 24>1 24>2`), ['node-20 node-21 node-22'])
+    assert.deepEqual(labelsWith(`${inside(4)} 24>1 24>2`), [])
+    assert.deepEqual(labelsWith(`${inside(1)} 9>1 9>2`), [])
+  })
+
   test('needs nine of ten deaths to cross it, and the zone to be the minority', () => {
     assert.equal(
       sides(

@@ -170,6 +170,49 @@ describe('loss at the boundary of a zone', () => {
     4: 'a:12',
   })
 
+  test('names the smaller of two zones with that boundary, or else the one with fewer logs', () => {
+    const twoZones = (size: number, logs: number, isFirst: (at: number) => boolean) => [
+      ...cluster(size, logs),
+      ...times(size, (at) => {
+        const zone = isFirst(at) ? 'a' : 'b'
+        return logged(
+          0,
+          node(1),
+          { kind: 'identity', address: `192.0.2.${at + 1}`, zone },
+          node(at + 1),
+        )
+      }),
+    ]
+    assert.equal(
+      found(
+        twoZones(12, 12, (at) => at < 4),
+        crossing(8),
+      ),
+      'a:8',
+    )
+    const mirrored = log(LOST, times(8, (at) => `${at + 1}>${9 + (at % 4)}`).join(' '), 100, 10)
+    assert.equal(
+      found(
+        twoZones(12, 12, (at) => at < 8),
+        mirrored,
+      ),
+      'b:8',
+    )
+    const fromFirst = log(
+      LOST,
+      times(12, (at) => `${1 + (at % 2)}>${5 + ((at >> 1) % 4)}`).join(' '),
+      100,
+      10,
+    )
+    assert.equal(
+      found(
+        twoZones(8, 2, (at) => at < 4),
+        fromFirst,
+      ),
+      'b:12',
+    )
+  })
+
   test('reports the share of the observed links that cross it', () => {
     assert.equal(faults(zoned(), crossing(8))[0]?.linkShare.toFixed(4), (16 / 33).toFixed(4))
   })

@@ -138,3 +138,15 @@ describe('a function', () => {
 test('the size that growth is held against is that of the smallest member', () => {
   assert.equal(changes(memory(MIB, 0), memory(100 * MIB, MIB)).length, 1)
 })
+
+// Counting alone gives each member a variance of 1/6 of an event, so few cycles cannot show a small change.
+threshold(
+  'a change of a system call must exceed the rounding of its count',
+  (cycles) => {
+    const counted = (each: number) => ({
+      syscalls: { durationS: cycles, cycles, counts: { sendto: each * cycles } },
+    })
+    return changes(counted(1), counted(1.3)).length
+  },
+  { 6: 0, 8: 1 },
+)

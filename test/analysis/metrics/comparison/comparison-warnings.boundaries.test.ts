@@ -134,3 +134,10 @@ test('a metric that one side lacks names that side, and the test of the design',
   assert.deepEqual([paired.test, recorded.test], ['sign-flip', 'welch'])
   assert.match(`${paired.reason}; ${recorded.reason}`, /base run; .*candidate run/)
 })
+
+test('a run that measured zero is left out of the drift', () => {
+  const rising = side(12, (block) => ({
+    values: { 'rtt.p50': block === 0 ? 0 : 2 ** (block / 10) },
+  }))
+  assert.match(message('drift', rising, rising) ?? '', /\+100(\.0)? %/)
+})

@@ -58,3 +58,11 @@ test('the RTT error of a duet run is its interval in standard errors', () => {
     ['0.100000', undefined, undefined],
   )
 })
+
+test('events are combined as rates, times on a logarithmic scale, and the rest by their mean', () => {
+  const ids = ['field.slowDeaths', 'falsePositives.deaths', 'field.joinS', 'rtt.p50', 'probes.lost']
+  assert.deepEqual(
+    ids.map((id) => CATALOGUE.find((one) => one.id === id)?.estimator),
+    ['rate', 'rate', 'positive-mean', 'positive-mean', 'mean'],
+  )
+})

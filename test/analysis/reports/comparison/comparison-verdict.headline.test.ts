@@ -99,3 +99,10 @@ test('a change is a difference, a percentage, or from tenfold on a factor', () =
   assert.match(sentence({ change: 8.9 }), /% higher/)
   assert.match(sentence({ change: 9 }), /as high/)
 })
+
+test('an unmeasured metric is inconclusive with its reason alone', () => {
+  const unmeasured = open('A', null, { change: null, interval: null })
+  assert.deepEqual(verdictSentences(comparison('inconclusive', [unmeasured])), [
+    'A is inconclusive: why A.',
+  ])
+})

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  methodsOf,
+  methodWarnings,
+} from '../../../../analysis/metrics/comparison/measurement-methods.ts'
+
+const RECORD = {
+  ...{
+    world: 'local',
+    rtt: {},
+    bareRtt: {},
+    witnessed: null,
+    cpu: { perAgent: 1 },
+    probes: { ackedIndirect: 0 },
+  },
+  implementation: { name: 'swimbench', transport: 'dgram' },
+}
+const methods = (measuredUnder: object, changes = {}) =>
+  methodsOf({ ...RECORD, measuredUnder, ...changes } as never)
+const OTHER = { implementation: { name: 'serf' } }
+
+for (const [group, measuredUnder, changes, method] of [
+  ['rtt', {}, {}, /^send call to receive call$/],
+  ['rtt', {}, { world: 'simulated' }, /^simulated$/],
+  ['rtt', {}, { witnessed: {} }, /^send call/],
+  ['rtt', {}, { implementation: { name: 'swimbench', transport: 'ffi' } }, /cache-warming/],
+  ['rtt', {}, OTHER, /reported by the member/],
+  ['rtt', {}, { ...OTHER, witnessed: {} }, /packet timestamps/],
+  ['rtt', { rttMethod: 'own' }, { ...OTHER, witnessed: {} }, /^own$/],
+  ['rtt', { methodVersion: 1 }, {}, /call$/],
+  ['rtt', { methodVersion: 1 }, { probes: { ackedIndirect: 1 } }, /indirect acks$/],
+  ['rtt', {}, { probes: { ackedIndirect: 1 } }, /call$/],
+  ['baseline', { methodVersion: 1 }, {}, /9-byte/],
+  ['baseline', {}, {}, /15-byte/],
+  ['resources', {}, {}, /^main process only$/],
+  ['resources', { spans: true }, {}, /deferred/],
+  ['resources', { methodVersion: 3 }, {}, /process tree/],
+] as const) {
+  test(`the ${group} method of ${JSON.stringify({ ...measuredUnder, ...changes })} matches ${method}`, () => {
+    assert.match(methods(measuredUnder, changes)[group] ?? '', method)
+  })
+}
+
+test('what was not measured has no method', () => {
+  assert.deepEqual(methods({}, { rtt: null, bareRtt: null, cpu: { perAgent: null } }), {})
+})
+
+test('a warning names the first side with each method, and counts the others', () => {
+  const sides = [...'xxy'].map((rtt, at) => ({ label: `side ${at}`, runs: [{ methods: { rtt } }] }))
+  assert.match(methodWarnings(sides)[0].message, /\(side 0 and 1 more: x; side 2: y\)/)
+})

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { comparisonExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
+
+const NONE = { runs: 4, failed: 0 }
+const failing = (name: string, isAtStart = false) => ({
+  runs: 4,
+  failed: 4,
+  example: { name, isAtStart },
+})
+
+// The codes are those without --fail-on, with `regression`, and with `inconclusive`.
+for (const [name, verdict, blamed, base, candidate, codes] of [
+  ['a candidate that exits', 'regression', 'candidate', NONE, failing('exit'), [0, 99, 3]],
+  [
+    'a candidate that never starts',
+    'regression',
+    'candidate',
+    NONE,
+    failing('exit', true),
+    [1, 99, 1],
+  ],
+  ['a base that exits', 'inconclusive', 'base', failing('exit'), NONE, [0, 0, 3]],
+  ['a base that never starts', 'inconclusive', 'base', failing('exit', true), NONE, [1, 1, 1]],
+  [
+    'failures on both sides with an exit',
+    'inconclusive',
+    'both',
+    failing('convergence'),
+    failing('exit'),
+    [1, 1, 3],
+  ],
+  [
+    'two sides that do not converge',
+    'inconclusive',
+    'both',
+    failing('convergence'),
+    failing('convergence'),
+    [0, 1, 3],
+  ],
+] as const) {
+  test(`the exit codes for ${name} are ${codes.join(', ')}`, () => {
+    const comparison = { verdict, failures: { base, candidate, blamed } }
+    assert.deepEqual(
+      [[], ['regression'], ['inconclusive']].map((failOn) =>
+        comparisonExitCode(comparison as never, false, failOn),
+      ),
+      codes,
+    )
+  })
+}
