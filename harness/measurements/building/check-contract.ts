@@ -58,7 +58,7 @@ export async function checkContract(
   )
 }
 
-/** The version that a `ready` line names, whatever else is in it. */
+/** The contract version in a `ready` line, even if the rest of the line is invalid. */
 function versionIn(line: string): number | undefined {
   try {
     const { event, contract } = Object(JSON.parse(line)) as Record<string, unknown>

@@ -94,7 +94,7 @@ export async function findSurvey(
   refuse(`${id} was started by ${own}`, `To continue it: swimbench ${own} --resume ${id}`)
 }
 
-/** Whether `argument` names one, and nothing else; `latest` is the last measurement of several runs. */
+/** Whether `argument` unambiguously names a sweep. `latest` means the newest sweep or comparison. */
 export async function holdsSurvey(argument: string, resultsDir: string): Promise<boolean> {
   if (existsSync(argument)) return holdsPlan(argument)
   if (argument === 'latest') {

@@ -17,7 +17,7 @@ function buildOf(...args: readonly string[]): Build {
   return { revision, program: { ...ownAgent({ file: process.execPath, args }), commit } }
 }
 
-/** An agent that says only this line, and stays. */
+/** An agent that prints only this line and keeps running. */
 function saying(line: unknown): Build {
   return buildOf(
     '-e',
@@ -27,7 +27,7 @@ function saying(line: unknown): Build {
 }
 
 describe('the agent of a build', () => {
-  test('that speaks our version of the contract is accepted', async () => {
+  test('that uses our version of the contract is accepted', async () => {
     await checkContract(buildOf(agentEntry()), OPTIONS, NEVER)
   })
 
@@ -35,7 +35,7 @@ describe('the agent of a build', () => {
     [0, 'an older'],
     [2, 'a newer'],
   ] as const) {
-    test(`that speaks version ${contract} is refused, both versions named, whatever else its lines hold`, async () => {
+    test(`that uses version ${contract} is refused with both versions, even if its lines are invalid`, async () => {
       const checking = checkContract(saying({ event: 'ready', contract, new: [] }), OPTIONS, NEVER)
       await assert.rejects(checking, (error) => {
         assert.ok(error instanceof UnmeasurableError)
@@ -64,7 +64,7 @@ describe('the agent of a build', () => {
     })
   })
 
-  test('that says nothing is not waited for after Ctrl-C', async () => {
+  test('that prints nothing is not awaited after Ctrl-C', async () => {
     const interruption = new AbortController()
     const checking = checkContract(buildOf(ODD_AGENT, 'silent'), OPTIONS, interruption.signal)
     setImmediate(() => interruption.abort())

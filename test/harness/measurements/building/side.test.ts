@@ -29,11 +29,11 @@ describe('a side of a measurement', () => {
     assert.deepEqual([revision.commit, revision.checkout], [null, COMMAND])
     const { program, settings } = await buildSide(folder.path, revision, building)
     assert.equal(program.name, 'mine')
-    // What it traces nobody would read.
+    // Its spans would not be used.
     assert.equal(settings?.spans, false)
   })
 
-  test('is a commit otherwise, and that needs one', async () => {
+  test('is otherwise a commit, which needs a repository', async () => {
     await using folder = await temporaryFolder()
     await assert.rejects(resolveSide(folder.path, 'main'), UserError)
   })
@@ -51,7 +51,7 @@ const MEMBER = {
   transport: 'auto',
 } as const
 
-/** A project of two commits, whose members say of which they are. */
+/** A project with two commits, whose members print the commit that they were built from. */
 async function workshop() {
   const base = await temporaryFolder()
   const repository = await TinyRepository.create(base.path)
@@ -73,7 +73,7 @@ async function workshop() {
   return { notes, build, repository, [Symbol.asyncDispose]: () => base[Symbol.asyncDispose]() }
 }
 
-describe('a commit of a project that nobody here knows', () => {
+describe('a commit of a project without built-in support', () => {
   test('is built by its own command, once, and its members run in its checkout', async () => {
     await using shop = await workshop()
     const { program } = await shop.build('main~1', { build: BUILD, start: START })
@@ -88,7 +88,7 @@ describe('a commit of a project that nobody here knows', () => {
     assert.match(shop.notes.join('\n'), /^Building main~1/)
   })
 
-  test('that does not build says so in its last words', async () => {
+  test('that does not build is reported with the last output of the build', async () => {
     await using shop = await workshop()
     const building = shop.build('main', { build: 'cp nothing bin', start: START })
     await assert.rejects(building, (error) => {
@@ -98,7 +98,7 @@ describe('a commit of a project that nobody here knows', () => {
     })
   })
 
-  test('is built as somebody would type it in the folder where they are', async () => {
+  test('is built in the subfolder from which the command was run', async () => {
     await using shop = await workshop()
     // Waiting for the server that the build leaves running would hang this test.
     const build = 'NAME=built; cp ../member "$NAME" && (sleep 3600 & echo $! >server.pid)'
