@@ -11,7 +11,7 @@ import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
-import { messageOf } from '../../machine/errors.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { writeReport } from '../../records/render-run.ts'
 import { JOURNAL_FILE } from '../../records/store/recorded-folders.ts'
@@ -19,9 +19,14 @@ import type { RunFolders } from '../../records/store/store.ts'
 import { type RunTables, writeRecord, writeRun } from '../../records/write-run.ts'
 import { buildRecord, type RunFacts } from './build-record.ts'
 import { withSpans } from './cycle-spans.ts'
-import { leftOut } from './left-out.ts'
 import { Parts } from './parts.ts'
-import { metStrangers, packetsLeftOut, refusedReports, runWarnings } from './run-warnings.ts'
+import {
+  leftOut,
+  metStrangers,
+  packetsLeftOut,
+  refusedReports,
+  runWarnings,
+} from './run-warnings.ts'
 import { stallWarnings } from './stalls.ts'
 
 const RECOVERED: Warning = {
@@ -48,8 +53,36 @@ export type MeasuredFacts = RunFacts & {
 }
 
 export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promise<RunRecord> {
+  const record = await completeRecord(facts)
+  const tables = tablesOf(facts, record)
+  try {
+    await writeRun(folders.results, record, tables)
+  } catch (error) {
+    return await rescue(folders, record, tables, error)
+  }
+  await removeLeftovers([join(folders.traces, JOURNAL_FILE)])
+  if (facts.options.report === false) return record
+
+  // Rendering briefly needs much memory, so the run's is released first.
+  collectGarbage()
+  try {
+    await writeReport(folders.results, folders.traces, record, tables.probes, tables.views)
+  } catch (error) {
+    record.warnings.push({
+      code: 'part-missing',
+      message: `the report could not be produced: ${messageOf(error)}`,
+      advice: `The record is saved. To try again: swimbench report ${folders.id}`,
+    })
+    // If this fails too, the earlier record.json remains.
+    await writeRecord(folders.results, record).catch(() => {})
+  }
+  return record
+}
+
+/** The record with its spans, warnings and threshold results. */
+async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
   const { measurement, options, spansPath } = facts
-  const { cycles, views } = measurement
+  const { views } = measurement
   const parts = new Parts()
   const record = withoutDistortedMetrics({ ...buildRecord(facts, parts), ...facts.pooled })
   if (facts.isRecovered) {
@@ -81,11 +114,17 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
     ...parts.missing,
   ]
   record.thresholds = checkThresholds(record, options.thresholds ?? [])
+  return record
+}
+
+function tablesOf(facts: MeasuredFacts, record: RunRecord): RunTables {
+  const { measurement } = facts
+  const { cycles, views } = measurement
   const unanswered = (facts.witnessed?.unanswered ?? []).map((cycle) =>
     unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
   )
   const rtts = record.parallel === undefined ? cycles.rtts : histogramOf([])
-  const tables = {
+  return {
     rtts,
     probes: cycles.table,
     views: views.table.rows,
@@ -93,31 +132,9 @@ export async function keepRun(folders: RunFolders, facts: MeasuredFacts): Promis
     accusers: measurement.accusers.states(measurement),
     evidence: evidenceRows(facts.witnessed?.evidence ?? [], measurement),
   }
-  try {
-    await writeRun(folders.results, record, tables)
-  } catch (error) {
-    return await rescue(folders, record, tables, error)
-  }
-  await removeLeftovers([join(folders.traces, JOURNAL_FILE)])
-  if (options.report === false) return record
-
-  // Rendering briefly needs much memory, so the run's is released first.
-  collectGarbage()
-  try {
-    await writeReport(folders.results, folders.traces, record, tables.probes, tables.views)
-  } catch (error) {
-    record.warnings.push({
-      code: 'part-missing',
-      message: `the report could not be produced: ${messageOf(error)}`,
-      advice: `The record is saved. To try again: swimbench report ${folders.id}`,
-    })
-    // If this fails too, the earlier record.json remains.
-    await writeRecord(folders.results, record).catch(() => {})
-  }
-  return record
 }
 
-/** Saves a run in the temporary directory when its own disk is full. The metrics are returned even if that fails. */
+/** Saves a run in the temporary directory if its own folder cannot be written. The metrics are returned even if that fails. */
 async function rescue(
   { id, results, traces }: RunFolders,
   record: RunRecord,
@@ -132,7 +149,7 @@ async function rescue(
   const warning = {
     code: 'not-saved',
     message: `${messageOf(error)}; ${copy === undefined ? 'no copy could be saved elsewhere' : `the results were saved in ${copy} instead`}`,
-    advice: 'Free some space, or choose a folder on another disk with --out.',
+    advice: (error instanceof UserError && error.suggestion) || 'Choose another folder with --out.',
   }
   const failed: RunRecord = {
     ...record,

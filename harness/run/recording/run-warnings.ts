@@ -1,9 +1,10 @@
 /** Warnings about a run that cannot be derived from its record alone. */
-import { formatCount, plural } from '../../../analysis/formatting/format.ts'
+import { formatCount, formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import {
   MEMBERS_NOT_PROBING,
   passiveMembers,
 } from '../../../analysis/metrics/detection/passive-members.ts'
+import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
@@ -202,6 +203,34 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
       code: 'unreadable-events',
       message: `${name} wrote ${plural(problemCount, 'line')} with no valid event: ${problems[0]}`,
       advice: 'They are saved in events.jsonl, and were ignored in the results.',
+    },
+  ]
+}
+
+/**
+ * Warns if a long run's tables and captures are sampled. Its metrics still cover the whole run. `capturesShare` is the
+ * share of the raw captures that was dropped.
+ */
+export function leftOut({ cycles, views, agents }: Measurement, capturesShare: number): Warning[] {
+  const { all, heard, isCutOff } = views.table.agents
+  const rows = cycles.table.length
+  const omissions = [
+    rows === cycles.figures.count
+      ? []
+      : `probes.csv.gz has ${formatCount(rows)} rows for ${formatCount(cycles.figures.count)} cycles, including each of the slowest`,
+    isCutOff ? 'views.csv ends before the run did' : [],
+    heard === all ? [] : `views.csv covers ${formatCount(heard)} of ${formatCount(all)} agents`,
+    agents <= AGENTS_MAX
+      ? []
+      : `only the first ${formatCount(AGENTS_MAX)} of ${formatCount(agents)} agents have per-agent metrics`,
+    capturesShare === 0 ? [] : `${formatPercent(capturesShare)} of the raw captures were left out`,
+  ].flat()
+  if (omissions.length === 0) return []
+  return [
+    {
+      code: 'details-left-out',
+      message: `the metrics cover the whole run, but some details were sampled: ${omissions.join('; ')}`,
+      advice: capturesShare === 0 ? null : 'Raise --traces-max to keep more raw captures.',
     },
   ]
 }
