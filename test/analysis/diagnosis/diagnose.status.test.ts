@@ -125,7 +125,7 @@ describe('the status', () => {
 test('recent ring errors, an unexplained failure and dropped observations each prevent a healthy status', () => {
   const ring = own({ kind: 'ring', reason: 'unhealthy', graceS: 60 }, 2000)
   assert.equal(status([cluster(3), ring]), 'unsettled')
-  assert.equal(status([cluster(5), log(probe('tcp-only'), '1>2')]), 'unexplained')
+  assert.equal(status([cluster(5), log(stream('failed'), '1>2')]), 'unexplained')
   const store = new ObservationStore({ capacity: 8 })
   assert.ok(diagnosed(cluster(5), {}, store).gaps.some(({ kind }) => kind === 'dropped'))
 })
