@@ -1,4 +1,4 @@
-/** The library's `explain`. */
+/** `explain`: the options that the command and the library share, and the library's function. */
 import type { ExplainResult } from '../../analysis/reports/diagnosis/explain-result.ts'
 import { readGossipKeys } from '../inspect/explain/gossip-keys.ts'
 import { podQuery } from '../inspect/explain/kubernetes/pod-query.ts'
@@ -6,12 +6,39 @@ import type { InputOptions } from '../inspect/explain/read-inputs.ts'
 import {
   duration,
   invalidOption,
+  type Option,
   readOptions,
   refuseUnknown,
   requireObject,
+  text,
+  withDefaults,
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { argumentsIn, hostCall } from './host-call.ts'
+import { gossipKeyFile, out } from './options/common.ts'
+
+const group = 'Kubernetes'
+
+export const explainOptions = {
+  keyFile: gossipKeyFile,
+  out: { ...out, summary: 'Folder that holds results/.' },
+  namespace: text('Collect the pods of this namespace and their logs, with kubectl.', {
+    char: 'n',
+    placeholder: '<name>',
+    group,
+  }),
+  selector: text('Collect only the pods with these labels.', {
+    char: 'l',
+    placeholder: '<labels>',
+    group,
+  }),
+  context: text('The kubectl context, if not the current one.', { placeholder: '<name>', group }),
+  since: duration('How far back to collect logs (default: 1h).', { group }),
+  save: text('Keep the collection in this folder, to explain it again later.', {
+    placeholder: '<folder>',
+    group,
+  }),
+} satisfies Record<Exclude<keyof ExplainOptions, 'inputs' | 'signal' | 'onProgress'>, Option>
 
 export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress'> & {
   /** Logs, captures, folders and archives, or one run. Default: the latest run. */
@@ -32,36 +59,22 @@ export type ExplainOptions = Pick<InputOptions, 'signal' | 'onProgress'> & {
   readonly save?: string | undefined
 }
 
-const OPTIONS: readonly (keyof ExplainOptions)[] = [
-  'inputs',
-  'keyFile',
-  'out',
-  'namespace',
-  'selector',
-  'context',
-  'since',
-  'save',
-  'signal',
-  'onProgress',
-]
-
 /** Diagnoses why members were suspected or declared dead. Resolves to what `explain --json` prints. */
 export async function explain(options: ExplainOptions = {}): Promise<ExplainResult> {
   requireObject('options', options)
-  const { inputs, keyFile, out = '.', signal, onProgress, ...rest } = options
-  const { namespace, selector, context, since, save, ...others } = rest
-  const [unknown] = Object.keys(others)
-  if (unknown !== undefined) refuseUnknown(unknown, OPTIONS)
+  const { inputs, signal, onProgress, ...input } = options
+  for (const [name, value = ''] of Object.entries(input)) {
+    if (!(name in explainOptions))
+      refuseUnknown(name, ['inputs', ...Object.keys(explainOptions), 'signal', 'onProgress'])
+    if (name !== 'since' && typeof value !== 'string') invalidOption(name, 'a string', value)
+  }
   // A glob that matched nothing must not fall back to the latest run.
   if (inputs?.length === 0) invalidOption('inputs', 'at least one path', inputs)
-  for (const [name, path = ''] of Object.entries({ keyFile, out, save })) {
-    if (typeof path !== 'string') invalidOption(name, 'a path', path)
-  }
-  for (const [name, value = ''] of Object.entries({ namespace, selector, context })) {
-    if (typeof value !== 'string') invalidOption(name, 'a string', value)
-  }
-  const { since: sinceMs } = readOptions({ since: duration('') }, { since })
-  const pods = podQuery({ namespace, selector, context, sinceMs, save })
+  const { keyFile, out, since, ...query } = withDefaults(
+    explainOptions,
+    readOptions(explainOptions, input),
+  )
+  const pods = podQuery({ ...query, sinceMs: since })
   return await hostCall({ signal, onProgress }, async (stop, report) => {
     const { explainInputs } = await import('../inspect/explain/explain-inputs.ts')
     return await explainInputs(argumentsIn({ inputs }), {

@@ -9,7 +9,7 @@ import { listenForInterruption } from './interruption.ts'
 export abstract class CaptureCommand extends ReportCommand {
   /** `opensPage`: in the browser, when all is done. */
   protected async capture(
-    opensPage: boolean,
+    opensPage: boolean | undefined,
     record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured>,
   ): Promise<CaptureRecord> {
     const { captureProgress } = await import('../terminal/progress-display.ts')

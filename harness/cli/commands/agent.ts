@@ -1,5 +1,6 @@
 /** `swimbench agent`: one member in a terminal. */
 import { Flags } from '@oclif/core'
+import { keyFile } from '../../library/options/common.ts'
 import { protocolOptions, settingsRequest } from '../../library/options/protocol.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -7,7 +8,6 @@ import { chooseSettings } from '../../subjects/settings.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
-import { keyFileFlag } from '../flags/shared-flags.ts'
 
 const options = { transport: directOptions.transport, seed: directOptions.seed, ...protocolOptions }
 
@@ -47,7 +47,7 @@ export default class Agent extends BaseCommand {
       default: 'swimbench',
       helpValue: '<name>',
     }),
-    'key-file': keyFileFlag,
+    ...flagsOf({ keyFile }),
     'without-key': Flags.boolean({
       summary:
         'Allow a non-loopback address without a key. Anyone who can reach the agent can join.',
@@ -72,7 +72,7 @@ export default class Agent extends BaseCommand {
     await showAgent({
       ...flags,
       join: flags.join ?? [],
-      keyFile: flags['key-file'],
+      ...valuesOf({ keyFile }, flags),
       isWithoutKey: flags['without-key'],
       protocol,
       transport,

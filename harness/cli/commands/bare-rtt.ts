@@ -1,12 +1,11 @@
 /** `swimbench bare-rtt`: what a round trip costs on this machine before any protocol. */
 
-import type { Interfaces } from '@oclif/core'
 import type { Distribution } from '../../../analysis/records/run-record.ts'
 import { writeDuration } from '../../machine/duration.ts'
-import { refuse } from '../../machine/option.ts'
+import { duration, refuse, type Values } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
-import { durationFlag } from '../flags/shared-flags.ts'
+import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 type BareRttResult = {
   readonly gapS: number
@@ -18,24 +17,15 @@ type BareRttResult = {
 /** What is measured is kept in memory until the end. */
 const ROUNDS_MAX = 1_000_000
 
-export const bareRttFlags = {
-  duration: durationFlag({
-    char: 'd',
-    summary: 'How long to measure.',
-    default: 10_000,
-    defaultHelp: async () => '10s',
-  }),
-  gap: durationFlag({
-    summary: 'Idle time between round trips.',
-    default: 100,
-    defaultHelp: async () => '100ms',
-  }),
+export const bareRttOptions = {
+  duration: duration('How long to measure.', { char: 'd', default: '10s' }),
+  gap: duration('Idle time between round trips.', { default: '100ms' }),
 }
 
 export function bareRttPlanFrom({
   gap: gapMs,
   duration: durationMs,
-}: Interfaces.InferredFlags<typeof bareRttFlags>): {
+}: Values<typeof bareRttOptions>): {
   readonly gapMs: number
   readonly count: number
 } {
@@ -71,18 +61,19 @@ export default class BareRtt extends ReportCommand {
       command: '<%= config.bin %> bare-rtt --duration 40s --json | jq .rtt.p99',
     },
   ]
-  static override flags = bareRttFlags
+  static override flags = flagsOf(bareRttOptions)
 
   override async run(): Promise<BareRttResult> {
     const { flags } = await this.parse(BareRtt)
-    const plan = bareRttPlanFrom(flags)
+    const values = valuesOf(bareRttOptions, flags)
+    const plan = bareRttPlanFrom(values)
     using interruption = listenForInterruption(() => {})
     const { bareRttDocument } = await import('../../../analysis/reports/bare-rtt-document.ts')
     const { summarizeLatency } = await import(
       '../../../analysis/metrics/latency/summarize-latency.ts'
     )
     const { measureBareRtt } = await import('../../run/bare-rtt/measure-bare-rtt.ts')
-    this.logToStderr(`Measuring for ${writeDuration(flags.duration)}. Press Ctrl-C to stop.`)
+    this.logToStderr(`Measuring for ${writeDuration(values.duration)}. Press Ctrl-C to stop.`)
     const { rttS, lost } = await measureBareRtt({ ...plan, signal: interruption.signal })
     const result = { gapS: plan.gapMs / 1000, rtt: summarizeLatency([rttS]), lost }
     await this.show(bareRttDocument(result))

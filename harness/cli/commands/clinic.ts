@@ -1,19 +1,15 @@
 /** `swimbench clinic`: an agent under clinic.js. */
 
-import { Args, Flags, type Interfaces } from '@oclif/core'
+import { Args, type Interfaces } from '@oclif/core'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { CLINIC_TOOLS, type ClinicTool } from '../../inspect/clinic/clinic-tools.ts'
 import type { ClinicOptions } from '../../inspect/clinic/record-clinic.ts'
-import { refuse } from '../../machine/option.ts'
+import { refuse, text, type Values } from '../../machine/option.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
-import {
-  busyClusterFlags,
-  captureFlags,
-  captureOptionsFrom,
-  targetOrClusterFrom,
-} from '../flags/capture-flags.ts'
+import { captureOptions, captureOptionsFrom, targetOrClusterFrom } from '../flags/capture-flags.ts'
+import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
-const { duration, join, open, out } = captureFlags
+const { duration, join, keyFile, nodes, probeInterval, open, out } = captureOptions
 const TOOL_NAMES = Object.keys(CLINIC_TOOLS) as ClinicTool[]
 /** What it collects grows with the time, and it reads all of it into memory. */
 const DURATION_MS_MAX = 600_000
@@ -33,33 +29,33 @@ export const clinicArgs = {
   }),
 }
 
-export const clinicFlags = {
+export const clinicOptions = {
   duration,
-  bind: Flags.string({
-    summary: 'Address of the profiled agent (default: a free loopback port).',
-    helpValue: '<address>',
+  bind: text('Address of the profiled agent (default: a free loopback port).', {
+    placeholder: '<address>',
   }),
   join,
-  'key-file': captureFlags['key-file'],
-  ...busyClusterFlags,
+  keyFile,
+  nodes,
+  probeInterval,
   open,
   out,
 }
 
 export function clinicOptionsFrom(
   { tool, implementation }: Interfaces.InferredArgs<typeof clinicArgs>,
-  flags: Interfaces.InferredFlags<typeof clinicFlags>,
+  values: Values<typeof clinicOptions>,
   signal: AbortSignal,
 ): ClinicOptions {
-  if (implementation !== undefined && flags.bind !== undefined) {
+  if (implementation !== undefined && values.bind !== undefined) {
     refuse('--bind does not apply to an implementation, which gets a new cluster', 'Omit --bind.')
   }
   const request =
-    implementation === undefined ? { address: flags.bind } : { subject: implementation }
+    implementation === undefined ? { address: values.bind } : { subject: implementation }
   return {
     tool,
-    ...captureOptionsFrom(flags, signal, DURATION_MS_MAX),
-    ...targetOrClusterFrom(flags, request, 'clinic doctor --bind :9010'),
+    ...captureOptionsFrom(values, signal, DURATION_MS_MAX),
+    ...targetOrClusterFrom(values, request, 'clinic doctor --bind :9010'),
   }
 }
 
@@ -77,13 +73,14 @@ export default class ClinicCommand extends CaptureCommand {
     },
   ]
   static override args = clinicArgs
-  static override flags = clinicFlags
+  static override flags = flagsOf(clinicOptions)
 
   override async run(): Promise<CaptureRecord> {
     const { args, flags } = await this.parse(ClinicCommand)
+    const values = valuesOf(clinicOptions, flags)
     const { recordClinic } = await import('../../inspect/clinic/record-clinic.ts')
-    return this.capture(flags.open, async (signal, observer) =>
-      recordClinic(clinicOptionsFrom(args, flags, signal), observer),
+    return this.capture(values.open, async (signal, observer) =>
+      recordClinic(clinicOptionsFrom(args, values, signal), observer),
     )
   }
 }

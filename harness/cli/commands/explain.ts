@@ -1,6 +1,6 @@
 /** `swimbench explain`: why were members suspected or declared dead? */
 import { basename, join } from 'node:path'
-import { Args, Flags } from '@oclif/core'
+import { Args } from '@oclif/core'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
 import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
@@ -8,14 +8,29 @@ import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-in
 import { readGossipKeys } from '../../inspect/explain/gossip-keys.ts'
 import type { PodQuery } from '../../inspect/explain/kubernetes/collect-pods.ts'
 import { podQuery } from '../../inspect/explain/kubernetes/pod-query.ts'
+import { explainOptions } from '../../library/explain.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
+import { choice, text } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
-import { durationFlag, gossipKeyFlag } from '../flags/shared-flags.ts'
+import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 /** A suggested command abbreviates more inputs than this. */
 const NAMED_MAX = 3
-const helpGroup = 'Kubernetes'
+
+const { keyFile, ...sourceOptions } = explainOptions
+const options = {
+  member: text("Show this member's timeline.", { char: 'm', placeholder: '<name>' }),
+  at: text('Trace the suspicion nearest to this time (UTC unless it has a zone).', {
+    placeholder: '<time>',
+  }),
+  failOn: choice(['problems', 'inconclusive'])(
+    `Exit with ${MISSED_EXIT_CODE} on problems; "inconclusive" also exits with ${INCONCLUSIVE_EXIT_CODE} on that status.`,
+  ),
+  keyFile,
+  html: text('Write a self-contained HTML report.', { placeholder: '<file>' }),
+  ...sourceOptions,
+}
 
 export default class Explain extends ReportCommand {
   static override summary = 'Diagnose why members were suspected or declared dead.'
@@ -48,58 +63,12 @@ export default class Explain extends ReportCommand {
       ignoreStdin: true,
     }),
   }
-  static override flags = {
-    member: Flags.string({
-      char: 'm',
-      summary: "Show this member's timeline.",
-      helpValue: '<name>',
-    }),
-    at: Flags.string({
-      summary: 'Trace the suspicion nearest to this time (UTC unless it has a zone).',
-      helpValue: '<time>',
-    }),
-    'fail-on': Flags.string({
-      summary: `Exit with ${MISSED_EXIT_CODE} on problems; "inconclusive" also exits with ${INCONCLUSIVE_EXIT_CODE} on that status.`,
-      options: ['problems', 'inconclusive'],
-    }),
-    'key-file': gossipKeyFlag,
-    html: Flags.string({ summary: 'Write a self-contained HTML report.', helpValue: '<file>' }),
-    out: Flags.directory({
-      summary: 'Folder that holds results/.',
-      default: '.',
-      helpValue: '<folder>',
-    }),
-    namespace: Flags.string({
-      char: 'n',
-      summary: 'Collect the pods of this namespace and their logs, with kubectl.',
-      helpValue: '<name>',
-      helpGroup,
-    }),
-    selector: Flags.string({
-      char: 'l',
-      summary: 'Collect only the pods with these labels.',
-      helpValue: '<labels>',
-      helpGroup,
-    }),
-    context: Flags.string({
-      summary: 'The kubectl context, if not the current one.',
-      helpValue: '<name>',
-      helpGroup,
-    }),
-    since: durationFlag({ summary: 'How far back to collect logs (default: 1h).', helpGroup }),
-    save: Flags.string({
-      summary: 'Keep the collection in this folder, to explain it again later.',
-      helpValue: '<folder>',
-      helpGroup,
-    }),
-  }
+  static override flags = flagsOf(options)
 
   override async run(): Promise<ExplainResult> {
     const { args, flags } = await this.parse(Explain)
-    const { 'key-file': keyFile, 'fail-on': failOn, out, member, at, html } = flags
-
-    const { namespace, selector, context, since: sinceMs, save } = flags
-    const pods = podQuery({ namespace, selector, context, sinceMs, save })
+    const { keyFile, failOn, out, member, at, html, since, ...query } = valuesOf(options, flags)
+    const pods = podQuery({ ...query, sinceMs: since })
     const asked = args.what ?? []
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../command-line/piped-files.ts')

@@ -1,31 +1,30 @@
 /** `swimbench perf-stat`: what a process costs the machine. */
-import type { Interfaces } from '@oclif/core'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { PerfStatFile } from '../../inspect/perf-stat/perf-stat-file.ts'
 import type { PerfStatOptions } from '../../inspect/perf-stat/record-perf-stat.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
+import type { Values } from '../../machine/option.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import {
-  busyClusterFlags,
   captureArgumentFrom,
-  captureFlags,
+  captureOptions,
   captureOptionsFrom,
   targetArgs,
   targetOrClusterFrom,
 } from '../flags/capture-flags.ts'
+import { flagsOf, givenNames, valuesOf } from '../flags/option-flags.ts'
 
-const { open: _, ...flags } = captureFlags
-export const perfStatFlags = { ...flags, ...busyClusterFlags }
+const { open: _, ...options } = captureOptions
 
 export function perfStatOptionsFrom(
-  flags: Interfaces.InferredFlags<typeof perfStatFlags>,
+  values: Values<typeof options>,
   request: TargetRequest,
   signal: AbortSignal,
 ): PerfStatOptions {
   return {
-    ...targetOrClusterFrom(flags, request, 'perf-stat :9010'),
-    hasControl: flags.control,
-    ...captureOptionsFrom(flags, signal),
+    ...targetOrClusterFrom(values, request, 'perf-stat :9010'),
+    hasControl: values.control,
+    ...captureOptionsFrom(values, signal),
   }
 }
 
@@ -52,15 +51,16 @@ export default class PerfStat extends CaptureCommand {
     },
   ]
   static override args = targetArgs
-  static override flags = perfStatFlags
+  static override flags = flagsOf(options)
 
   override async run(): Promise<CaptureRecord | PerfStatFile> {
-    const { args, flags, raw } = await this.parse(PerfStat)
-    const named = await captureArgumentFrom(args.address, flags, raw)
+    const { args, flags } = await this.parse(PerfStat)
+    const values = valuesOf(options, flags)
+    const named = await captureArgumentFrom(args.address, values, givenNames(options, flags))
     if ('file' in named) return this.#readFile(named.file)
     const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
     return this.capture(false, async (signal, observer) =>
-      recordPerfStat(perfStatOptionsFrom(flags, named.request, signal), observer),
+      recordPerfStat(perfStatOptionsFrom(values, named.request, signal), observer),
     )
   }
 

@@ -3,13 +3,21 @@ import { join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
 import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
 import { readGossipKeys } from '../../inspect/explain/gossip-keys.ts'
+import { gossipKeyFile } from '../../library/options/common.ts'
+import { duration } from '../../machine/option.ts'
 import { foldersOf } from '../../records/store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { openLivePage } from '../command-line/terminal-session.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
-import { durationFlag, gossipKeyFlag, outFlag } from '../flags/shared-flags.ts'
+import { outFlag } from '../flags/shared-flags.ts'
 import { prometheus, terminalOptions, uiFlags } from '../flags/terminal-options.ts'
+
+const options = {
+  duration: duration('How long to watch; until Ctrl-C by default.', { char: 'd' }),
+  keyFile: gossipKeyFile,
+  prometheus,
+}
 
 export default class Watch extends ReportCommand {
   static override summary = 'Monitor and diagnose a running cluster from its packets.'
@@ -36,9 +44,7 @@ export default class Watch extends ReportCommand {
     }),
   }
   static override flags = {
-    duration: durationFlag({ char: 'd', summary: 'How long to watch; until Ctrl-C by default.' }),
-    'key-file': gossipKeyFlag,
-    ...flagsOf({ prometheus }),
+    ...flagsOf(options),
     local: Flags.string({
       summary:
         'A subnet of pods on this host, for the swim_side label; read from the routing table by default.',
@@ -54,8 +60,8 @@ export default class Watch extends ReportCommand {
     const { args, flags } = await this.parse(Watch)
     const { parseTargetAddress } = await import('../../inspect/target/target-address.ts')
     const { port } = parseTargetAddress(args.address, false)
-    const servers = valuesOf({ prometheus, ...terminalOptions }, flags)
-    const keys = await readGossipKeys(flags['key-file'])
+    const values = valuesOf({ ...options, ...terminalOptions }, flags)
+    const keys = await readGossipKeys(values.keyFile)
     const { WatchDisplay } = await import('../terminal/watch-display.ts')
     const { writePage } = await import('../../records/write-report.ts')
     const { watchPackets } = await import('../../inspect/watch/watch-packets.ts')
@@ -67,15 +73,15 @@ export default class Watch extends ReportCommand {
     const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
     const { shellWord } = await import('../../../analysis/formatting/shell-word.ts')
     using interruption = listenForInterruption(() => {})
-    const time = flags.duration === undefined ? [] : [AbortSignal.timeout(flags.duration)]
+    const time = values.duration === undefined ? [] : [AbortSignal.timeout(values.duration)]
     using display = new WatchDisplay(process.stderr, port)
     const note = (text: string) => display.note(text)
     const live = { command: 'watch', hasHands: false }
-    await using page = await openLivePage(servers, live, note)
+    await using page = await openLivePage(values, live, note)
     const { diagnosis, folder, paths } = await watchPackets({
       port,
       keys,
-      prometheus: servers.prometheus,
+      prometheus: values.prometheus,
       local,
       display,
       note,
@@ -84,8 +90,7 @@ export default class Watch extends ReportCommand {
       signal: AbortSignal.any([interruption.signal, ...time]),
     })
     display[Symbol.dispose]()
-    const keyFile =
-      flags['key-file'] === undefined ? '' : ` --key-file ${shellWord(flags['key-file'])}`
+    const keyFile = values.keyFile === undefined ? '' : ` --key-file ${shellWord(values.keyFile)}`
     const again = `swimbench explain ${paths.map(shellWord).join(' ')}${keyFile}`
     const files = paths.map((path) => ({ label: 'packets', path }))
     const document = diagnosisDocument(diagnosis, { label: `packets of port ${port}`, again })

@@ -28,6 +28,11 @@ export function valuesOf<Table extends OptionTable>(table: Table, flags: Input):
   return withDefaults(table, readOptions(table, inputOf(table, flags)) as Partial<Values<Table>>)
 }
 
+/** The names of the options of `table` that the command line sets. */
+export function givenNames(table: OptionTable, flags: Input): string[] {
+  return Object.keys(inputOf(table, flags))
+}
+
 function flagOf(option: Option): Interfaces.FlagInput[string] {
   const { summary, description, group, char, aliases, placeholder, choices, kind } = option
   const help = {

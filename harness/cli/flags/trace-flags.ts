@@ -1,42 +1,30 @@
-/** The arguments and flags of `trace-syscalls`, and what they mean together: it reads captures, too. */
+/** The arguments and options of `trace-syscalls`, which traces a process or reads saved traces. */
 
-import { Args, Flags, type Interfaces } from '@oclif/core'
+import { Args } from '@oclif/core'
 import { KNOWN_CALLS } from '../../../analysis/readers/syscall-names.ts'
 import type { TargetRequest } from '../../inspect/target/target.ts'
 import type { ToolChoice } from '../../inspect/tracing/choose-tool.ts'
 import type { TraceOptions } from '../../inspect/tracing/record-trace.ts'
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
-import { refuse } from '../../machine/option.ts'
+import { choice, refuse, text, type Values } from '../../machine/option.ts'
 import { type CallFilter, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
 import {
   type ArgumentKind,
-  busyClusterFlags,
-  captureFlags,
+  captureOptions,
   captureOptionsFrom,
   kindOfArgument,
+  refuseLiveOptions,
   requestFrom,
   TARGET_HELP,
   targetOrClusterFrom,
 } from './capture-flags.ts'
 
-const { duration, pid, join, control, open, out } = captureFlags
+const { duration, pid, join, keyFile, nodes, probeInterval, control, open, out } = captureOptions
 const TOOL_CHOICES: readonly ToolChoice[] = ['auto', 'bpftrace', 'perf', 'strace']
 /** Captures grow by megabytes a second. */
 const DURATION_MS_MAX = 3_600_000
 
-/** What only watching needs, and what only files need. */
-const LIVE_ONLY = [
-  'tool',
-  'duration',
-  'filter',
-  'pid',
-  'join',
-  'key-file',
-  'control',
-  'nodes',
-  'probe-interval',
-]
 const FILES_ONLY = ['html', 'run']
 
 export const traceArgs = {
@@ -47,34 +35,27 @@ export const traceArgs = {
   }),
 }
 
-export const traceFlags = {
-  tool: Flags.option({
+export const traceOptions = {
+  tool: choice(TOOL_CHOICES)('Tracer to use.', {
     char: 't',
-    summary: 'Tracer to use.',
     description:
       'bpftrace: calls and the first 160 bytes of each datagram, with low overhead; needs root. perf: calls without datagram contents; needs root. strace: calls with all arguments, but stops the process twice per call. auto: the first of these that is available. All follow new threads; perf and strace also follow child processes.',
-    options: TOOL_CHOICES,
-    default: 'auto' as ToolChoice,
-  })(),
-  duration,
-  filter: Flags.string({
-    summary:
-      'Calls to trace: network, all, or a comma-separated list of names. Default: all if an implementation is named, otherwise network.',
-    description: `network: ${[...NETWORK_CALLS].join(', ')}.`,
-    helpValue: '<calls>',
+    default: 'auto',
   }),
+  duration,
+  filter: text(
+    'Calls to trace: network, all, or a comma-separated list of names. Default: all if an implementation is named, otherwise network.',
+    { description: `network: ${[...NETWORK_CALLS].join(', ')}.`, placeholder: '<calls>' },
+  ),
   pid,
   join,
-  'key-file': captureFlags['key-file'],
-  ...busyClusterFlags,
+  keyFile,
+  nodes,
+  probeInterval,
   control,
-  html: Flags.string({
-    summary: 'With FILE: also write an HTML report to this path.',
-    helpValue: '<file>',
-  }),
-  run: Flags.string({
-    summary: 'With FILE: the run that was traced, to compare with the RTTs its agents reported.',
-    helpValue: '<run>',
+  html: text('With FILE: also write an HTML report to this path.', { placeholder: '<file>' }),
+  run: text('With FILE: the run that was traced, to compare with the RTTs its agents reported.', {
+    placeholder: '<run>',
   }),
   open,
   out,
@@ -84,27 +65,22 @@ export type TraceSubject =
   | { readonly files: readonly string[] }
   | { readonly request: TargetRequest }
 
-/** What to trace or read. Flags that do not apply to it are refused; `given` are those of the command line. */
+/** Returns the target or the files. Refuses any of the `given` options that do not apply to them. */
 export async function traceSubjectFrom(
   words: readonly string[],
-  flags: Pick<Interfaces.InferredFlags<typeof traceFlags>, 'open' | 'html' | 'pid'>,
+  values: Pick<Values<typeof traceOptions>, 'open' | 'html' | 'pid'>,
   given: readonly string[],
 ): Promise<TraceSubject> {
   const [first] = words
   const kind =
     first === undefined ? 'address' : words.length > 1 ? 'file' : await kindOfTrace(first)
-  const needless = given.find((name) => (kind === 'file' ? LIVE_ONLY : FILES_ONLY).includes(name))
   if (kind !== 'file') {
-    if (needless === undefined) return { request: requestFrom(kind, first, flags) }
+    const needless = given.find((name) => FILES_ONLY.includes(name))
+    if (needless === undefined) return { request: requestFrom(kind, first, values) }
     refuse(`--${needless} applies only to saved traces`, 'Omit the flag, or pass a file.')
   }
-  if (needless !== undefined) {
-    refuse(
-      `--${needless} applies only to live captures`,
-      'Omit the flag, or pass an implementation or an address instead of a file.',
-    )
-  }
-  if (flags.open && flags.html === undefined) {
+  refuseLiveOptions(given, FILES_ONLY)
+  if (values.open && values.html === undefined) {
     refuse('--open needs --html FILE', 'For example: --html report.html --open')
   }
   return { files: words }
@@ -122,18 +98,18 @@ async function kindOfTrace(word: string): Promise<ArgumentKind> {
 }
 
 export function traceOptionsFrom(
-  flags: Interfaces.InferredFlags<typeof traceFlags>,
+  values: Values<typeof traceOptions>,
   request: TargetRequest,
   signal: AbortSignal,
 ): TraceOptions {
-  const filterText = flags.filter ?? (request.subject === undefined ? 'network' : 'all')
+  const filterText = values.filter ?? (request.subject === undefined ? 'network' : 'all')
   return {
-    ...targetOrClusterFrom(flags, request, 'trace-syscalls :9010'),
-    tool: flags.tool,
+    ...targetOrClusterFrom(values, request, 'trace-syscalls :9010'),
+    tool: values.tool,
     calls: callFilterFrom(filterText),
     filterText,
-    hasControl: flags.control,
-    ...captureOptionsFrom(flags, signal, DURATION_MS_MAX),
+    hasControl: values.control,
+    ...captureOptionsFrom(values, signal, DURATION_MS_MAX),
   }
 }
 

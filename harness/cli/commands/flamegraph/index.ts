@@ -4,7 +4,8 @@ import type { ProfileView } from '../../../../analysis/records/profile-report.ts
 import { foldersOf } from '../../../records/store/out-folders.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { captureArgumentFrom, targetArgs } from '../../flags/capture-flags.ts'
-import { profileFlags, profileOptionsFrom } from '../../flags/profile-flags.ts'
+import { flagsOf, givenNames, valuesOf } from '../../flags/option-flags.ts'
+import { profileOptions, profileOptionsFrom } from '../../flags/profile-flags.ts'
 
 type FileResult = {
   readonly profile: { readonly views: readonly ProfileView[] }
@@ -32,21 +33,22 @@ export default class Flamegraph extends CaptureCommand {
     },
   ]
   static override args = targetArgs
-  static override flags = profileFlags
+  static override flags = flagsOf(profileOptions)
 
   override async run(): Promise<CaptureRecord | FileResult> {
-    const { args, flags, raw } = await this.parse(Flamegraph)
-    const named = await captureArgumentFrom(args.address, flags, raw)
-    if ('file' in named) return this.#drawFile(named.file, flags)
+    const { args, flags } = await this.parse(Flamegraph)
+    const values = valuesOf(profileOptions, flags)
+    const named = await captureArgumentFrom(args.address, values, givenNames(profileOptions, flags))
+    if ('file' in named) return this.#drawFile(named.file, values)
     const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
-    return this.capture(flags.open, async (signal, observer) =>
-      recordProfile(profileOptionsFrom(flags, named.request, signal), observer),
+    return this.capture(values.open, async (signal, observer) =>
+      recordProfile(profileOptionsFrom(values, named.request, signal), observer),
     )
   }
 
   async #drawFile(
     path: string,
-    { out, open }: { readonly out: string; readonly open: boolean },
+    { out, open }: { readonly out: string; readonly open: boolean | undefined },
   ): Promise<FileResult> {
     const { drawProfileFile } = await import('../../../inspect/profiling/draw-profile-file.ts')
     const { pageIn, recordedFiles } = await import('../../terminal/recorded-files.ts')

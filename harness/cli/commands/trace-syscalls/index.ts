@@ -2,12 +2,14 @@
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
+import type { Values } from '../../../machine/option.ts'
 import { foldersOf } from '../../../records/store/out-folders.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { listenForInterruption } from '../../command-line/interruption.ts'
+import { flagsOf, givenNames, valuesOf } from '../../flags/option-flags.ts'
 import {
   traceArgs,
-  traceFlags,
+  traceOptions,
   traceOptionsFrom,
   traceSubjectFrom,
 } from '../../flags/trace-flags.ts'
@@ -16,12 +18,6 @@ type Analysis = {
   readonly tool: string
   readonly syscalls: SyscallReport
   readonly warnings: readonly Warning[]
-}
-type FileOptions = {
-  readonly html: string | undefined
-  readonly run: string | undefined
-  readonly open: boolean
-  readonly out: string
 }
 
 export default class TraceSyscalls extends CaptureCommand {
@@ -54,22 +50,26 @@ export default class TraceSyscalls extends CaptureCommand {
     },
   ]
   static override args = traceArgs
-  static override flags = traceFlags
+  static override flags = flagsOf(traceOptions)
 
   override async run(): Promise<CaptureRecord | Analysis> {
-    const { args, flags, raw } = await this.parse(TraceSyscalls)
-    const given = raw.flatMap((token) => (token.type === 'flag' ? [token.flag] : []))
-    const subject = await traceSubjectFrom(args.subject ?? [], flags, given)
-    if ('files' in subject) return this.#analyze(subject.files, flags)
+    const { args, flags } = await this.parse(TraceSyscalls)
+    const values = valuesOf(traceOptions, flags)
+    const subject = await traceSubjectFrom(
+      args.subject ?? [],
+      values,
+      givenNames(traceOptions, flags),
+    )
+    if ('files' in subject) return this.#analyze(subject.files, values)
     const { recordTrace } = await import('../../../inspect/tracing/record-trace.ts')
-    return this.capture(flags.open, async (signal, observer) =>
-      recordTrace(traceOptionsFrom(flags, subject.request, signal), observer),
+    return this.capture(values.open, async (signal, observer) =>
+      recordTrace(traceOptionsFrom(values, subject.request, signal), observer),
     )
   }
 
   async #analyze(
     paths: readonly string[],
-    { html, run, out, open }: FileOptions,
+    { html, run, out, open }: Values<typeof traceOptions>,
   ): Promise<Analysis> {
     using interruption = listenForInterruption(() => {})
     const { analyzeCapture } = await import('../../../inspect/tracing/analyze-capture.ts')

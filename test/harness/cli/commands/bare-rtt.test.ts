@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
-import { bareRttFlags, bareRttPlanFrom } from '../../../../harness/cli/commands/bare-rtt.ts'
+import { bareRttOptions, bareRttPlanFrom } from '../../../../harness/cli/commands/bare-rtt.ts'
+import { flagsOf, valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 
 async function plan(...argv: string[]) {
-  const { flags } = await Parser.parse(argv, { flags: bareRttFlags })
-  return bareRttPlanFrom(flags as Parameters<typeof bareRttPlanFrom>[0])
+  const { flags } = await Parser.parse(argv, { flags: flagsOf(bareRttOptions) })
+  return bareRttPlanFrom(valuesOf(bareRttOptions, flags))
 }
 
 describe('the flags of bare-rtt', () => {

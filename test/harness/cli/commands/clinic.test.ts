@@ -3,15 +3,19 @@ import { test } from 'node:test'
 import { Parser } from '@oclif/core'
 import {
   clinicArgs,
-  clinicFlags,
+  clinicOptions,
   clinicOptionsFrom,
 } from '../../../../harness/cli/commands/clinic.ts'
+import { flagsOf, valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
 
 const { signal } = new AbortController()
 
 async function options(...argv: string[]) {
-  const { args, flags } = await Parser.parse(argv, { args: clinicArgs, flags: clinicFlags })
-  return clinicOptionsFrom(args, flags, signal)
+  const { args, flags } = await Parser.parse(argv, {
+    args: clinicArgs,
+    flags: flagsOf(clinicOptions),
+  })
+  return clinicOptionsFrom(args, valuesOf(clinicOptions, flags), signal)
 }
 
 test('without --bind there is a cluster of ours', async () => {

@@ -1,14 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Parser } from '@oclif/core'
-import { perfStatFlags, perfStatOptionsFrom } from '../../../../harness/cli/commands/perf-stat.ts'
-import { requestFrom, targetArgs } from '../../../../harness/cli/flags/capture-flags.ts'
+import PerfStat, { perfStatOptionsFrom } from '../../../../harness/cli/commands/perf-stat.ts'
+import {
+  captureOptions,
+  requestFrom,
+  targetArgs,
+} from '../../../../harness/cli/flags/capture-flags.ts'
+import { valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
 
 const { signal } = new AbortController()
 
 async function options(...argv: string[]) {
-  const { args, flags } = await Parser.parse(argv, { args: targetArgs, flags: perfStatFlags })
-  return perfStatOptionsFrom(flags, requestFrom('address', args.address, flags), signal)
+  const { args, flags } = await Parser.parse(argv, { args: targetArgs, flags: PerfStat.flags })
+  const values = valuesOf(captureOptions, flags)
+  return perfStatOptionsFrom(values, requestFrom('address', args.address, values), signal)
 }
 
 test('an address, a pid, members to join and a duration arrive as they were given', async () => {

@@ -2,14 +2,15 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
-import { profileFlags, profileOptionsFrom } from '../../../../harness/cli/flags/profile-flags.ts'
+import { flagsOf, valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
+import { profileOptions, profileOptionsFrom } from '../../../../harness/cli/flags/profile-flags.ts'
 import type { TargetRequest } from '../../../../harness/inspect/target/target.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 
 async function options(argv: readonly string[], request: TargetRequest = {}) {
-  const { flags } = await Parser.parse([...argv], { flags: profileFlags })
+  const { flags } = await Parser.parse([...argv], { flags: flagsOf(profileOptions) })
   const { signal } = new AbortController()
-  return profileOptionsFrom(flags as Parameters<typeof profileOptionsFrom>[0], request, signal)
+  return profileOptionsFrom(valuesOf(profileOptions, flags), request, signal)
 }
 
 describe('the flags of flamegraph', () => {

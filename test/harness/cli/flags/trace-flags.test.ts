@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
+import { flagsOf, valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
 import {
   callFilterFrom,
-  traceFlags,
+  traceOptions,
   traceOptionsFrom,
 } from '../../../../harness/cli/flags/trace-flags.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
@@ -12,8 +13,8 @@ import { NETWORK_CALLS } from '../../../../harness/machine/tools/call-filter.ts'
 const { signal } = new AbortController()
 
 async function options(...argv: string[]) {
-  const { flags } = await Parser.parse(argv, { flags: traceFlags })
-  const read = flags as Parameters<typeof traceOptionsFrom>[0]
+  const { flags } = await Parser.parse(argv, { flags: flagsOf(traceOptions) })
+  const read = valuesOf(traceOptions, flags)
   return traceOptionsFrom(read, { address: ':9000' }, signal)
 }
 
