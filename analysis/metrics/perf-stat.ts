@@ -1,4 +1,4 @@
-/** What the counters of `perf stat` amount to: rates, costs of a probe cycle, and ratios between counters. */
+/** Derives rates, costs per probe cycle and ratios from the counters of `perf stat`. */
 
 import {
   formatCount,
@@ -15,7 +15,7 @@ export type PerfRow = {
   readonly label: string
   readonly total: string
   readonly perSecond: string
-  /** Empty also where cycles are not known, or there were none. */
+  /** Empty if the number of probe cycles is unknown or zero. */
   readonly perCycle: string
   readonly note: string
 }
@@ -94,7 +94,7 @@ export function perfRatios({ counters }: Pick<CounterReport, 'counters'>): PerfR
   ]
 }
 
-/** Why something has no figures, and what it is: `not supported by this machine: cycles, instructions`. */
+/** Lists the counters without a value, by reason: `not supported by this machine: cycles, instructions`. */
 export function missingText({ counters }: CounterReport): string[] {
   return Object.entries(REASONS).flatMap(([status, reason]) => {
     const missing = counters.filter((one) => one.value === null && one.status === status)

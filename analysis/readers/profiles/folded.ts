@@ -12,7 +12,7 @@ import { ProfileBuilder } from './profile-builder.ts'
 export type FoldedOptions = {
   readonly title: string
   readonly kind: ProfileKind
-  /** What is counted. */
+  /** The unit of the count at the end of each line. */
   readonly counts: 'samples' | 'microseconds' | 'bytes'
   /** Sampling frequency. If given, weights are converted to seconds. */
   readonly frequencyHz?: number

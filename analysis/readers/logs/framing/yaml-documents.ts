@@ -1,4 +1,7 @@
-/** YAML as `gcloud logging read`, `aws --output yaml` and `kubectl -o yaml` print it, one document or list item at a time. */
+/**
+ * YAML as `gcloud logging read`, `aws --output yaml` and `kubectl -o yaml` print it, one document or list item at a
+ * time.
+ */
 import { FAILSAFE_SCHEMA, load } from 'js-yaml'
 import { emitDocument } from './document-entries.ts'
 import { type EntrySink, type Framer, KUBERNETES_OBJECT } from './framer.ts'
