@@ -1,6 +1,6 @@
 /**
- * The reasons to doubt a run that can be read from its record, each with what to do about it. The harness
- * adds those that a record does not show, such as lines of an agent that nobody could read.
+ * The warnings that can be derived from a run's record, each with advice. The harness adds those that the record does
+ * not show, such as unreadable lines from an agent.
  */
 
 import {
@@ -23,10 +23,10 @@ export const MEMBERS_UNREACHED = 'members-unreached'
 /** The code of the warning that members stopped probing although nothing had been done to them. */
 export const MEMBERS_STALLED = 'members-stalled'
 
-type Unwarned = Omit<RunRecord, 'warnings'>
-type Rule = (record: Unwarned) => readonly Warning[]
+type RecordWithoutWarnings = Omit<RunRecord, 'warnings'>
+type Rule = (record: RecordWithoutWarnings) => readonly Warning[]
 
-/** A busy machine skips a cycle now and then; from this share on it changes the result. */
+/** A busy machine skips a cycle now and then; above this share, the skipped cycles affect the result. */
 const SKIPPED_SHARE_MAX = 0.01
 
 /** During garbage collection the protocol thread can neither send nor answer. */
@@ -34,14 +34,14 @@ const PROTOCOL_GC_S_MAX = 0.005
 /** The telemetry thread has no deadline, but if it has to wait this long, the machine is too busy. */
 const TELEMETRY_DELAY_S_MAX = 0.1
 
-/** When one wake-up in a hundred finds that the host has taken the core away, that is what p99 shows. */
+/** If the hypervisor delays one wake-up in a hundred, the p99 RTT measures that delay. */
 const STOLEN_SHARE_MAX = 0.01
-/** The kernel counts in hundredths of a second, and a few of them are in every run on a virtual machine. */
+/** The kernel counts steal time in hundredths of a second, and every run on a virtual machine has a few. */
 const STOLEN_S_MIN = 0.05
 
-/** In the order in which a reader should hear of them. */
+/** In the order in which the warnings are shown. */
 const RULES: readonly Rule[] = [
-  notWhole,
+  incompleteRun,
   shortOfCpu,
   notConverged,
   hostsLost,
@@ -62,11 +62,11 @@ const RULES: readonly Rule[] = [
   dirtyTree,
 ]
 
-export function recordWarnings(record: Unwarned): Warning[] {
+export function recordWarnings(record: RecordWithoutWarnings): Warning[] {
   return RULES.flatMap((rule) => rule(record))
 }
 
-function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
+function incompleteRun({ outcome, durationS, config }: RecordWithoutWarnings): Warning[] {
   // A scenario can outlast --duration, and with --crashes the duration does not apply at all.
   const hasPlannedEnd =
     durationS < config.requestedDurationS && !('crashes' in config.scenarioOptions)
@@ -81,7 +81,7 @@ function notWhole({ outcome, durationS, config }: Unwarned): Warning[] {
   )
 }
 
-function shortOfCpu(record: Unwarned): Warning[] {
+function shortOfCpu(record: RecordWithoutWarnings): Warning[] {
   const reason = cpuShortage(record)
   return when(
     reason !== undefined,
@@ -97,17 +97,17 @@ export function hasNotConverged({
   outcome,
   world,
   falsePositives,
-}: Unwarned): boolean {
+}: RecordWithoutWarnings): boolean {
   if (falsePositives.deaths === null) return false
   return convergenceS === null && outcome === 'complete' && world !== 'simulated'
 }
 
-/** One warning if something holds, else none. */
+/** Returns the warning if the condition holds, and otherwise an empty list. */
 export function when(holds: boolean, code: string, message: string, advice: string): Warning[] {
   return holds ? [{ code, message, advice }] : []
 }
 
-function notConverged(record: Unwarned): Warning[] {
+function notConverged(record: RecordWithoutWarnings): Warning[] {
   return when(
     hasNotConverged(record),
     'not-converged',
@@ -116,8 +116,8 @@ function notConverged(record: Unwarned): Warning[] {
   )
 }
 
-/** Its members are not told of one by one. */
-function hostsLost({ hosts }: Unwarned): Warning[] {
+/** A lost host gets one warning, instead of one for each of its members. */
+function hostsLost({ hosts }: RecordWithoutWarnings): Warning[] {
   return (hosts ?? []).flatMap(({ name, members, lostAtS }) =>
     when(
       lostAtS !== null,
@@ -128,7 +128,7 @@ function hostsLost({ hosts }: Unwarned): Warning[] {
   )
 }
 
-function agentsDied({ perAgent, hosts }: Unwarned): Warning[] {
+function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Warning[] {
   const lost = (hosts ?? []).filter(({ lostAtS }) => lostAtS !== null)
   const others = perAgent.filter(({ agent }) =>
     lost.every(({ members }) => !members.includes(agent)),
@@ -153,7 +153,7 @@ function agentsDied({ perAgent, hosts }: Unwarned): Warning[] {
   })
 }
 
-function falsePositives(record: Unwarned): Warning[] {
+function falsePositives(record: RecordWithoutWarnings): Warning[] {
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
   return when(
     (suspicions ?? deaths ?? 0) > 0,
@@ -163,7 +163,7 @@ function falsePositives(record: Unwarned): Warning[] {
   )
 }
 
-function missedCrashes({ detection, falsePositives }: Unwarned): Warning[] {
+function missedCrashes({ detection, falsePositives }: RecordWithoutWarnings): Warning[] {
   const missed = detection.filter(({ allDeadS }) => allDeadS === null).length
   return when(
     missed > 0 && falsePositives.deaths !== null,
@@ -173,7 +173,7 @@ function missedCrashes({ detection, falsePositives }: Unwarned): Warning[] {
   )
 }
 
-function timedOut({ probes, faults }: Unwarned): Warning[] {
+function timedOut({ probes, faults }: RecordWithoutWarnings): Warning[] {
   const { sent, timedOut: lost } = probes
   if (sent === null || lost === null) return []
   return when(
@@ -184,7 +184,7 @@ function timedOut({ probes, faults }: Unwarned): Warning[] {
   )
 }
 
-function unbalanced({ probes }: Unwarned): Warning[] {
+function unbalanced({ probes }: RecordWithoutWarnings): Warning[] {
   const { intended, skipped, sent, acked, ackedIndirect, timedOut: lost, inFlight } = probes
   const begun = sumOf([sent, skipped])
   const ended = sumOf([acked, ackedIndirect, lost, inFlight])
@@ -196,18 +196,18 @@ function unbalanced({ probes }: Unwarned): Warning[] {
   )
 }
 
-/** Null where one of them is not known. */
+/** Null if any of the counts is unknown. */
 function sumOf(counts: readonly (number | null)[]): number | null {
   const known = counts.filter((count) => count !== null)
   return known.length < counts.length ? null : known.reduce((sum, count) => sum + count, 0)
 }
 
-/** Only what is known can differ. */
+/** An unknown count never differs from another. */
 function differ(one: number | null, other: number | null): boolean {
   return one !== null && other !== null && one !== other
 }
 
-function skippedCycles({ probes: { intended, skipped } }: Unwarned): Warning[] {
+function skippedCycles({ probes: { intended, skipped } }: RecordWithoutWarnings): Warning[] {
   return when(
     intended !== null && skipped !== null && skipped > intended * SKIPPED_SHARE_MAX,
     'cycles-skipped',
@@ -216,7 +216,7 @@ function skippedCycles({ probes: { intended, skipped } }: Unwarned): Warning[] {
   )
 }
 
-function longGarbageCollection({ runtime }: Unwarned): Warning[] {
+function longGarbageCollection({ runtime }: RecordWithoutWarnings): Warning[] {
   const longestS = runtime?.gc.protocol.measuredMaxS ?? 0
   return when(
     longestS > PROTOCOL_GC_S_MAX,
@@ -226,7 +226,7 @@ function longGarbageCollection({ runtime }: Unwarned): Warning[] {
   )
 }
 
-function bareRttMoved({ bareRtt }: Unwarned): Warning[] {
+function bareRttMoved({ bareRtt }: RecordWithoutWarnings): Warning[] {
   const ratio = bareRtt === null ? undefined : bareRttMove(bareRtt)
   return when(
     ratio !== undefined,
@@ -236,7 +236,7 @@ function bareRttMoved({ bareRtt }: Unwarned): Warning[] {
   )
 }
 
-function delayedTelemetry({ runtime }: Unwarned): Warning[] {
+function delayedTelemetry({ runtime }: RecordWithoutWarnings): Warning[] {
   const longestS = runtime?.telemetryDelay.measuredMaxS ?? 0
   return when(
     longestS > TELEMETRY_DELAY_S_MAX,
@@ -246,7 +246,7 @@ function delayedTelemetry({ runtime }: Unwarned): Warning[] {
   )
 }
 
-function networkBehind({ network, parallel }: Unwarned): Warning[] {
+function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] {
   const held = network?.held?.p99S
   return when(
     // A few milliseconds matter only to RTTs, which parallel runs do not have.
@@ -257,10 +257,10 @@ function networkBehind({ network, parallel }: Unwarned): Warning[] {
   )
 }
 
-/** How the target of a TCP ping counts it when the sender has given up, as after a pause or packet loss. */
+/** The errors that a TCP ping's target records if the sender gave up, as after a pause or packet loss. */
 const ABANDONED_STREAM = /^stream-(?:closed|deadline|ECONNRESET|EPIPE)$/
 
-function malformedMessages({ messages, implementation }: Unwarned): Warning[] {
+function malformedMessages({ messages, implementation }: RecordWithoutWarnings): Warning[] {
   const malformed = Object.entries(messages?.malformed ?? {}).filter(
     ([reason]) => !(implementation.settings['tcpPing'] === true && ABANDONED_STREAM.test(reason)),
   )
@@ -276,10 +276,10 @@ function malformedMessages({ messages, implementation }: Unwarned): Warning[] {
   )
 }
 
-function busyMachine({ environment, world, parallel }: Unwarned): Warning[] {
+function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): Warning[] {
   const { loadAverage1m, cores } = environment
   return when(
-    // Virtual time passes as it should on any machine.
+    // Host load does not affect a simulation, which runs on virtual time.
     world !== 'simulated' && parallel === undefined && loadAverage1m > cores,
     'busy-machine',
     `the machine was busy when the run began: load ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')}`,
@@ -287,7 +287,7 @@ function busyMachine({ environment, world, parallel }: Unwarned): Warning[] {
   )
 }
 
-function stolenCpu({ machineCpu }: Unwarned): Warning[] {
+function stolenCpu({ machineCpu }: RecordWithoutWarnings): Warning[] {
   const { usedS, stolenS } = machineCpu ?? { usedS: 0, stolenS: 0 }
   const share = stolenS / (usedS + stolenS)
   return when(
@@ -299,7 +299,7 @@ function stolenCpu({ machineCpu }: Unwarned): Warning[] {
 }
 
 /** Processes that mostly sleep can share cores; busy ones cannot. */
-function fewCores({ environment, hosts, perAgent }: Unwarned): Warning[] {
+function fewCores({ environment, hosts, perAgent }: RecordWithoutWarnings): Warning[] {
   const machines = hosts?.map((host) => host.environment) ?? [environment]
   const cores = machines.reduce((sum, machine) => sum + machine.cores, 0)
   const byProcess = new Map(perAgent.map((agent) => [processOf(agent), agent.cpuCores ?? 0]))
@@ -312,7 +312,7 @@ function fewCores({ environment, hosts, perAgent }: Unwarned): Warning[] {
   )
 }
 
-function dirtyTree({ commit }: Unwarned): Warning[] {
+function dirtyTree({ commit }: RecordWithoutWarnings): Warning[] {
   return when(
     commit?.dirty === true,
     'dirty-tree',

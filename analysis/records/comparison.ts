@@ -68,7 +68,9 @@ const compareOptions = z
     plannedBlocks: z.number().int().optional(),
     /** Two-sided significance level; 0.05 by default. Lower it for repeated testing. */
     alpha: z.number().optional(),
-    /** The block counts at which it could stop. `alpha` is then the level of each look, and intervals are 95 % over all. */
+    /**
+     * The block counts at which it could stop. `alpha` is then the level of each look, and intervals are 95 % over all.
+     */
     sequential: z
       .object({ looks: z.array(z.number()).readonly() })
       .readonly()
