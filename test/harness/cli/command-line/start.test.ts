@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { describe, test } from 'node:test'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'
 import { cli } from '../../../support/cli.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { loadCommands } from '../../../support/command-surface.ts'
 
 const manifest = JSON.parse(
@@ -69,12 +70,12 @@ describe('the command line', () => {
     ],
     [['run', '--probe-timeout', '2s'], /--probe-timeout \(2s\) must be below --probe-interval/],
     [['run', 'everything'], /unknown implementation everything\n {2}Use swimbench, serf/],
-    [['bisect', 'HEAD'], /Missing 1 required arg/],
+    [['bisect', 'HEAD'], /bisect needs two commits, GOOD and BAD/],
     [['agent', '--bind', 'nowhere'], /--bind nowhere is not a valid address/],
   ]
   for (const [args, message] of misuses) {
     test(`refuses ${args.join(' ')} with a way out and exit code 2`, async () => {
-      const { code, stdout, stderr } = await cli(args)
+      const { code, stdout, stderr } = await cliInProcess(args)
       assert.equal(code, 2)
       assert.equal(stdout, '')
       assert.match(stderr, message)
