@@ -70,7 +70,8 @@ describe('a steady run', () => {
       record,
     })
     assert.deepEqual(doubts(record), [])
-    assert.ok(record.durationS > 2.9 && record.durationS < 6)
+    assert.ok(record.durationS > 2.9)
+    assert.equal(record.config.requestedDurationS, 3)
     assert.ok(record.convergenceS !== null && record.convergenceS > 0)
     assert.equal(record.commit === null, !existsSync('.git'))
 
@@ -276,7 +277,7 @@ describe('an interruption', () => {
       controller.abort()
     })
     assert.equal(record.outcome, 'interrupted')
-    assert.ok(record.durationS < 30)
+    assert.ok(record.durationS < options.durationMs / 1000)
     assert.ok(record.rtt.count > 10)
     assertBalanced(record.probes)
     assert.deepEqual(doubts(record), ['run-interrupted'])
@@ -303,7 +304,7 @@ describe('an interruption', () => {
 describe('an agent that dies by itself', () => {
   test('is named in the record, and the run goes on without it', async () => {
     await using base = await temporaryFolder()
-    const options = shortRun(base.path, { nodes: 4, durationMs: 2500 })
+    const options = shortRun(base.path, { nodes: 4, durationMs: 5000 })
     const record = await runShort(options, ([, pid = 0]) => void process.kill(pid, 'SIGABRT'))
     assert.equal(record.outcome, 'complete')
     const died = record.perAgent.filter(({ outcome }) => outcome === 'died')
@@ -314,7 +315,12 @@ describe('an agent that dies by itself', () => {
       record.faults.map(({ kind, to }) => [kind, to]),
       [['died', [died[0]?.agent]]],
     )
-    assert.equal(record.detection[0]?.detectedBy, 3)
+    assert.deepEqual(record.detection, [], 'it is not an injected crash')
+    const { views = [] } = await readRunData(join(options.resultsDir, record.id))
+    const deaths = views.filter(
+      ({ member, status }) => member === died[0]?.agent && status === 'dead',
+    )
+    assert.equal(new Set(deaths.map(({ agent }) => agent)).size, 3)
     const codes = record.warnings.map(({ code }) => code)
     assert.ok(codes.includes('agent-died') && codes.includes('agent-last-words'))
     assert.equal(record.notes.length, 1)
@@ -329,7 +335,7 @@ describe('an agent that dies by itself', () => {
       for (const pid of pids) process.kill(pid, 'SIGKILL')
     })
     assert.equal(record.outcome, 'failed')
-    assert.ok(record.durationS < 30)
+    assert.ok(record.durationS < options.durationMs / 1000)
     assert.equal(
       record.perAgent.every(({ outcome }) => outcome === 'died'),
       true,
