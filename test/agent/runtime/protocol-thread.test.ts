@@ -220,7 +220,8 @@ function roundTrips(prober: AgentChild, peer: AgentChild): [ProbeRow, ArrivalRow
     for (const row of rows) answers.set(row[1], row)
   }
   return prober.of('probes').flatMap(({ rows, arrivals = [] }) => {
-    assert.equal(arrivals.length, rows.length)
+    // A line without any direct ack has no arrivals.
+    if (rows.some((row) => row[5] === 'acked')) assert.equal(arrivals.length, rows.length)
     return rows.flatMap((row, index): [ProbeRow, ArrivalRow, AnswerRow][] => {
       const arrival = arrivals[index]
       if (!arrival) return []
