@@ -3,7 +3,7 @@
  * that caused it. The machines' clocks are too inexact to sort by time alone. But a switch reports a packet's arrival
  * from another switch before any reply to it, so its later packets are held until that packet has been emitted.
  */
-import type { Crossing } from './wire/pcapng.ts'
+import type { Crossing } from './switch/pcapng.ts'
 
 /** A captured packet. All switches' times have been converted to one clock. */
 export type SentPacket = {

@@ -10,7 +10,7 @@ import {
   STATISTICS,
   UNKEPT_PACKET,
   WATERMARK,
-} from './wire/pcapng.ts'
+} from './switch/pcapng.ts'
 
 /** Times are nanoseconds of CLOCK_MONOTONIC. */
 export type SeenPacket = {

@@ -4,8 +4,8 @@ import { Capture } from '../machine/files/capture.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { JoinedPackets } from './join-packets.ts'
 import { type CaptureListener, type Kept, PacketReader, type SeenPacket } from './packet-reader.ts'
+import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './switch/pcapng.ts'
 import type { VirtualSwitch } from './virtual-switch.ts'
-import { PACKET_OVERHEAD_BYTES, sectionBlock, writePacket } from './wire/pcapng.ts'
 
 export type PacketOptions = {
   /** The path of the pcapng file. */

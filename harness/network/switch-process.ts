@@ -11,7 +11,7 @@ import { type Gateway, openGateway } from './gateway.ts'
 import type { Replies, Reply, Request, SwitchProcessOptions } from './messages.ts'
 import { type VirtualSwitch, virtualHost } from './virtual-switch.ts'
 
-const ENTRY = fileURLToPath(new URL(`./wire/main${extname(import.meta.url)}`, import.meta.url))
+const ENTRY = fileURLToPath(new URL(`./switch/main${extname(import.meta.url)}`, import.meta.url))
 /** How long the switch may take to flush its last captured packets. */
 const END_MS = 5000
 /** The last octet of the first gateway's address. Further gateways count down from it. */

@@ -20,7 +20,7 @@ function statusOf(address: string, headers: Record<string, string> = {}): Promis
 }
 
 describe('a page', () => {
-  test('is served where somebody wants it, and under that address alone', async () => {
+  test('is served on the requested address, and only under that host name', async () => {
     await using server = await PageServer.open(CONTENT, { host: '127.0.0.2', port: 0 })
     const { host, origin } = new URL(server.address)
     assert.match(host, /^127\.0\.0\.2:\d+$/)
@@ -40,7 +40,7 @@ describe('a page', () => {
     assert.equal(await statusOf(server.address, { origin }), 200)
   })
 
-  test('that cannot be made is an answer, and the next one is served', async () => {
+  test('that fails to render gives an error response, and the next one is served', async () => {
     const file = (path: string) => {
       if (path === 'broken') throw new Error('no such thing')
       return CONTENT.file(path)

@@ -7,7 +7,7 @@ import {
   sectionBlock,
   UNKEPT_PACKET,
   writePacket,
-} from '../../../harness/network/wire/pcapng.ts'
+} from '../../../harness/network/switch/pcapng.ts'
 
 const EPOCH_NS = 1_765_972_187_123_456_789n
 const SENT_NS = 86_400_000_000_007n

@@ -7,7 +7,7 @@ import {
   sectionBlock,
   statisticsBlock,
   writePacket,
-} from '../../../../harness/network/wire/pcapng.ts'
+} from '../../../../harness/network/switch/pcapng.ts'
 
 /** The blocks of a file by type and body, as any reader walks through them. */
 function blocksOf(file: Buffer): { readonly type: number; readonly body: Buffer }[] {

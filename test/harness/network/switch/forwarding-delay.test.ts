@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ForwardingDelay } from '../../../../harness/network/wire/forwarding-delay.ts'
+import { ForwardingDelay } from '../../../../harness/network/switch/forwarding-delay.ts'
 
 test('forwarding delays are summarized, and a reset clears them', () => {
   const lateness = new ForwardingDelay()

@@ -8,8 +8,8 @@ const NOWHERE = -1
 test('with a slow reader, arrival records are still buffered, and omitted ones are counted', {
   skip: platform() !== 'linux',
 }, async () => {
-  const { PacketLog } = await import('../../../../harness/network/wire/packet-log.ts')
-  const { SwitchClock } = await import('../../../../harness/network/wire/switch-clock.ts')
+  const { PacketLog } = await import('../../../../harness/network/switch/packet-log.ts')
+  const { SwitchClock } = await import('../../../../harness/network/switch/switch-clock.ts')
   const listensAt = { address: '127.0.0.1', port: 9000 }
   const log = new PacketLog(NOWHERE, new SwitchClock(), 1e9, { isWatched: true, listensAt })
   const packet = { bytes: Buffer.alloc(1000), start: 0, sizeBytes: 1000, sentS: 0, sentNs: 0 }

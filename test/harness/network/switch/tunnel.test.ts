@@ -21,7 +21,7 @@ async function takes(tunnel: { take(): boolean }): Promise<boolean> {
 test('tunnelled packets arrive unchanged, and only from a switch with the key', {
   skip: platform() !== 'linux',
 }, async () => {
-  const { Tunnel } = await import('../../../../harness/network/wire/tunnel.ts')
+  const { Tunnel } = await import('../../../../harness/network/switch/tunnel.ts')
   const wires = (await takePorts(ADDRESS, 0, 3)).map((port) => ({ address: ADDRESS, port }))
   const [one, other, stranger] = wires.map((wire) => new Tunnel(wire))
   assert.ok(one && other && stranger)
