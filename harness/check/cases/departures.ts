@@ -1,4 +1,4 @@
-/** Cases in which members stop, for good or for a moment. */
+/** Cases in which members stop, permanently or briefly. */
 import type { Limits } from '../../../analysis/conformance/limits.ts'
 import type { Case, Trial } from '../trial.ts'
 
@@ -6,7 +6,10 @@ import type { Case, Trial } from '../trial.ts'
 const RESURRECTION_WATCH_S_MAX = 30
 /** A single pause may fall between probes. */
 const PAUSES = 4
-/** Detection includes the wait for a probe, which a pause may not get, so stay well below it. */
+/**
+ * The detection time includes the wait for the next probe. A paused member may be probed at once, so the pause must be
+ * much shorter.
+ */
 const PAUSE_SHARE_OF_DETECTION = 0.4
 
 export const crash: Case = {
@@ -55,7 +58,7 @@ export function resurrectionWatchS({ detectionS, repairS }: Limits): number {
   return Math.min(Math.max(detectionS, repairS), RESURRECTION_WATCH_S_MAX)
 }
 
-/** The seconds from a crash until the first member declares it. */
+/** Returns the seconds from a crash until the first member declares the victim dead. */
 async function measureDetection(trial: Trial): Promise<number> {
   const victim = trial.victim()
   await trial.stage.crash(victim)

@@ -3,7 +3,7 @@ import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { Case, Trial } from '../trial.ts'
 import { resurrectionWatchS } from './departures.ts'
 
-/** For implementations that never forget a dead member. */
+/** The length of the partition for implementations that never forget a dead member. */
 const LONG_PARTITION_S = 30
 
 export const cutLink: Case = {
@@ -65,7 +65,7 @@ export const stalePackets: Case = {
   mayEndSplit: true,
   isSlow: true,
   async run(trial) {
-    // The victim still hears that it is suspected, so its refutations are among the held packets.
+    // The victim still receives the suspicions about itself, so its refutations are among the held packets.
     const victim = trial.victim()
     await trial.disturb({ from: victim, hold: true })
     await trial.expect('detected', victim)
@@ -73,7 +73,8 @@ export const stalePackets: Case = {
     await trial.heal()
     await trial.expect('recovered')
     await trial.expectFor(resurrectionWatchS(trial.limits), 'stays-removed', [victim])
-    // On release, each side hears from members that it has declared dead. The shared final steps detect a flood.
+    // On release, each side receives packets from members that it has declared dead. The shared final steps detect a
+    // flood.
     await isolateUntilDead(trial, { hold: true })
   },
 }
