@@ -1,4 +1,7 @@
-/** One check: a trial per case and repeats of those that fail, or a trial per simulated seed. Writes `results/<id>/` with `check.json` and the report. */
+/**
+ * Runs one check. On real processes it runs each case once and repeats those that fail; in a simulation it runs each
+ * case once per seed. It writes `check.json` and the report to `results/<id>/`.
+ */
 
 import { join, relative } from 'node:path'
 import type { CaseName } from '../../analysis/conformance/guarantees.ts'
@@ -39,7 +42,10 @@ export type WrittenCheck = { readonly result: CheckResult; readonly page: string
 type Finished = Map<CaseName, readonly CaseRun[]>
 type Results = readonly TrialResult<CaseTrial>[]
 
-/** Saves `check.json` after each run, or each simulated case. Throws if the program or the virtual network cannot be started at all. */
+/**
+ * Saves `check.json` after each run, or each simulated case. Throws if the program or the virtual network cannot be
+ * started at all.
+ */
 export async function performCheck(plan: CheckPlan, context: Context): Promise<WrittenCheck> {
   const { cases, limits, notGuaranteed, attempts, simulation, resumed } = plan
   const { program, simulator: _, ...settings } = plan.run
@@ -135,7 +141,7 @@ async function runCases(
     resultsDir: check.resultsDir,
     tracesDir: check.tracesDir,
     reuses: true,
-    // A cluster that does not form or converge is a result here.
+    // A cluster that does not form or converge is a finding of the check, not an invalid run.
     problemOf(attempt, { label }, hasAnyFormed) {
       hasAnyStarted ||= hasAnyFormed || attempt.record !== undefined
       if (!hasAnyStarted) throw attempt.error

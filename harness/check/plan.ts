@@ -1,4 +1,4 @@
-/** What a check is asked to do, and the trials that follow from it. */
+/** The plan of a check, and the trials that it needs. */
 import {
   CASE_MEMBERS,
   type CaseName,

@@ -193,7 +193,7 @@ export function caseScenario(
         await expectResponsive(trial).catch(ignoreIfExempt)
         if (hasPassed && !testCase.mayEndSplit)
           await trial.expect('still-converged').catch(ignoreIfExempt)
-        await expectLonerResponsive(trial)
+        await expectIsolatedResponsive(trial)
         stage.mark(MARKS.finished)
       } catch (error) {
         if (!(error instanceof Violation)) throw error
@@ -219,7 +219,7 @@ async function expectResponsive(trial: Trial): Promise<void> {
 }
 
 /** A victim that has not rejoined cannot see the final crash, so give it a new member to report. */
-async function expectLonerResponsive(trial: Trial): Promise<void> {
+async function expectIsolatedResponsive(trial: Trial): Promise<void> {
   const { stage, victims } = trial
   const views = trial.views()
   const loner = stage.members.find(

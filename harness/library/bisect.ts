@@ -32,7 +32,7 @@ export const bisectOptions = {
     char: 'm',
     placeholder: '<metric>',
   }),
-  // The default resolves 10 % at a usual spread, with the confidence that a whole bisection needs.
+  // With typical noise, the default resolves a change of 10 % at the confidence that a whole bisection needs.
   blocks: integer(`Maximum number of blocks per commit. Each commit starts with ${BLOCKS_MIN}.`, {
     default: 24,
     min: BLOCKS_MIN,
@@ -52,7 +52,9 @@ const BISECT: MeasurementKind = {
   find: (name, resultsDir) => findMeasurement(name, resultsDir, BISECTION_FILE),
 }
 
-/** `ends` are GOOD and BAD. Without them, a resumed bisection keeps its commits, although their branches may have moved. */
+/**
+ * `ends` are GOOD and BAD. Without them, a resumed bisection keeps its commits, although their branches may have moved.
+ */
 export async function performBisect(
   ends: readonly string[],
   asked: Input,

@@ -103,7 +103,7 @@ export const checkOptions = {
 }
 
 type CheckedSubject = Subject & { readonly run: Omit<CheckPlan['run'], 'seed' | 'warmupMs'> }
-type Asked = Given<typeof checkOptions>
+type GivenOptions = Given<typeof checkOptions>
 
 const CHECK: MeasurementKind = {
   command: 'check',
@@ -154,7 +154,7 @@ export async function performCheck(
 
 async function openChecked(
   spec: string | undefined,
-  given: Asked,
+  given: GivenOptions,
   session: Session,
 ): Promise<Pick<CheckPlan, 'simulation'> & { readonly subject: CheckedSubject }> {
   const note = (text: string): void => session.note(text)
@@ -181,7 +181,10 @@ async function openChecked(
   }
 }
 
-/** Without the options that the command for repeating one case replaces, or does not need. */
+/**
+ * Returns the command that repeats this check. It omits the options that repeating a single case replaces or does not
+ * need.
+ */
 function suiteCommand(spec: string | undefined, input: Input): string {
   const { case: _, seed, jobs, attempts, simulate, runs, junit, out, resume, ...kept } = input
   return ['swimbench', 'check', spec ?? [], flagWords(checkOptions, kept)]
@@ -190,7 +193,7 @@ function suiteCommand(spec: string | undefined, input: Input): string {
     .join(' ')
 }
 
-function refuseContradictions(given: Asked): void {
+function refuseContradictions(given: GivenOptions): void {
   if (given.runs !== undefined && !given.simulate) {
     refuse('--runs needs --simulate', 'On real processes, --attempts repeats a failing case.')
   }
@@ -210,7 +213,7 @@ function refuseContradictions(given: Asked): void {
 
 /** Options override the subject's guarantees, which replace the defaults. */
 export function statedGuarantees(
-  given: Asked,
+  given: GivenOptions,
   { guarantees, protocol }: Pick<Subject, 'guarantees' | 'protocol'>,
   adapter?: Adapter,
 ): StatedGuarantees {

@@ -80,7 +80,7 @@ export const compareOptions = {
   ...interleavedOptions,
 }
 
-type Asked = Given<typeof compareOptions>
+type GivenOptions = Given<typeof compareOptions>
 
 const COMPARE: MeasurementKind = {
   command: 'compare',
@@ -94,7 +94,7 @@ const COMPARE: MeasurementKind = {
   },
 }
 
-/** `needsVerdict` names a flag of the caller's that a sweep cannot serve. */
+/** `needsVerdict` names a flag of the caller, such as --fail-on, that needs a verdict and so rules out a sweep. */
 export async function performCompare(
   sides: readonly string[],
   asked: Input,
@@ -145,11 +145,11 @@ export async function performCompare(
   return { ...report, result: report.findings.comparison }
 }
 
-function valuesFor(given: Asked): Values<typeof compareOptions> {
+function valuesFor(given: GivenOptions): Values<typeof compareOptions> {
   return { ...given, ...withDefaults(compareOptions, given) }
 }
 
-/** Includes the options of a user's scenario. */
+/** Whether an option affects how the runs are measured. The options of a user's scenario do. */
 function isMethod(name: string): boolean {
   return (
     ['blocks', 'budget', 'serial'].includes(name) ||
@@ -169,10 +169,10 @@ async function plannedBlocks(
   return (await storedPlan(resumed.folder, resumed.folder)).set.planned
 }
 
-/** What is compared with what, and whether it may be measured. */
+/** Returns the two sides, and whether they are measured always, never or only if they have no recorded runs. */
 export function questionFrom(
   [base, candidate]: readonly string[],
-  { aa, resume, measure }: Asked,
+  { aa, resume, measure }: GivenOptions,
 ): Pick<CompareRequest, 'base' | 'candidate' | 'measure'> {
   const mustMeasure = aa || resume !== undefined
   if (measure === false && mustMeasure)
@@ -189,7 +189,7 @@ export function questionFrom(
 async function performSweep(
   owner: Measurement,
   table: OptionTable,
-  given: Asked,
+  given: GivenOptions,
   session: Session,
 ): Promise<SweepOutcome> {
   const { blocks, jobs, out } = valuesFor(given)
@@ -214,10 +214,13 @@ async function performSweep(
   return await finishSweep(measured, { ...given, isInterrupted: session.signal.aborted })
 }
 
-/** Every side with every swept combination. A swept value that a side does not support is skipped with a note. */
+/**
+ * Combines every side with every combination of swept values. A value that a side does not support is skipped with a
+ * note.
+ */
 async function pointsFrom(
   sides: readonly string[],
-  given: Asked,
+  given: GivenOptions,
   session: Session,
 ): Promise<SweepPoint[]> {
   if (sides.length === 0) {
@@ -227,7 +230,7 @@ async function pointsFrom(
     )
   }
   const { spans: _, ...sweepable } = methodOptions
-  // Keyed by their options, so that a default which is also spelt out is measured once.
+  // Points are keyed by their options, so that a default which is also given explicitly is measured only once.
   const points = new Map<string, SweepPoint>()
   const skipped = new Set<string>()
   for (const { settings, given: varied } of variationsOf(sweepable, given)) {

@@ -1,4 +1,4 @@
-/** What every call from another program needs: cancellation, progress, errors and the form of the result. */
+/** Wraps a call from another program. It handles cancellation, progress and errors, and returns plain JSON data. */
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { maskedJson } from '../machine/credentials.ts'
@@ -48,7 +48,7 @@ export function asUserError(error: unknown): UserError {
   })
 }
 
-/** The values of options that are arguments on the command line. */
+/** Validates the library options that are positional arguments on the command line, and returns their values. */
 export function argumentsIn(options: Input): string[] {
   return Object.entries(options).flatMap(([name, values = []]) =>
     [values]

@@ -73,7 +73,7 @@ export async function performRun(
   })
 }
 
-/** Validates the options, opens the subject and chooses what is not set. Starts no member. */
+/** Validates the options, opens the subject and chooses values for the options that are not set. Starts no member. */
 export async function planRun(
   spec: string | undefined,
   asked: Input,

@@ -1,4 +1,4 @@
-/** What a library function needs from its caller, which is the terminal or a program, and what it returns. */
+/** The interface between a library function and its caller, which is the terminal or another program. */
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Context } from '../experiment/engine.ts'
@@ -7,7 +7,7 @@ import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/sweep.t
 import type { OutFolders } from '../records/store/out-folders.ts'
 import type { RunObserver } from '../run/run-options.ts'
 
-/** Ask for an observer once the options are known to be valid, because that opens the live page. */
+/** A function asks for an observer only after validating its options, because that opens the live page. */
 export interface Session {
   readonly signal: AbortSignal
   /** A live page will show the cluster. */

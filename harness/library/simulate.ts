@@ -33,8 +33,11 @@ const RUNS = 20
 const LIBRARY_MEMBER_RUNS = 2000
 /** Long enough for many crashes, and short enough that all cores have work. */
 const ADVICE_DEFAULTS = { scenario: 'crash', duration: 1_800_000 }
-/** Times the runs that settings without false deaths need. Enough for settings with half the allowed rate. */
-const ADVICE_PATIENCE = 4
+/**
+ * A setting gets up to this multiple of the runs needed to confirm one without false deaths. That is enough to confirm
+ * a setting with half the allowed rate.
+ */
+const ADVICE_RUNS_FACTOR = 4
 
 const sweepable = {
   duration: duration(
@@ -133,7 +136,7 @@ export async function performSimulate(
       : { withinS: given.advise / 1000, deathsPerDay: valuesOf(given).falseDeaths }
   const rounds =
     given.runs ??
-    (wish ? ADVICE_PATIENCE * runsToTell(wish, first.durationMs / 3_600_000) : defaultRuns(runs))
+    (wish ? ADVICE_RUNS_FACTOR * runsToTell(wish, first.durationMs / 3_600_000) : defaultRuns(runs))
   if (!stored && runs.length === 1 && ((rounds === 1 && !wish) || session.isLive)) {
     const { simulateOne } = await import('../run/simulation/simulator.ts')
     return { result: await simulateOne(first, await session.runObserver()), folders: first }

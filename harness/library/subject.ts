@@ -42,7 +42,7 @@ export async function openMeasured(
   return { ...subject, run: { preset, protocol, ...(!program.isOurs && { program }) } }
 }
 
-/** Undefined without `--set`. */
+/** Validates the settings of `--set` with the library's simulator. Returns undefined if there are none. */
 async function checkOwnSettings(
   spec = 'swimbench',
   values: Settings,

@@ -1,6 +1,6 @@
 /**
- * What all commands share: with --json, stdout holds the returned record and nothing else, and a
- * failure is `{"error": {message, suggestion, exitCode}}` there. Whatever they log may quote others.
+ * The base classes of all commands. With --json, stdout holds only the returned record, or `{"error": {message,
+ * suggestion, exitCode}}` on failure. Logged text may quote untrusted input, so it is escaped.
  */
 
 import { stripVTControlCharacters } from 'node:util'
@@ -15,7 +15,7 @@ export abstract class BaseCommand extends Command {
 
   protected override async init(): Promise<void> {
     await super.init()
-    // Only a command that runs loads this; help must not wait for it.
+    // Loaded only when a command runs, so that --help stays fast.
     this.#harmless = (await import('../../../analysis/formatting/printable.ts')).printableLines
   }
 
@@ -26,7 +26,7 @@ export abstract class BaseCommand extends Command {
     this.logJson({ error: { message, suggestion: suggestion ?? null, exitCode } })
   }
 
-  /** What a renderer has made for this terminal; with --json nothing. */
+  /** Prints text that a renderer has already escaped and coloured. With --json it prints nothing. */
   protected print(rendered: string): void {
     super.log(rendered)
   }
@@ -44,7 +44,7 @@ export abstract class BaseCommand extends Command {
     return problem
   }
 
-  /** What is spelt out in it stays the same to whoever reads JSON. */
+  /** Escaping control characters does not change the parsed value of the JSON. */
   protected override logJson(value: unknown): void {
     process.stdout.write(`${this.#harmless(maskedJson(withFormerJson(value), 2))}\n`)
   }
@@ -60,7 +60,7 @@ export abstract class ReportCommand extends BaseCommand {
     }),
   }
 
-  /** `files` are named at the end, the page to look at first. */
+  /** `files` are listed at the end of the report. The main page comes first. */
   protected async show(document: Document, files: readonly Link[] = []): Promise<void> {
     const { forTerminal } = await import('../terminal/render-document.ts')
     this.print(forTerminal(document, files, this.argv.includes('--full')))

@@ -1,4 +1,4 @@
-/** What all commands that make captures do alike: Ctrl-C ends a capture early, and its report is shown. */
+/** The base of the capture commands. It shows progress, ends the capture early on Ctrl-C, and prints the report. */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { CaptureObserver } from '../../inspect/capture/let-pass.ts'
 import type { Captured } from '../../inspect/capture/record-capture.ts'
@@ -7,7 +7,7 @@ import { ReportCommand } from './base-command.ts'
 import { listenForInterruption } from './interruption.ts'
 
 export abstract class CaptureCommand extends ReportCommand {
-  /** `opensPage`: in the browser, when all is done. */
+  /** With `opensPage`, the report is opened in the browser at the end. */
   protected async capture(
     opensPage: boolean | undefined,
     record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured>,

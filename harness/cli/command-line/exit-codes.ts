@@ -1,4 +1,7 @@
-/** How a command ends by what it found out. What was asked to fail does; an interruption comes before every verdict. */
+/**
+ * Maps results to exit codes. A comparison fails only on the verdicts that --fail-on names. An interruption takes
+ * precedence over every verdict.
+ */
 
 import { type CheckResult, overallResult } from '../../../analysis/conformance/result.ts'
 import { neverStarts } from '../../../analysis/metrics/run-failures.ts'

@@ -1,6 +1,6 @@
 /**
- * Whatever ended a command, as what a person needs: one message, what to do about it, and the exit
- * code. 1: it failed; 2: it was asked for wrongly.
+ * Turns any error that ended a command into a message, a suggestion and an exit code: 1 for a failure, and 2 for a
+ * usage error.
  */
 
 import { asUserError } from '../../library/host-call.ts'
@@ -19,10 +19,10 @@ export type Failure = {
 
 const USAGE_EXIT_CODE = 2
 
-/** What oclif's parser knows about a command line that it refused. */
+/** The fields that oclif's parser adds to an error about the command line. */
 type ParserError = Error & {
   readonly flags?: readonly string[]
-  /** Words too many, or what is said of arguments that are missing. */
+  /** The surplus arguments, or descriptions of the missing ones. */
   readonly args?: readonly unknown[]
   readonly parse?: { readonly input?: { readonly flags?: Readonly<Record<string, FlagShape>> } }
   readonly oclif?: { readonly exit?: number }
@@ -35,7 +35,7 @@ type FlagShape = {
   readonly helpValue?: string
 }
 
-/** oclif's way of ending early with nothing to tell, as after help. */
+/** oclif throws this to exit early without a message, for example after printing help. */
 export function isOrderlyExit(error: unknown): boolean {
   return systemCode(error) === 'EEXIT'
 }
@@ -53,7 +53,7 @@ export function describeFailure(error: unknown): Failure {
 function failureOf(error: unknown): Failure {
   if (error instanceof UserError) {
     const { suggestion, exitCode } = error
-    // Of a flag, it has words of oclif around it.
+    // If a flag's parser threw the error, oclif has added its own text to the message.
     return { message: readable(error.message).message, suggestion, exitCode }
   }
   const parserError = error as ParserError
@@ -73,7 +73,7 @@ function failureOf(error: unknown): Failure {
   return { message, suggestion, exitCode }
 }
 
-/** A word that no argument takes, and the flag that would: `run 30s` means `run --duration 30s`. */
+/** Reports a surplus argument, and suggests a flag that would take it: `run 30s` means `run --duration 30s`. */
 function unexpectedWord(word: string, error: ParserError): Failure {
   const flag = flagFor(word, error.parse?.input?.flags ?? {})
   return {
@@ -83,14 +83,14 @@ function unexpectedWord(word: string, error: ParserError): Failure {
   }
 }
 
-/** What the values of flags look like, by what help calls them. */
+/** Patterns of flag values, each with its placeholder in the help. */
 const VALUES: readonly (readonly [RegExp, string])[] = [
   [/^\d+(?:\.\d+)?(?:ms|s|m|h)$/, '<duration>'],
   [/^\d+$/, '<n>'],
   [/^\S*:\d+$/, '<address>'],
 ]
 
-/** The first flag, in the order of the help, that takes such a word. */
+/** Returns the first flag, in the order of the help, that accepts this word as its value. */
 function flagFor(word: string, flags: Readonly<Record<string, FlagShape>>): string | undefined {
   const value = VALUES.find(([pattern]) => pattern.test(word))?.[1]
   const fitting = Object.entries(flags).find(
@@ -119,7 +119,7 @@ const SEE_HELP = /\s*See more help with --help\s*$/
 const PARSING = /^Parsing (--\S+)\s+/
 const NO_OPTION = /^Expected (--[^=]+)=(.*) to be one of: (.*)$/s
 
-/** oclif's own messages, said as the rest of this program says things. */
+/** Rewrites oclif's messages in the style of swimbench's own. */
 function readable(text: string): Pick<Failure, 'message' | 'suggestion'> {
   const message = text.replace(SEE_HELP, '').replace(PARSING, '$1: ')
   const choice = NO_OPTION.exec(message)
@@ -141,9 +141,9 @@ export function printFailure(failure: Failure, error: unknown): void {
   const paint = paintFor(stream)
   const columns = columnsOf(stream)
   const { message, suggestion = '' } = failure
-  const told = paintLines([{ text: 'error:', tone: 'bad' }, ` ${message}`], paint)
-  // The last words of a program have lines of their own.
-  const lines = told.split('\n').flatMap((line) => wrap(line, columns, '', '  '))
+  const painted = paintLines([{ text: 'error:', tone: 'bad' }, ` ${message}`], paint)
+  // A message may quote a program's last output, whose line breaks are kept.
+  const lines = painted.split('\n').flatMap((line) => wrap(line, columns, '', '  '))
   if (suggestion !== '') lines.push(...wrapAdvice(paintLines(suggestion, paint), columns, '  '))
   if (process.env['DEBUG'] && error instanceof Error)
     lines.push(paintLines(error.stack ?? '', paint))

@@ -1,7 +1,7 @@
 /**
- * Ctrl-C, SIGTERM, a terminal that goes away, or the end of the npx that started us: the first asks for an orderly
- * end, a second signal ends the process at once. npm forwards the terminal's signal to its child, which then gets it
- * twice at the same moment, so a second one counts only after a pause.
+ * Turns Ctrl-C, SIGTERM, a closed terminal or the exit of the parent npx into an abort signal. The first signal asks
+ * for an orderly stop, and a second exits at once. npm forwards the terminal's signal to its child, which therefore
+ * receives it twice at the same moment, so a second signal counts only after a pause.
  */
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { whenLauncherEnds } from '../../machine/launcher.ts'

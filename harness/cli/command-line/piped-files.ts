@@ -1,6 +1,6 @@
 /**
- * What a command names may come through a pipe: `journalctl -u consul | swimbench explain -`. That is kept in files until
- * the command ends, because it is read more than once.
+ * Copies piped input, as in `journalctl -u consul | swimbench explain -`, to temporary files, because it is read more
+ * than once. The files last until the command ends.
  */
 
 import { constants, existsSync, openSync, statSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { refuse } from '../../machine/option.ts'
 import { listenForInterruption } from './interruption.ts'
 
 export type PipedFiles = AsyncDisposable & {
-  /** What was named; for a pipe, the file that has what came through it. */
+  /** The given names, with each pipe replaced by the file that holds its data. */
   readonly names: readonly string[]
 }
 
@@ -23,11 +23,11 @@ export async function receivePiped(names: readonly string[]): Promise<PipedFiles
   if (pipes.every((pipe) => pipe === undefined)) return { names, async [Symbol.asyncDispose]() {} }
   const missing = names.find((name, index) => pipes[index] === undefined && !existsSync(name))
   if (missing !== undefined) refuse(`there is no file ${missing}`)
-  await using rooms = new AsyncDisposableStack()
-  const folder = rooms.use(await temporaryFolder())
+  await using resources = new AsyncDisposableStack()
+  const folder = resources.use(await temporaryFolder())
   let isReceived = false
-  // Ctrl-C ends what never ends by itself, such as journalctl -f, and not the command.
-  const { signal } = rooms.use(
+  // Ctrl-C ends an endless input, such as journalctl -f, and the command continues with the data so far.
+  const { signal } = resources.use(
     listenForInterruption(() => {
       if (isReceived) process.exit(INTERRUPTED_EXIT_CODE)
     }),
@@ -46,15 +46,15 @@ export async function receivePiped(names: readonly string[]): Promise<PipedFiles
     throw error
   })
   isReceived = true
-  const room = rooms.move()
-  return { names: files, [Symbol.asyncDispose]: () => room.disposeAsync() }
+  const kept = resources.move()
+  return { names: files, [Symbol.asyncDispose]: () => kept.disposeAsync() }
 }
 
 function pipeOf(name: string): (() => Readable) | undefined {
   const there = existsSync(name) ? statSync(name) : undefined
   if (name === '-' || (name === '/dev/stdin' && !there?.isFile())) return () => process.stdin
   if (!there?.isFIFO()) return undefined
-  // Opened otherwise, a pipe that nobody writes to would keep the process, whatever it is told.
+  // A blocking open of a pipe without a writer would hang the process, and signals could not end it.
   const flags = constants.O_RDONLY | constants.O_NONBLOCK
   return () => new Socket({ fd: openSync(name, flags), readable: true, writable: false })
 }

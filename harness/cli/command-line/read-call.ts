@@ -1,18 +1,18 @@
 /**
- * What a command line asks for: a command, the help of one, or the list of all. A word that is no command is one
- * error that names the command that was probably meant.
+ * Determines whether a command line asks for a command, a command's help or the list of commands. An unknown command
+ * gets an error that suggests the closest one.
  */
 import { closest } from '../../machine/closest.ts'
 import { UserError } from '../../machine/errors.ts'
 
 export type Call =
   | { readonly asks: 'list' }
-  /** `id` is as oclif writes it: `flamegraph:diff`. */
+  /** `id` is in oclif's form, such as `flamegraph:diff`. */
   | { readonly asks: 'help' | 'command'; readonly id: string; readonly argv: readonly string[] }
 
 const HELP = ['--help', '-h']
 
-/** `ids` are those of all commands. */
+/** `ids` are the ids of all commands. */
 export function readCall(argv: readonly string[], ids: readonly string[]): Call {
   const flags = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
   const isHelp =
@@ -25,10 +25,10 @@ export function readCall(argv: readonly string[], ids: readonly string[]): Call 
   const nested = `${own}:${rest[0]}`
   if (ids.includes(nested)) return { asks, id: nested, argv: [...added, ...rest.slice(1)] }
   if (ids.includes(own)) return { asks, id: own, argv: [...added, ...rest] }
-  throw noCommand(name, rest, ids)
+  throw unknownCommand(name, rest, ids)
 }
 
-function noCommand(name: string, rest: readonly string[], ids: readonly string[]): UserError {
+function unknownCommand(name: string, rest: readonly string[], ids: readonly string[]): UserError {
   if (name.startsWith('-')) {
     return new UserError(`missing command before ${name}`, {
       suggestion: `The command comes first, as in: swimbench run ${[name, ...rest].join(' ')}`,
@@ -36,26 +36,26 @@ function noCommand(name: string, rest: readonly string[], ids: readonly string[]
     })
   }
   return new UserError(`unknown command ${name}`, {
-    suggestion: entry(MEANT, name) ?? likeness(name, ids),
+    suggestion: entry(HINTS, name) ?? suggestSimilar(name, ids),
     exitCode: 2,
   })
 }
 
-function likeness(name: string, ids: readonly string[]): string {
+function suggestSimilar(name: string, ids: readonly string[]): string {
   const names = [...ids.filter((id) => !id.includes(':')), ...OTHER_NAMES]
   const near = closest(name, names) ?? names.find((one) => name.length > 2 && one.startsWith(name))
   if (near === undefined) return 'swimbench --help lists all commands.'
   return `Did you mean swimbench ${ownWordsFor(near)[0]}?`
 }
 
-/** Former names and those of other tools, with the words that take their place. They work like our own, and no list shows them. */
-const SAME: Readonly<Record<string, readonly string[]>> = {
-  // What these commands were called before.
+/** Hidden aliases: former command names and names from other tools, each with the words that replace it. */
+const ALIASES: Readonly<Record<string, readonly string[]>> = {
+  // Former names.
   'analyze-trace': ['trace-syscalls'],
   floor: ['bare-rtt'],
   runs: ['report', '--runs-and-captures'],
   visualize: ['report', '--charts'],
-  // What newcomers try.
+  // Names that newcomers try.
   bench: ['run'],
   benchmark: ['run'],
   diff: ['compare'],
@@ -69,8 +69,8 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
 const START = 'swimbench run measures a cluster; swimbench cluster starts an interactive one.'
 const PROMPT = 'Run swimbench cluster, then type this command at its prompt.'
 
-/** Names that could mean more than one thing here, or none, and where to go instead. */
-const MEANT: Readonly<Record<string, string>> = {
+/** Names that are ambiguous or have no equivalent command, each with a hint. */
+const HINTS: Readonly<Record<string, string>> = {
   start: START,
   up: START,
   test: 'swimbench check tests an implementation for correctness; swimbench run measures a cluster.',
@@ -85,14 +85,14 @@ const MEANT: Readonly<Record<string, string>> = {
   open: "swimbench report latest --open opens the last run's report.",
 }
 
-export const OTHER_NAMES: readonly string[] = Object.keys(SAME)
+export const OTHER_NAMES: readonly string[] = Object.keys(ALIASES)
 
 /** The swimbench names that correspond to what a user typed as `name`. */
 export function ownWordsFor(name: string): readonly string[] {
-  return entry(SAME, name) ?? [name]
+  return entry(ALIASES, name) ?? [name]
 }
 
-/** People can type `constructor`, too. */
+/** Ignores inherited properties, because a user can type `constructor`. */
 function entry<Value>(table: Readonly<Record<string, Value>>, name: string): Value | undefined {
   return Object.hasOwn(table, name) ? table[name] : undefined
 }

@@ -1,7 +1,7 @@
 /**
- * Starts the command line: finds out what is asked for, lets oclif read the flags of a command and explain them,
- * and turns whatever goes wrong into one message with a suggestion. oclif is loaded only when it is needed,
- * and told to use the command folder beside this file, be it source or compiled.
+ * Starts the command line. It finds the requested command, lets oclif parse its flags or print its help, and turns any
+ * error into one message with a suggestion. oclif is loaded only when needed, and is pointed at the neighbouring
+ * commands folder, both in the source and in the built package.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
@@ -24,7 +24,7 @@ const VERSION = ['--version', '-v', '-V', 'version']
 
 export async function start(): Promise<void> {
   switchOffMemoryReducer()
-  tellWhereHomeIs()
+  ensureHomeAndShell()
   cacheCompiledCode()
   // A closed pipe, as in `swimbench … | head`, must not end a measurement.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -42,14 +42,14 @@ export async function start(): Promise<void> {
     return
   }
   try {
-    await answer(argv, dirname(manifestPath), manifest)
+    await dispatch(argv, dirname(manifestPath), manifest)
   } catch (error) {
     await reportFailure(error)
   }
 }
 
-/** A container may run us as a user whom its system does not know. Packages that we load ask for home and shell. */
-function tellWhereHomeIs(): void {
+/** In a container, the user may have no passwd entry. Some dependencies then need HOME and SHELL to be set. */
+function ensureHomeAndShell(): void {
   try {
     userInfo()
   } catch {
@@ -63,7 +63,7 @@ function cacheCompiledCode(): void {
   process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())
 }
 
-async function answer(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {
+async function dispatch(argv: readonly string[], root: string, manifest: Manifest): Promise<void> {
   // oclif reads the width when it is loaded, and knows only a variable of its own.
   // When it prints a description below its flag, it exceeds that width by two columns.
   const columns = Number(process.env['COLUMNS']) || process.stdout.columns || 80
@@ -90,7 +90,7 @@ async function answer(argv: readonly string[], root: string, manifest: Manifest)
     const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
     process.stdout.write(`${commandList(config.commands, layout)}\n`)
   } else if (call.asks === 'help') {
-    // Flags stand in the order they are written: what is used most comes first.
+    // Flags are listed in the order of their definitions, which puts the most used first.
     const options = { flagSortOrder: 'none', hideCommandSummaryInDescription: true } as const
     const { columnsOf } = await import('../terminal/paint.ts')
     // oclif indents flag descriptions after wrapping them.

@@ -1,4 +1,4 @@
-/** `swimbench bare-rtt`: what a round trip costs on this machine before any protocol. */
+/** `swimbench bare-rtt`: measures this machine's baseline RTT, without any protocol. */
 
 import type { Distribution } from '../../../analysis/records/run-record.ts'
 import { writeDuration } from '../../machine/duration.ts'
@@ -14,7 +14,7 @@ type BareRttResult = {
   readonly lost: number
 }
 
-/** What is measured is kept in memory until the end. */
+/** All samples are kept in memory until the end. */
 const ROUNDS_MAX = 1_000_000
 
 export const bareRttOptions = {

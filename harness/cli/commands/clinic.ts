@@ -11,7 +11,7 @@ import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 const { duration, join, keyFile, nodes, probeInterval, open, out } = captureOptions
 const TOOL_NAMES = Object.keys(CLINIC_TOOLS) as ClinicTool[]
-/** What it collects grows with the time, and it reads all of it into memory. */
+/** clinic's data grows with the duration, and clinic reads all of it into memory. */
 const DURATION_MS_MAX = 600_000
 
 export const clinicArgs = {

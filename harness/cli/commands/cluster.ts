@@ -1,4 +1,4 @@
-/** `swimbench cluster`: a cluster to play with. */
+/** `swimbench cluster`: starts a cluster with an interactive prompt. */
 
 import { Args } from '@oclif/core'
 import { protocolOptions } from '../../library/options/protocol.ts'

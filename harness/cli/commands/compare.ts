@@ -1,4 +1,4 @@
-/** `swimbench compare`: did it get faster? */
+/** `swimbench compare`: compares the performance of commits or implementations. */
 import { Args } from '@oclif/core'
 import { compareOptions, performCompare } from '../../library/compare.ts'
 import { choice, repeatable } from '../../machine/option.ts'

@@ -1,4 +1,4 @@
-/** `swimbench doctor`: what this machine can do. */
+/** `swimbench doctor`: checks this machine, remote hosts or a member program. */
 
 import { Args } from '@oclif/core'
 import { hostsFrom, hostsOptions } from '../../library/options/common.ts'
@@ -10,7 +10,7 @@ import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 type Diagnosis = {
   readonly ok: boolean
   readonly findings?: readonly Finding[]
-  /** By host, where others than this one were asked for. */
+  /** The findings of each host, with --hosts or --launcher. */
   readonly hosts?: Readonly<Record<string, readonly Finding[]>>
 }
 

@@ -15,7 +15,7 @@ import { choice, text } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
-/** A suggested command abbreviates more inputs than this. */
+/** A suggested command abbreviates its list of inputs if there are more than this. */
 const NAMED_MAX = 3
 
 const { keyFile, ...sourceOptions } = explainOptions
@@ -140,7 +140,7 @@ export default class Explain extends ReportCommand {
   }
 }
 
-/** The arguments that give the same pods again. */
+/** Returns the arguments that select the same pods again. */
 function podWords({ namespace, selector, context, sinceMs, save }: PodQuery): string[] {
   if (save !== undefined) return [shellWord(save)]
   const since = sinceMs === undefined ? undefined : writeDuration(sinceMs)

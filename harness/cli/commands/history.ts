@@ -48,7 +48,7 @@ export function historyOptionsFrom(
   }
 }
 
-/** A number of up to six digits is how many commits; an abbreviated commit is longer. */
+/** A number of up to six digits is a count of commits. An abbreviated commit hash is longer. */
 function sinceFrom(text: string): SinceRequest {
   if (COMMITS.test(text)) {
     if (Number(text) > 0) return { kind: 'last', commits: Number(text) }

@@ -1,4 +1,4 @@
-/** `swimbench perf-stat`: what a process costs the machine. */
+/** `swimbench perf-stat`: counts a process's CPU time, context switches and page faults. */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { PerfStatFile } from '../../inspect/perf-stat/perf-stat-file.ts'
 import type { PerfStatOptions } from '../../inspect/perf-stat/record-perf-stat.ts'

@@ -16,12 +16,12 @@ type Drawn = {
   readonly pictures: readonly string[]
   readonly measurements: readonly Pick<Visualization, 'name' | 'rtt' | 'lag' | 'notes'>[]
 }
-type HandedOver = {
+type Exported = {
   readonly id: string
   readonly tables: readonly WrittenTable[]
   readonly sent: number
 }
-type Asked = Interfaces.InferredFlags<typeof Report.flags>
+type ReportFlags = Interfaces.InferredFlags<typeof Report.flags>
 
 export default class Report extends ReportCommand {
   static override summary = 'List saved results, or show their reports.'
@@ -83,7 +83,7 @@ export default class Report extends ReportCommand {
       summary: 'Send stored spans and metrics to this OTLP collector. OTEL_* variables apply.',
       helpValue: '<url>',
     }),
-    // What `visualize` made of a single run.
+    // Draws the charts of a single run, as the former `visualize` command did.
     charts: Flags.boolean({ hidden: true }),
     // The JSON of `runs` has only runs and captures.
     'runs-and-captures': Flags.boolean({ hidden: true }),
@@ -97,9 +97,9 @@ export default class Report extends ReportCommand {
     const folders = foldersOf(flags.out)
     const { recoverRuns } = await import('../../run/journal/recover-runs.ts')
     for (const problem of await recoverRuns(folders)) this.warn(problem)
-    const isHandedOver = flags.format !== undefined || flags.otlp !== undefined
-    if (name === undefined && !isHandedOver) return this.#list(folders, flags)
-    if (name === undefined || isHandedOver) return this.#handOver(names, folders, flags)
+    const isExport = flags.format !== undefined || flags.otlp !== undefined
+    if (name === undefined && !isExport) return this.#list(folders, flags)
+    if (name === undefined || isExport) return this.#handOver(names, folders, flags)
     const isDrawn = flags.charts || flags.to !== undefined || names.length > 1
     if (isDrawn) return this.#draw(names, folders, flags)
     const { isLog } = await import('../../records/visualize-files.ts')
@@ -120,7 +120,7 @@ export default class Report extends ReportCommand {
     return summary
   }
 
-  async #list(folders: OutFolders, flags: Asked): Promise<object[]> {
+  async #list(folders: OutFolders, flags: ReportFlags): Promise<object[]> {
     const { html, open } = flags
     const { recordedDocument } = await import('../../../analysis/reports/recorded-document.ts')
     const { listEntries, listRecorded } = await import('../stored/result-kinds.ts')
@@ -136,11 +136,11 @@ export default class Report extends ReportCommand {
     return listEntries(flags['runs-and-captures'] ? { runs, captures } : recorded)
   }
 
-  /** Several runs, or logs, on one page. */
+  /** Draws several runs or logs on one page. */
   async #draw(
     names: readonly string[],
     { resultsDir }: OutFolders,
-    { to, html, open }: Asked,
+    { to, html, open }: ReportFlags,
   ): Promise<Drawn> {
     const { visualizeFiles } = await import('../../records/visualize-files.ts')
     const { visualizationDocument } = await import('../../../analysis/reports/visualization.ts')
@@ -162,8 +162,8 @@ export default class Report extends ReportCommand {
   async #handOver(
     names: readonly string[],
     { resultsDir, tracesDir }: OutFolders,
-    { format, otlp, to }: Asked,
-  ): Promise<HandedOver[]> {
+    { format, otlp, to }: ReportFlags,
+  ): Promise<Exported[]> {
     const { runsToHandOver } = await import('../../records/runs-to-hand-over.ts')
     const { writeTables } = await import('../../records/write-tables.ts')
     const { sendTelemetry } = await import('../../records/send-telemetry.ts')
@@ -174,10 +174,10 @@ export default class Report extends ReportCommand {
         'Name one or more, as in `swimbench report latest --format csv`.',
       )
     }
-    const done: HandedOver[] = []
+    const done: Exported[] = []
     /** A set, because every run of a sweep may have the same problem. */
     const problems = new Set<string>()
-    const hand = async (run: StoredRun) => {
+    const exportRun = async (run: StoredRun) => {
       const { id } = run
       const written =
         format && (await writeTables(run, format, to === undefined ? undefined : join(to, id)))
@@ -191,7 +191,7 @@ export default class Report extends ReportCommand {
       done.push({ id, tables, sent: sent?.requests ?? 0 })
     }
     for (const name of names) {
-      for await (const run of runsToHandOver(name, resultsDir)) await hand(run)
+      for await (const run of runsToHandOver(name, resultsDir)) await exportRun(run)
     }
     for (const problem of problems) this.warn(problem)
     return done

@@ -1,4 +1,4 @@
-/** `swimbench run`: the main job. */
+/** `swimbench run`: benchmarks a cluster and records the results. */
 import { Args } from '@oclif/core'
 import { withConfigFile } from '../../library/options/config-file.ts'
 import { performRun, runOptions } from '../../library/run.ts'

@@ -8,10 +8,10 @@ import { captureOptions, captureOptionsFrom, targetOrClusterFrom } from './captu
 
 const { pid, join, keyFile, probeInterval, control, open, out } = captureOptions
 const BACKEND_NAMES: readonly BackendName[] = ['inspector', 'perf', '0x', 'async-profiler']
-/** A profile is kept in memory, in the process that is watched too. */
+/** The profile is kept in memory, both here and in the profiled process. */
 const DURATION_MS_MAX = 600_000
 const DURATION_MS = 10_000
-/** How far a default capture may go for enough samples, so that the command still ends within 30 s. */
+/** The limits up to which a default capture grows to collect enough samples. They keep the command under 30 s. */
 const FOR_SAMPLES = { nodesMax: 64, durationMsMax: 13_000 } as const
 
 export const profileOptions = {
@@ -45,7 +45,7 @@ export const profileOptions = {
   out,
 }
 
-/** What the user has not set may be raised to collect enough samples. */
+/** Options that the user has not set may be raised to collect enough samples. */
 export function profileOptionsFrom(
   values: Values<typeof profileOptions>,
   request: TargetRequest,

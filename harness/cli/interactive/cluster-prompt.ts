@@ -1,6 +1,6 @@
 /**
- * The prompt over a running cluster. On a terminal, what happens meanwhile appears above the line
- * that is being typed; from a pipe, each line is carried out before the next one is read.
+ * The prompt of a running cluster. On a terminal, events appear above the line that is being typed. With piped input,
+ * each command finishes before the next line is read.
  */
 
 import { createInterface, type Interface } from 'node:readline'
@@ -32,7 +32,7 @@ type MemberLine = Extract<AgentEvent, { event: 'member' }>
 const ERASE_LINE = '\r\u001b[2K'
 
 class ClusterPrompt {
-  /** How many lines could not be carried out. */
+  /** The number of commands that failed. */
   failures = 0
   #cluster: ProcessCluster
   #input: NodeJS.ReadStream
@@ -69,10 +69,10 @@ class ClusterPrompt {
     return this.#input.isTTY === true && this.#output.isTTY === true
   }
 
-  /** Reads and carries out lines until `quit`, the end of input or the signal. */
+  /** Reads and executes lines until `quit`, the end of the input or the abort signal. */
   async run(): Promise<void> {
     const readline = this.#readline
-    // readline takes Ctrl-C from the terminal for itself; hand it on to who listens for the signal.
+    // readline intercepts Ctrl-C, so the signal is raised again for its other listeners.
     readline.on('SIGINT', () => process.kill(process.pid, 'SIGINT'))
     const end = () => readline.close()
     this.#signal.addEventListener('abort', end)
@@ -169,8 +169,8 @@ class ClusterPrompt {
       event: (_process: LaunchedProcess, event: AgentEvent) => {
         if (event.event === 'member') {
           const line = this.#numbered(event)
-          const who = `${clockTime()} ${line.agent}:`
-          this.print([{ text: who, look: 'quiet' }, ' ', ...memberChange(line)])
+          const prefix = `${clockTime()} ${line.agent}:`
+          this.print([{ text: prefix, look: 'quiet' }, ' ', ...memberChange(line)])
         }
         if (event.event === 'error') {
           this.print({ text: `${event.agent}: ${event.message}`, tone: 'bad' })
@@ -185,15 +185,15 @@ class ClusterPrompt {
     }
   }
 
-  /** With numbers for addresses: they are what commands take, and short. */
+  /** Replaces addresses with agent numbers, which are shorter and are what the commands take. */
   #numbered(line: MemberLine): MemberLine {
     const named = (address: string) => {
       const index = this.#cluster.addresses.indexOf(address)
       return index === -1 ? address : `agent ${index}`
     }
     const { agent, peer, by } = line
-    const told = { ...line, agent: named(agent), peer: named(peer) }
-    return by === undefined ? told : { ...told, by: named(by) }
+    const numbered = { ...line, agent: named(agent), peer: named(peer) }
+    return by === undefined ? numbered : { ...numbered, by: named(by) }
   }
 
   get #layout() {
@@ -210,7 +210,7 @@ class ClusterPrompt {
   }
 }
 
-/** Returns how many commands could not be carried out. */
+/** Returns the number of commands that failed. */
 export async function runClusterPrompt(options: ClusterSpec): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${options.nodes} agents.\n`)

@@ -1,4 +1,4 @@
-/** The language of the cluster prompt: one line is one command. Typing mistakes are values. */
+/** Parses the commands of the cluster prompt, one per line. A mistake is returned as a value, not thrown. */
 import { closest } from '../../machine/closest.ts'
 import { parseDuration } from '../../machine/duration.ts'
 
@@ -39,7 +39,7 @@ const ARGUMENTS: Record<Entry['takes'], { readonly name: string; readonly exampl
   duration: { name: ' DURATION', example: ' 2s' },
 }
 
-/** Empty lines and those that begin with `#` do nothing; `exit` is what other prompts call `quit`. */
+/** Empty lines and lines that begin with `#` do nothing. `exit` is an alias of `quit`. */
 export function parsePromptLine(line: string): ParsedPrompt {
   const [word = '', argument, ...rest] = line.trim().split(/\s+/)
   if (word === '' || word.startsWith('#')) return { ok: true, command: { kind: 'nothing' } }
@@ -73,7 +73,7 @@ export function parsePromptLine(line: string): ParsedPrompt {
   }
 }
 
-/** What the tab key offers, in readline's form: the candidates, and the text they complete. */
+/** Returns the tab completions in readline's form: the candidates, and the text that they complete. */
 export function completePrompt(line: string, agents: readonly number[]): [string[], string] {
   const words = line.trimStart().split(/\s+/)
   const [word = '', typed = ''] = words

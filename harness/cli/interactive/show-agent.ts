@@ -1,4 +1,4 @@
-/** One agent in a process of its own, shown in this terminal until it ends or is told to. */
+/** Runs one agent in a child process and prints its events, until it exits or is stopped. */
 
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { isTelemetryWanted } from '../../../agent/telemetry/environment.ts'
@@ -21,13 +21,13 @@ export type ShownAgent = {
   readonly join: readonly string[]
   readonly cluster: string
   readonly keyFile: string | undefined
-  /** It may listen without a key where other machines reach it. */
+  /** Allows a non-loopback address without a key. */
   readonly isWithoutKey: boolean
   readonly metadata?: string | undefined
   readonly seed: number
   readonly protocol: ProtocolConfig
   readonly transport: TransportChoice
-  /** The agent's own lines instead of ours. */
+  /** Prints the agent's JSON lines instead of formatted text. */
   readonly json: boolean
   readonly signal: AbortSignal
 }
@@ -41,7 +41,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
   const stream = process.stdout
   const paint = paintFor(stream)
   const view = new AgentView(paint)
-  const say = (text: string) => {
+  const printLine = (text: string) => {
     const lines = wrap(text, columnsOf(stream), `${paint('dim', clockTime())}  `, MARGIN)
     stream.write(`${lines.join('\n')}\n`)
   }
@@ -51,7 +51,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
       if (options.json) stream.write(`${printable(text)}\n`)
     },
     event(_agent, event) {
-      if (!options.json) for (const text of view.take(event)) say(paintText(text, paint))
+      if (!options.json) for (const text of view.take(event)) printLine(paintText(text, paint))
     },
   }
   const { signal, metadata } = options
@@ -73,7 +73,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
   if (metadata !== undefined) agent.send({ command: 'set-metadata', metadata })
   const tick = () => {
     const text = view.tick(columnsOf(stream) - MARGIN.length)
-    if (text !== undefined) say(text)
+    if (text !== undefined) printLine(text)
   }
   const ticking = options.json ? undefined : setInterval(tick, TICK_MS)
   try {
@@ -88,7 +88,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
   }
 }
 
-/** `bind` with a real port, once nobody else has it: a taken one is refused before anything starts. */
+/** Returns `bind` with a free port. A port that is in use is refused before the agent starts. */
 async function freeAddress(bind: string): Promise<string> {
   const [, host, port] = ADDRESS.exec(bind) ?? []
   if (host === undefined || Number(port) > 65_535) {

@@ -1,4 +1,4 @@
-/** Lists and finds stored results. Each kind has a marking file, a parser, a section in the list and a report. */
+/** Lists and finds stored results. Each kind has a marker file, a parser, a section in the list and a report. */
 
 import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
@@ -50,7 +50,7 @@ type Request = Place & {
   readonly warn: (text: string) => void
 }
 type Report = {
-  /** What the command that measured it prints with `--json`. */
+  /** The value that the measuring command prints with `--json`. */
   readonly summary: object
   readonly document: Document
   readonly files: readonly Link[]
@@ -97,7 +97,7 @@ const CAPTURE = kind({
   },
 })
 
-/** A folder is of the first kind whose file it has. */
+/** A folder has the first kind whose marker file it contains. */
 const RESULT_KINDS: readonly ResultKind[] = [
   kind({
     file: SURVEY_FILE,

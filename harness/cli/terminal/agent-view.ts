@@ -1,4 +1,4 @@
-/** What one agent does, as lines: changes as they happen, and now and then a line about its members and RTTs. */
+/** Formats one agent's events as lines: each change as it happens, and a periodic summary of members and RTTs. */
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
@@ -8,7 +8,7 @@ import { joinFitting } from './text.ts'
 
 type MemberState = Extract<HeardEvent, { event: 'member' }>['state']
 
-/** As long as nothing changes, its RTTs are told after so many ticks. */
+/** While nothing changes, the RTTs are printed after this many ticks. */
 const QUIET_TICKS = 30
 
 export class AgentView {
@@ -24,13 +24,13 @@ export class AgentView {
     this.#paint = paint
   }
 
-  /** The lines an event is worth. */
+  /** Returns the lines to print for an event. */
   take(event: HeardEvent): Text[] {
     switch (event.event) {
       case 'ready': {
         const { agent, pid, implementation, transport } = event
-        const who = `${implementation?.name} ${implementation?.version}, ${transport}, pid ${pid}`
-        return [['listening on ', { text: agent, look: 'strong' }, ` (${who})`]]
+        const details = `${implementation?.name} ${implementation?.version}, ${transport}, pid ${pid}`
+        return [['listening on ', { text: agent, look: 'strong' }, ` (${details})`]]
       }
       case 'joined':
         return [event.seed === undefined ? 'started a new cluster' : `joined through ${event.seed}`]
@@ -64,8 +64,8 @@ export class AgentView {
   }
 
   /**
-   * Called once a second. Undefined when there is nothing new; else it tells of what came since it last did,
-   * median first, and forgets it.
+   * Called once a second. Returns a summary of the probes since the last one, with the median RTT first, and resets the
+   * counts. Returns undefined if there is nothing new.
    */
   tick(columns: number): string | undefined {
     const population = this.#population()

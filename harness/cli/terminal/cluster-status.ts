@@ -1,4 +1,4 @@
-/** A cluster at one moment, one line per agent. */
+/** The status table of a cluster, with one line per agent. */
 import type { AgentStatus } from '../../cluster/processes/agent-status.ts'
 import type { Layout, PaintFormat } from './paint.ts'
 import { type Cell, type Column, table } from './table.ts'

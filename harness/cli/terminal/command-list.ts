@@ -1,4 +1,4 @@
-/** What `swimbench` says when nobody tells it what to do: its commands, those that most people need first. */
+/** The list of commands that `swimbench` prints without arguments. The most used commands come first. */
 import type { Layout } from './paint.ts'
 import { widthOf, wrap } from './text.ts'
 
@@ -15,7 +15,7 @@ const GROUPS: readonly { readonly title?: string; readonly ids: readonly string[
     ids: ['trace-syscalls', 'flamegraph', 'perf-stat', 'clinic'],
   },
 ]
-/** In this order; whatever is named nowhere stands behind them. */
+/** The order of the last group. Commands that are not listed anywhere follow these. */
 const MORE = ['simulate', 'watch', 'cluster', 'agent', 'history', 'bisect', 'overhead', 'bare-rtt']
 const ABOUT = ['Benchmarks and debugs SWIM clusters. See swimbench COMMAND --help for examples.']
 const INDENT = '  '

@@ -1,4 +1,4 @@
-/** What the doctor found, for people. */
+/** Formats the findings of `doctor` for the terminal. */
 import type { Finding } from '../../machine/doctor/finding.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 import { paintLines, paintText } from './paint-text.ts'
@@ -14,22 +14,22 @@ const GAP = '  '
 
 type Layout = { readonly columns: number; readonly paint: Paint }
 
-/** Of many hosts, only what is not as it should be; those of which the same is to be said stand together. */
+/** Shows only the problems of each host. Hosts with the same problems are listed together. */
 export function hostsReport(
   hosts: ReadonlyMap<string, readonly Finding[]>,
   layout: Layout,
 ): string {
-  const doubtsOf = (findings: readonly Finding[]) =>
+  const problemsOf = (findings: readonly Finding[]) =>
     findings.filter(({ status }) => status !== 'ok')
-  const groups = Map.groupBy(hosts, ([, findings]) => JSON.stringify(doubtsOf(findings)))
+  const groups = Map.groupBy(hosts, ([, findings]) => JSON.stringify(problemsOf(findings)))
   return [...groups.values()]
     .map((group) => {
       const names = paintText(group.map(([name]) => name).join(', '), layout.paint)
-      const doubts = doubtsOf(group[0]?.[1] ?? [])
+      const problems = problemsOf(group[0]?.[1] ?? [])
       const head = layout.paint('bold', names)
-      return doubts.length === 0
+      return problems.length === 0
         ? `${head}  all checks passed`
-        : `${head}\n${doctorReport(doubts, layout)}`
+        : `${head}\n${doctorReport(problems, layout)}`
     })
     .join('\n\n')
 }

@@ -11,7 +11,7 @@ import { joinFitting, truncate, widthOf } from './text.ts'
 
 /** Where the status is not redrawn, it is printed after this long without output. */
 const SILENCE_MS_MAX = 15_000
-/** Interim figures change no faster than they can be read, and take at most this share of the time. */
+/** Interim metrics are redrawn no faster than they can be read, and take at most this share of the time. */
 const FIGURES_EVERY_MS = 1000
 const FIGURES_SHARE_MAX = 0.05
 

@@ -1,6 +1,6 @@
 /**
- * Notes on a stream, one below the other. On a terminal, what is going on stands in a line or a few below them that are
- * redrawn in place.
+ * Prints notes to a stream. On a terminal, it also shows a status of one or more lines below them, which is redrawn in
+ * place.
  */
 import type { WriteStream } from 'node:tty'
 import type { Text } from '../../../analysis/reports/document.ts'
@@ -28,7 +28,7 @@ export class LiveLine {
     this.isRedrawn = stream.isTTY === true
   }
 
-  /** `draw` makes lines of our own words: at most so wide, and fewer than the screen has. */
+  /** `draw` must return trusted text that is at most `columns` wide and has fewer lines than the screen. */
   redraw(draw: (paint: Paint, columns: number, screenRows: number) => string): void {
     if (this.#isClosed || !this.isRedrawn) return
     const erase = this.#erase()
@@ -43,7 +43,7 @@ export class LiveLine {
     this.#stream.write(`${erase}${paintLines(text, this.#paint)}\n${this.#shown}`)
   }
 
-  /** Takes away what is redrawn. Nothing is shown after this. */
+  /** Erases the status. Nothing is shown after this. */
   close(): void {
     if (this.#shown !== '') this.#stream.write(this.#erase())
     this.#shown = ''

@@ -1,4 +1,4 @@
-/** One agent changing its mind about a member, as a line. */
+/** Formats a change in one agent's view of a member. */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { Piece } from '../../../analysis/reports/document.ts'
 
@@ -12,7 +12,7 @@ const STATES: Readonly<Record<MemberLine['state'], Piece>> = {
   reaped: { text: 'reaped', look: 'quiet' },
 }
 
-/** `127.0.0.1:9001 is suspect (gossip, by 127.0.0.1:9003)`: the change, and what brought it about. */
+/** Returns the new state and its cause: `127.0.0.1:9001 is suspect (gossip, by 127.0.0.1:9003)`. */
 export function memberChange(line: MemberLine): Piece[] {
   const { agent, peer, state, why = '', by, incarnation = 0 } = line
   const reasons = [
@@ -20,8 +20,8 @@ export function memberChange(line: MemberLine): Piece[] {
     by === undefined || by === agent ? '' : `by ${by}`,
     incarnation === 0 ? '' : `incarnation ${incarnation}`,
   ].filter((reason) => reason !== '')
-  const told = reasons.length === 0 ? '' : ` (${reasons.join(', ')})`
-  return [`${peer} is `, STATES[state], { text: told, look: 'quiet' }]
+  const cause = reasons.length === 0 ? '' : ` (${reasons.join(', ')})`
+  return [`${peer} is `, STATES[state], { text: cause, look: 'quiet' }]
 }
 
 /** Local time of day. */

@@ -1,6 +1,6 @@
 /**
- * The way of all words to a terminal. Looks become colours; whatever else could control the terminal, or pass for
- * another text, was put there by others and is spelt out. So nobody has to think of who wrote what he quotes.
+ * Prepares any text for the terminal. Styles become colours and secrets are masked. Characters that could control the
+ * terminal or disguise text are escaped, so callers can safely pass untrusted input.
  */
 
 import { printable, printableLines } from '../../../analysis/formatting/printable.ts'
@@ -14,12 +14,14 @@ export const FORMATS: Readonly<Record<Tone, PaintFormat>> = {
   bad: 'red',
 }
 
-/** On one line. */
+/** Returns a single line. */
 export function paintText(text: Text, paint: Paint): string {
   return painted(text, paint, printable)
 }
 
-/** With its line breaks, as in the last words of a program. What follows one is indented: it is no message of ours. */
+/**
+ * Keeps line breaks, as in a program's last output. Later lines are indented, so they cannot pass for our own messages.
+ */
 export function paintLines(text: Text, paint: Paint): string {
   return painted(text, paint, (piece) => printableLines(piece).replaceAll('\n', '\n  '))
 }
@@ -30,12 +32,12 @@ export function formatOf({ tone, look }: Exclude<Piece, string>): PaintFormat | 
   return look === 'quiet' ? 'dim' : undefined
 }
 
-function painted(text: Text, paint: Paint, spell: (text: string) => string): string {
+function painted(text: Text, paint: Paint, escapeText: (text: string) => string): string {
   return [text as Piece]
     .flat()
     .map((piece) => {
       const format = typeof piece === 'string' ? undefined : formatOf(piece)
-      const shown = spell(maskSecrets(plainText(piece)))
+      const shown = escapeText(maskSecrets(plainText(piece)))
       return format === undefined || shown === '' ? shown : paint(format, shown)
     })
     .join('')

@@ -1,13 +1,13 @@
-/** Colours for people, and none for pipes: NO_COLOR, FORCE_COLOR and the stream itself decide. */
+/** Colours for terminals. NO_COLOR, FORCE_COLOR and the type of the stream decide whether they are used. */
 import { styleText } from 'node:util'
 
 export type PaintFormat = 'bold' | 'dim' | 'red' | 'green' | 'yellow' | 'cyan'
 export type Paint = (format: PaintFormat, text: string) => string
-/** Where something is shown. */
+/** The width and colours of the output. */
 export type Layout = {
   readonly columns: number
   readonly paint: Paint
-  /** Tables have all their columns, however little room there is. */
+  /** Tables show all their columns, however narrow the terminal is. */
   readonly isWhole?: boolean
 }
 
@@ -20,7 +20,7 @@ export function paintFor(stream: NodeJS.WritableStream): Paint {
 const COLUMNS_DEFAULT = 80
 const COLUMNS_MIN = 30
 
-/** How wide the terminal behind `stream` is; COLUMNS wins, and what is no terminal is 80 wide. */
+/** Returns the width of the terminal behind `stream`. COLUMNS overrides it, and other streams are 80 columns wide. */
 export function columnsOf(
   stream: { readonly columns?: number },
   environment: NodeJS.ProcessEnv = process.env,

@@ -16,9 +16,9 @@ const PLAIN_LINE_EVERY_MS = 5000
 
 export type ProgressDisplay = RunObserver & {
   note(text: Text): void
-  /** Shows `text` in place of the progress of a run; undefined takes it away. */
+  /** Shows `text` in place of the progress of a run. Undefined erases it. */
   busy(text: string | undefined): void
-  /** Takes the redrawn line away. Nothing is shown after this. */
+  /** Erases the status line. Nothing is shown after this. */
   close(): void
 }
 
@@ -35,7 +35,7 @@ export function progressDisplay(stream: LiveStream): ProgressDisplay {
       last = progress
       if (!live.isRedrawn) live.note(progressLine(progress, plain))
     },
-    // Elsewhere, notes tell when it begins and when it is over.
+    // Without a terminal this prints nothing, because notes report the start and the end of the task.
     busy: (text = '') => live.redraw((_, columns) => truncate(paintText(text, plain), columns)),
     note: (text) => live.note(text),
     close: () => live.close(),
@@ -75,7 +75,7 @@ function captureLine(
   return joinFitting([paint('bold', phase), ...parts], '  ', columns)
 }
 
-/** One moment of a run. Without `columns` it is as long as it gets, and has no bar: nobody redraws it. */
+/** Formats the progress of a run. Without `columns`, the line is for a log: it has no width limit and no bar. */
 export function progressLine(
   progress: RunProgress,
   paint: Paint,
@@ -94,14 +94,14 @@ export function progressLine(
   return joinFitting(parts, '  ', columns)
 }
 
-/** The plan of a convergence is a deadline, which nobody hopes to see the end of. */
+/** For convergence, `plannedMs` is a deadline and not the expected duration, so it is not shown. */
 function isPlanned({ phase, plannedMs }: RunProgress): boolean {
   return plannedMs !== undefined && plannedMs > 0 && phase !== 'converging'
 }
 
 function times(progress: RunProgress): string {
   const { elapsedMs, plannedMs = 0 } = progress
-  // Ending takes a moment, which belongs to no plan.
+  // A phase can slightly overrun its planned time while it ends.
   const shownMs = isPlanned(progress) ? Math.min(elapsedMs, plannedMs) : elapsedMs
   const elapsed = `${(shownMs / 1000).toFixed(1)}s`
   return isPlanned(progress) ? `${elapsed} of ${writeDuration(plannedMs)}` : elapsed

@@ -1,11 +1,11 @@
-/** The files that a run or a capture left, as its report names them. */
+/** The files of a run or a capture, as listed at the end of its report. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Link } from '../../../analysis/reports/document.ts'
 import { UserError } from '../../machine/errors.ts'
 
-/** Those that are there, of its own folders; `page` is what a tool made itself. */
+/** Returns the files that exist in these folders. `page` is a report that an external tool wrote. */
 export function recordedFiles(
   folders: { readonly results: string; readonly traces: string },
   page?: string,
@@ -32,7 +32,7 @@ export function filesOfCapture(
   return recordedFiles(folders, record.kind === 'clinic' ? record.clinic.page : undefined)
 }
 
-/** The page to look at in a browser. */
+/** Returns the page to open in a browser. */
 export function pageIn(files: readonly Link[], id: string): string {
   const page = files.find(({ path }) => path.endsWith('.html'))
   if (page !== undefined) return page.path

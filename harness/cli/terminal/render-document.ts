@@ -1,6 +1,6 @@
 /**
- * A document as a person reads it in a terminal: as wide as there is room, and with everything foreign
- * made harmless. Charts are told in words, where there are any for them.
+ * Renders a document for the terminal, fitted to its width and with untrusted text escaped. A chart is replaced by its
+ * text alternative, if it has one.
  */
 
 import { printable } from '../../../analysis/formatting/printable.ts'
@@ -27,11 +27,11 @@ const MARKS: Readonly<Record<Tone, string>> = { good: '✓', attention: '!', bad
 const LEFT: Column = { header: '', align: 'left' }
 const ROWS_MAX = 20
 const TIMELINES_MAX = 3
-/** A text that would get less room than this beside its head stands below it. */
+/** A text that would get fewer columns than this beside its label is placed below the label. */
 const TEXT_COLUMNS_MIN = 24
 const INDENT = '  '
 
-/** For stdout, as wide as it is: the answer, or everything. */
+/** Renders the summary, or the full report, for the width of stdout. */
 export function forTerminal(document: Document, files: readonly Link[], isFull: boolean): string {
   const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
   if (isFull) return renderDocument(withFiles(document, files), { ...layout, isWhole: true })
@@ -111,7 +111,7 @@ function blockLines(block: Block, layout: Layout): string[] {
   }
 }
 
-/** A part within another stands apart from what is above it. */
+/** A nested part is separated from the block above it by a blank line. */
 function partLines({ title, weight, blocks }: Part, layout: Layout): string[] {
   if (weight === 'reference') return []
   const lines = blocks.flatMap((block, index) => {
@@ -140,7 +140,7 @@ function numberLines(numbers: readonly HeadlineNumber[], layout: Layout): string
   )
 }
 
-/** Heads and their texts, which go below them where there is too little room beside them. */
+/** Lays out labels with their texts. A text goes below its label if there is too little room beside it. */
 function sideBySide(
   rows: readonly (readonly [head: string, text: string])[],
   columns: number,

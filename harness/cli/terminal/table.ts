@@ -1,6 +1,6 @@
 /**
- * Aligned tables that fit the terminal: when there is not room for every column, texts that may be cut
- * are, and then some of those that matter less are left out; nothing is wrapped.
+ * Aligned tables that fit the terminal. If the columns are too wide, truncatable texts are shortened first, and then
+ * less important columns are omitted. Cells are never wrapped.
  */
 import { type Paint, type PaintFormat, plain } from './paint.ts'
 import { truncate, widthOf } from './text.ts'
@@ -8,21 +8,24 @@ import { truncate, widthOf } from './text.ts'
 export type Column = {
   readonly header: string
   readonly align: 'left' | 'right'
-  /** Columns of a lower rank get their room first, those of one rank together; those of rank 0 always stay. */
+  /**
+   * Columns with a lower rank get their room first. Columns of one rank are kept or omitted together, and those of rank
+   * 0 are always kept.
+   */
   readonly rank?: number
-  /** A text whose beginning tells enough. */
+  /** The text may be truncated, because its beginning is enough. */
   readonly mayBeCut?: boolean
-  /** With `mayBeCut`: columns of a higher rank go before it is cut shorter than this. */
+  /** With `mayBeCut`: columns of a higher rank are omitted before this one is cut below this length. */
   readonly charsWanted?: number | undefined
 }
 
 export type Cell = string | { readonly text: string; readonly format: PaintFormat }
 
 const GAP = '  '
-/** What is left at least of a text that is cut. */
+/** The minimum length of a truncated text. */
 const CUT_CHARS_MIN = 16
 
-/** One line per row under a line of headers; headers that are all empty take no line. */
+/** Returns a header line and one line per row. The header line is omitted if all headers are empty. */
 export function table(
   columns: readonly Column[],
   rows: readonly (readonly Cell[])[],
@@ -48,7 +51,7 @@ export function table(
   return headers.some((header) => header !== '') ? [line(headers, 'dim'), ...body] : body
 }
 
-/** The same, with the columns that there is no room for in further tables below; those of rank 0 stand in each. */
+/** Like `table`, but columns that do not fit go into further tables below. Each repeats the columns of rank 0. */
 export function wholeTable(...[columns, rows, layout]: Parameters<typeof table>): string[] {
   const room = layout.columns - (layout.indent ?? '').length
   const all = [...columns.keys()]
@@ -61,7 +64,7 @@ export function wholeTable(...[columns, rows, layout]: Parameters<typeof table>)
     const cells = rows.map((row) => own.map((index) => row[index] ?? ''))
     const shown = new Set(fitting(part, widestOf(part, cells), room).map(({ index }) => own[index]))
     const rest = left.filter((index) => !shown.has(index))
-    // What is too wide by itself fits nowhere.
+    // A column that is too wide on its own fits in no table.
     if (lines.length > 0 && rest.length === left.length) break
     lines.push(...(lines.length > 0 ? [''] : []), ...table(part, cells, layout))
     left = rest
@@ -72,8 +75,8 @@ export function wholeTable(...[columns, rows, layout]: Parameters<typeof table>)
 type Shown = { readonly index: number; readonly width: number }
 
 /**
- * The columns that there is room for, taken in the order of their ranks. Texts that may be cut ask for
- * little at first, and share what is left in the end.
+ * Chooses the columns that fit, in the order of their ranks. Truncatable texts get their minimum width first, and share
+ * the remaining room at the end.
  */
 function fitting(columns: readonly Column[], widest: readonly number[], room: number): Shown[] {
   const fixed = columns.reduce(
@@ -81,12 +84,12 @@ function fitting(columns: readonly Column[], widest: readonly number[], room: nu
       rank > 0 || mayBeCut ? sum : sum + GAP.length + (widest[index] ?? 0),
     0,
   )
-  const wishes = columns.map(({ rank = 0, mayBeCut = false, charsWanted = 0 }, index) => {
+  const widths = columns.map(({ rank = 0, mayBeCut = false, charsWanted = 0 }, index) => {
     const whole = widest[index] ?? 0
     const least = Math.max(CUT_CHARS_MIN, Math.min(charsWanted, room - fixed))
     return { index, rank, whole, width: mayBeCut ? Math.min(whole, least) : whole }
   })
-  const byRank = [...Map.groupBy(wishes, ({ rank }) => rank)].sort(([one], [other]) => one - other)
+  const byRank = [...Map.groupBy(widths, ({ rank }) => rank)].sort(([one], [other]) => one - other)
   let left = room + GAP.length
   const fits = byRank.flatMap(([rank, together]) => {
     const needed = together.reduce((sum, { width }) => sum + GAP.length + width, 0)

@@ -1,4 +1,4 @@
-/** Text measured and broken as a terminal shows it: escape sequences take no columns, and wide characters two. */
+/** Measures and wraps text as a terminal shows it: escape sequences take no columns, and wide characters take two. */
 import { stripVTControlCharacters } from 'node:util'
 import measure from 'fast-string-truncated-width'
 
@@ -7,7 +7,7 @@ export function widthOf(text: string): number {
 }
 
 const COLOUR = '\\u001b\\[\\d+m'
-/** A figure and its unit stay together, in colour too. */
+/** Matches the spaces where a line may break. A number stays with its unit, even if either is coloured. */
 const BREAK = new RegExp(` (?!(?:ns|µs|ms|s|B|KiB|MiB|GiB|%)(?!(?:${COLOUR})*[\\p{L}\\d]))`, 'u')
 
 /** Breaks `text` between words; the first line begins with `indent`, the others with `hanging`. */
@@ -28,8 +28,8 @@ export function wrap(text: string, columns: number, indent = '', hanging = inden
 }
 
 /**
- * Like `wrap`, but what is to be pasted stays as it is: a compound or commented shell command, and all lines after the
- * first, which hold code or quoted output.
+ * Like `wrap`, but leaves text unbroken if the user may paste it: a compound or commented shell command, and all lines
+ * after the first, which hold code or quoted output.
  */
 export function wrapAdvice(
   text: string,

@@ -9,12 +9,12 @@ import type { Watcher } from '../../inspect/watch/watcher.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
 import { memberChange } from './member-change.ts'
 
-/** The final report has the rest. */
+/** Further changes appear only in the final report. */
 const LINES_A_SECOND_MAX = 10
 
 export class WatchDisplay implements Watcher, Disposable {
   readonly #live: LiveLine
-  /** Members whose return is worth a line. */
+  /** Members that are not alive. Their recovery is printed. */
   readonly #absent = new RecentMap<string, true>(MEMBERS_MAX)
   readonly #counts = { probes: 0, failed: 0, suspicions: 0 }
   #lines = 0

@@ -1,4 +1,4 @@
-/** Options that several commands share, and what they mean to a run. */
+/** The options that several commands share, and their conversion to run options. */
 import { parseThreshold, type Threshold } from '../../../analysis/metrics/thresholds.ts'
 import type { HostsChoice } from '../../cluster/hosts/launchers/launcher.ts'
 import type { Jobs } from '../../experiment/executors.ts'

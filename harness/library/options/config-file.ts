@@ -1,4 +1,7 @@
-/** `{"options": {"duration": "30s", "no-lifeguard": true}, "thresholds": ["rtt.p99<1ms"]}`. Keys are named as flags are. */
+/**
+ * Reads the file of `--config`, whose keys are flag names: `{"options": {"duration": "30s", "no-lifeguard": true},
+ * "thresholds": ["rtt.p99<1ms"]}`.
+ */
 import { z } from 'zod'
 import { closest } from '../../machine/closest.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
@@ -13,7 +16,7 @@ import {
 } from '../../machine/option.ts'
 import { withScenario } from './scenario.ts'
 
-/** These belong to one call, not to what is measured. */
+/** These options apply to a single call, so a file cannot set them. */
 const NOT_IN_FILES = ['config', 'name', 'open', 'threshold']
 /** A file that is shared with the command line may have these. The library skips them. */
 const TERMINAL_KEYS = ['quiet', 'ui', 'ui-at']

@@ -24,7 +24,7 @@ const FAST_PROBES = { probeIntervalMs: 100 }
 
 const { nodes, spans, bareRtt, transport, seed } = directOptions
 
-/** They say how to measure. Results that were measured differently are not reused. */
+/** The options that determine how runs are measured. Results that were measured differently are not reused. */
 export const methodOptions = {
   duration: duration('Measurement time of each run.', {
     description:

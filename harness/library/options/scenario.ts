@@ -1,4 +1,4 @@
-/** The scenario, the options that scenarios declare, and the workload that they make with the other options. */
+/** The scenario option and the options that scenarios declare, and their conversion to the workload of a run. */
 import { writeDuration } from '../../machine/duration.ts'
 import {
   duration,
@@ -21,7 +21,7 @@ import type { conditionOptions } from './common.ts'
 
 const TYPES = { duration, share, count: integer }
 
-/** Of all built-in scenarios. A name that several of them have is one option. */
+/** The options of all built-in scenarios. Scenarios that use the same name share one option. */
 const builtIn = optionsOf(Object.entries(SCENARIOS))
 
 export const scenarioOptions = {

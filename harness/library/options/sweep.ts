@@ -1,4 +1,4 @@
-/** `--sweep loss=0,1%,5%`: the same options with each of these values for another one. */
+/** Expands `--sweep loss=0,1%,5%` into one set of options for each value. */
 import { plural } from '../../../analysis/formatting/format.ts'
 import { DEFAULT_SETTING } from '../../../analysis/searches/survey.ts'
 import { closest } from '../../machine/closest.ts'
@@ -33,7 +33,10 @@ export type Variation<Given> = {
   readonly given: Given
 }
 
-/** One for each combination, or a single one without settings if nothing is swept. `table` has what can be swept; if that includes `set`, so can a library's own settings. */
+/**
+ * Returns a variation for each combination of values, or a single one without settings if nothing is swept. `table` has
+ * the options that can be swept. If it includes `set`, a library's own settings can be swept too.
+ */
 export function variationsOf<Given extends Input & { readonly sweep?: readonly string[] }>(
   table: OptionTable,
   given: Given,

@@ -43,7 +43,7 @@ describe('the sides of compare', () => {
 })
 
 describe('the options of compare', () => {
-  test('tell a margin that equals the default from none', () => {
+  test('distinguish an explicit margin that equals the default from an omitted one', () => {
     assert.deepEqual(
       [undefined, '5%', '2.5%', 0.1].map((margin) => read({ margin }).margin),
       [undefined, 0.05, 0.025, 0.1],

@@ -1,4 +1,4 @@
-/** `swimbench flamegraph diff`: what grew and what shrank between two profiles. */
+/** `swimbench flamegraph diff`: compares two profiles function by function. */
 import { Args, Flags } from '@oclif/core'
 import type { ProfileDiff } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
 import { foldersOf } from '../../../records/store/out-folders.ts'

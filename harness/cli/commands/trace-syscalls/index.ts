@@ -1,4 +1,4 @@
-/** `swimbench trace-syscalls`: what a process asks of the kernel, watched now or captured before. */
+/** `swimbench trace-syscalls`: traces a process's system calls, or analyzes a saved trace. */
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'

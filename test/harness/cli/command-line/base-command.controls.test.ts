@@ -1,4 +1,4 @@
-/** Whatever others have put into folders, file names, records and logs, none of it controls the terminal. */
+/** Untrusted text in folder names, file names, records and logs cannot control the terminal. */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -9,11 +9,11 @@ import { hostileRecord } from '../../../support/hostile-record.ts'
 import { SWIM_RS_LOG } from '../../../support/stored-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-/** Clears the screen; in eight bits, too; and turns the direction of writing. */
+/** Clears the screen, in the 7-bit and the 8-bit form, and reverses the writing direction. */
 const EVIL = 'evil\u001b[2J\u009b31m\u202e'
 const CONTROLS = /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u
 
-describe('what others wrote reaches the terminal as text', () => {
+describe('untrusted input reaches the terminal as plain text', () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
 
   before(async () => {

@@ -8,7 +8,7 @@ import {
 import { sampleBisection } from '../../../support/sample-bisection.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 
-test('a comparison ends with what was asked to fail, and only with that', () => {
+test('a comparison fails only on the verdicts that --fail-on names', () => {
   const ending = (change: number, failOn: string[], isInterrupted = false) => {
     const { comparison } = sampleView({ change, spread: change === 0.05 ? 0.1 : 0.01 })
     return comparisonExitCode(comparison, isInterrupted, failOn)
@@ -43,7 +43,7 @@ test('any-regression covers every listed change, and regression only the verdict
   assert.equal(comparisonExitCode({ verdict: 'regression' }, false, ['any-regression']), 99)
 })
 
-test('a bisection has an exit code of its own for what could not be concluded', () => {
+test('an inconclusive bisection has its own exit code', () => {
   const ending = (outcome: Bisection['outcome']) => bisectionExitCode(sampleBisection({ outcome }))
   assert.deepEqual(
     (['found', 'range', 'no-difference', 'undecided', 'interrupted'] as const).map(ending),

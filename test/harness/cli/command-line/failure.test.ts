@@ -21,7 +21,7 @@ async function parseFailure(...argv: string[]) {
 }
 
 describe('a failure', () => {
-  test('that was meant for the user is told as it is', () => {
+  test('from a UserError is reported unchanged', () => {
     const error = new UserError('no', { suggestion: 'ask again', exitCode: 3 })
     assert.deepEqual(describeFailure(error), {
       message: 'no',
@@ -30,7 +30,7 @@ describe('a failure', () => {
     })
   })
 
-  test('of an unknown flag names the one that was meant', async () => {
+  test('from an unknown flag suggests the closest flag', async () => {
     assert.deepEqual(await parseFailure('--duraton=3s'), {
       message: 'unknown flag --duraton',
       suggestion: 'Did you mean --duration?',
@@ -39,12 +39,12 @@ describe('a failure', () => {
     assert.equal((await parseFailure('--no-budy')).suggestion, 'Did you mean --no-buddy?')
   })
 
-  test('of an unknown flag like no other points to the help, and not to hidden flags', async () => {
+  test('from an unknown flag with no close match points to the help, and not to hidden flags', async () => {
     assert.equal((await parseFailure('--zzz')).suggestion, '--help lists the flags.')
     assert.equal((await parseFailure('--secre')).suggestion, '--help lists the flags.')
   })
 
-  test('of an unknown choice lists the known ones', async () => {
+  test('from an unknown choice lists the known choices', async () => {
     assert.deepEqual(await parseFailure('--scenario', 'crahs'), {
       message: '--scenario does not accept "crahs"',
       suggestion: 'Known: steady, crash. Did you mean crash?',
@@ -52,13 +52,13 @@ describe('a failure', () => {
     })
   })
 
-  test('of a bad value names the flag', async () => {
+  test('from a bad value names the flag', async () => {
     const { message, exitCode } = await parseFailure('--nodes', '1')
     assert.equal(message, '--nodes: Expected an integer greater than or equal to 2 but received: 1')
     assert.equal(exitCode, 2)
   })
 
-  test('of a word too many names the flag that takes such a word', async () => {
+  test('from a surplus argument names the flag that takes such a value', async () => {
     assert.deepEqual(await parseFailure('everything'), {
       message: 'unexpected argument everything',
       suggestion: 'See --help for usage.',
@@ -68,13 +68,13 @@ describe('a failure', () => {
     assert.equal((await parseFailure('8')).suggestion, 'Did you mean --nodes 8?')
   })
 
-  test('that nobody foresaw is a bug, and says so', () => {
+  test('from an unexpected error is reported as a bug', () => {
     const { message, exitCode } = describeFailure(new TypeError('x is not a function'))
     assert.equal(message, 'swimbench failed unexpectedly: x is not a function')
     assert.equal(exitCode, 1)
   })
 
-  test('is not what oclif throws to end early', () => {
+  test('is not reported when oclif exits early', () => {
     const exit = new Errors.ExitError(0)
     assert.equal(isOrderlyExit(exit), true)
     assert.equal(describeFailure(exit).exitCode, 0)

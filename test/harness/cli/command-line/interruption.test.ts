@@ -11,7 +11,7 @@ describe('an interruption', () => {
         told += 1
       })
       assert.equal(interruption.signal.aborted, false)
-      // Not emitted for all to hear: the test runner would end too.
+      // The signal is not really emitted, because that would end the test runner too.
       const interrupt = process.listeners(name).find((listener) => !others.includes(listener))
       interrupt?.(name)
       // npm forwards the terminal's signal: the same Ctrl-C comes twice.
@@ -21,7 +21,7 @@ describe('an interruption', () => {
     })
   }
 
-  test('is listened for no longer than asked', () => {
+  test('is no longer handled after disposal', () => {
     const before = process.listenerCount('SIGINT')
     listenForInterruption(() => {})[Symbol.dispose]()
     assert.equal(process.listenerCount('SIGINT'), before)

@@ -15,7 +15,7 @@ function asked(line: string): string {
   return call.asks === 'list' ? 'list' : [call.asks, call.id, ...call.argv].join(' ')
 }
 
-describe('what somebody types', () => {
+describe('a typed command line', () => {
   const calls = {
     '': 'list',
     help: 'list',
@@ -71,7 +71,7 @@ describe('what somebody types', () => {
     })
   }
 
-  test('never leads to a command that is not there', () => {
+  test('never resolves to a command that does not exist', () => {
     for (const name of OTHER_NAMES) {
       assert.ok(!IDS.includes(name), `${name} is a command itself`)
       assert.ok(IDS.includes(ownWordsFor(name)[0] ?? ''), name)

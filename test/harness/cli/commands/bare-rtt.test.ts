@@ -11,7 +11,7 @@ async function plan(...argv: string[]) {
 }
 
 describe('the flags of bare-rtt', () => {
-  test('make a hundred round trips when none is given', async () => {
+  test('default to a hundred round trips', async () => {
     assert.deepEqual(await plan(), { gapMs: 100, count: 100 })
   })
 

@@ -30,7 +30,7 @@ describe('swimbench bisect', () => {
   })
   after(() => base[Symbol.asyncDispose]())
 
-  test('names the commit that made it slow, and tells of its progress on stderr', async () => {
+  test('names the commit that caused the slowdown, and reports progress on stderr', async () => {
     let isTold = false
     const args = ['HEAD~1', 'main', '--blocks', '6', '--seed', '5']
     const first = await bisect([...args, '--json'], {
@@ -80,7 +80,7 @@ describe('swimbench bisect', () => {
     assertReleasedKeys('bisect', bisection)
   })
 
-  test('refuses what cannot be bisected, and says how it can', async () => {
+  test('refuses a range that cannot be bisected, and suggests a remedy', async () => {
     const swapped = await bisect(['main', 'HEAD~1'])
     assert.equal(swapped.code, 2)
     assert.match(swapped.stderr, /does not descend from main/)

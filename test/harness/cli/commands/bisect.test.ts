@@ -23,7 +23,7 @@ describe('the flags of bisect', () => {
     assert.equal((await requestOf('--metric=floor.p50')).metric.id, 'bareRtt.p50')
   })
 
-  test('refuse a metric that there is not, and fewer blocks than can tell anything', async () => {
+  test('refuse an unknown metric, and too few blocks for a verdict', async () => {
     await assert.rejects(requestOf('--metric', 'rtt.p42'), /rtt\.p42/)
     await assert.rejects(requestOf('--blocks', '5'), /6/)
     await assert.rejects(requestOf('--margin', '0'), /5% or 0\.05/)

@@ -18,17 +18,17 @@ async function options(...argv: string[]) {
   return clinicOptionsFrom(args, valuesOf(clinicOptions, flags), signal)
 }
 
-test('without --bind there is a cluster of ours', async () => {
+test('without --bind, clinic starts a cluster of built-in agents', async () => {
   const { tool, request, nodes, durationMs } = await options('doctor')
   assert.deepEqual([tool, request.address, nodes, durationMs], ['doctor', undefined, 4, 10_000])
 })
 
-test('with it, an agent alone or in a cluster that runs', async () => {
+test('with --bind, clinic starts one agent, alone or joined to a running cluster', async () => {
   const { request, join } = await options('flame', '--bind', ':9010', '--join', '127.0.0.1:9000')
   assert.deepEqual([request, join], [{ address: ':9010' }, ['127.0.0.1:9000']])
 })
 
-test('what cannot be is refused', async () => {
+test('invalid arguments and flags are refused', async () => {
   await assert.rejects(options('surgeon'), /doctor.*flame.*bubbleprof.*heapprofiler/s)
   await assert.rejects(options(), /[Mm]issing 1 required arg/)
   await assert.rejects(options('doctor', '-d', '0'), { exitCode: 2 })

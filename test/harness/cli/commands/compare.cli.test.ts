@@ -14,8 +14,8 @@ import { TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
 const TINY = ['--duration', '300ms', '--nodes', '2', '--warmup', '0', '--no-bare-rtt', '--no-spans']
 const TINY_PROBES = ['--probe-interval', '10ms', '--probe-timeout', '5ms', '--no-explain']
 
-describe('swimbench compare over what is on disk', () => {
-  test('answers for two commits with the verdict first, and leaves a report', async () => {
+describe('swimbench compare on stored runs', () => {
+  test('compares two commits, prints the verdict first and writes a report', async () => {
     const { folder, compare } = await recordedCommits()
     await using _ = folder
     const { code, stdout, stderr } = await compare(['main~1', 'main', '--full'])
@@ -33,7 +33,7 @@ describe('swimbench compare over what is on disk', () => {
     assert.equal(listed.stderr, '')
   })
 
-  test('ends as it was asked to, and takes the working tree for the candidate', async () => {
+  test('exits as --fail-on requests, and uses the working tree as the default candidate', async () => {
     const { folder, compare } = await recordedCommits()
     await using _ = folder
     const codeOf = async (...args: string[]) => (await compare(args)).code
@@ -46,7 +46,7 @@ describe('swimbench compare over what is on disk', () => {
     assert.equal(await codeOf(), 2)
   })
 
-  test('writes for programs and pull requests what was asked for, and nothing besides', async () => {
+  test('writes only the requested output for programs and pull requests', async () => {
     const { folder, compare } = await recordedCommits()
     await using _ = folder
     const json = await compare(['main~1', 'main', '--json'])
@@ -59,7 +59,7 @@ describe('swimbench compare over what is on disk', () => {
     assert.match(await readFile(csv, 'utf8'), /^metric,unit,/)
   })
 
-  test('says what differs when runs of two commits were not made alike', async () => {
+  test('names the differences when the runs of two commits were measured differently', async () => {
     const { folder, compare, young } = await recordedCommits()
     await using _ = folder
     await storeSide(folder.path, {
@@ -74,7 +74,7 @@ describe('swimbench compare over what is on disk', () => {
     assert.match(stderr, /--measure/)
   })
 
-  test('says in a line that two names are of one commit, measured or not', async () => {
+  test('reports two names of the same commit, whether or not it has runs', async () => {
     const { folder, compare, young } = await recordedCommits()
     await using _ = folder
     const same = `main and HEAD are both ${young.sha.slice(0, 8)}: there is nothing to compare`
@@ -85,7 +85,7 @@ describe('swimbench compare over what is on disk', () => {
     }
   })
 
-  test('judges samples of other tools', async () => {
+  test('compares samples from other tools', async () => {
     const { folder, compare } = await recordedCommits()
     await using _ = folder
     const write = (name: string, values: readonly number[]) =>
@@ -148,7 +148,7 @@ describe('swimbench compare --measure', () => {
     })
   })
 
-  test('measures two commits in turns, tells them apart, and knows the answer later', async () => {
+  test('measures two commits interleaved, finds the difference, and reuses the result later', async () => {
     await using folder = await temporaryFolder()
     const repository = await TinyRepository.create(folder.path)
     repository.commit({ delayUs: 0 }, { delayUs: 3000 })

@@ -31,14 +31,14 @@ describe('swimbench explain', () => {
     })
   }
 
-  test('tells one member’s story', async () => {
+  test("shows one member's timeline", async () => {
     const story = ['explain', join(FOLDER, 'packets.pcapng.gz'), '--member', KILLED]
     const { stdout } = await cliInProcess(story, { environment: { COLUMNS: '200' } })
     assert.match(stdout, /Timeline of 10\.77\.0\.3:9000/)
     assert.match(stdout, /declared dead after [\d.]+ s .*down/)
   })
 
-  test('tells step by step how an accusation came about, also of a capture that was cut', async () => {
+  test('traces a suspicion step by step, even in a truncated capture', async () => {
     await using base = await temporaryFolder()
     const cut = join(base.path, 'cut.pcapng.gz')
     const whole = await readFile(join(FOLDER, 'packets.pcapng.gz'))
@@ -61,7 +61,7 @@ describe('swimbench explain', () => {
     )
   })
 
-  test('reads from a pipe what lies in a file', async () => {
+  test('gives the same result for a pipe as for a file', async () => {
     const [log = ''] = LOGS
     const told = (await cli(['explain', log, '--json'])).stdout
     const stdin = await readFile(log, 'utf8')
@@ -109,7 +109,7 @@ describe('swimbench explain', () => {
       assert.ok(page.includes(`id="${id}"`), id)
   })
 
-  test('says what it can read when there is nothing of that', async () => {
+  test('lists the supported inputs when it recognizes none', async () => {
     await using base = await temporaryFolder()
     const path = join(base.path, 'web.log')
     await writeFile(path, 'GET / 200\n\u001b]0;gotcha\u0007\n')
@@ -127,13 +127,13 @@ describe('swimbench explain', () => {
   })
 })
 
-test('logs of a Docker swarm tell who was cut off, and who was killed', async () => {
+test('Docker Swarm logs show which member was isolated and which was killed', async () => {
   const files = [1, 2, 3].map((node) => join(SWARM, `node${node}.log`))
   const findings = async (...names: readonly string[]) => {
     return (await explainInputs(names)).findings.map(({ member }) => member)
   }
   assert.deepEqual(await findings(...files), ['node3', 'node2'])
-  // Alone, it finds both others dead.
+  // The isolated member declares both others dead.
   assert.deepEqual(await findings(files[2] ?? ''), ['node3', '10.88.0.2'])
 })
 

@@ -41,7 +41,7 @@ describe('swimbench history', () => {
     assert.match(stderr, /cut-off: no record/)
   })
 
-  test('tells a program the same', async () => {
+  test('gives the same result as JSON', async () => {
     const { order, points, series } = await json('--metric', 'rtt.p50')
     assert.equal(order, 'commits')
     const [step, ...more] = series[0]?.steps ?? []

@@ -10,7 +10,7 @@ async function options(...argv: string[]) {
 }
 
 describe('the flags of history', () => {
-  test('leave everything to what is recorded when none is given', async () => {
+  test('have no defaults, so the recorded runs decide', async () => {
     const { metrics, since, scenario, like, resultsDir } = await options()
     assert.deepEqual([metrics, since, scenario, like], Array(4).fill(undefined))
     assert.equal(resultsDir, 'results')

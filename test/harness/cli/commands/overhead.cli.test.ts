@@ -15,7 +15,7 @@ const environment = { XDG_CACHE_HOME: cache.path }
 after(() => cache[Symbol.asyncDispose]())
 
 describe('swimbench overhead', () => {
-  test('tells a person what spans cost, and of its progress on stderr', async () => {
+  test('reports the cost of spans, with progress on stderr', async () => {
     const { code, stdout, stderr } = await cliInProcess(
       [...ARGS, '--rounds', '1', '--seed', '5', '--full'],
       { executor },
@@ -33,7 +33,7 @@ describe('swimbench overhead', () => {
     assert.doesNotMatch(stderr, /measuring/)
   })
 
-  test('interrupted prints what was finished and exits with 130', async () => {
+  test('prints the finished runs and exits with 130 when interrupted', async () => {
     let isTold = false
     const { code, stdout, stderr } = await cliInProcess([...ARGS, '--rounds', '500', '--json'], {
       executor,
@@ -51,7 +51,7 @@ describe('swimbench overhead', () => {
     assert.equal(arms.flatMap(({ runs }) => runs).length, 1)
   })
 
-  test('refuses what it does not know', async () => {
+  test('refuses unknown values', async () => {
     const { code, stderr } = await cliInProcess(['overhead', '--arm', 'gdb'])
     assert.equal(code, 2)
     assert.match(stderr, /--arm does not accept "gdb"/)

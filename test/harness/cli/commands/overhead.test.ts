@@ -13,7 +13,7 @@ async function options(...argv: string[]) {
 }
 
 describe('the flags of overhead', () => {
-  test('make six rounds of all arms, ten probes a second, when none is given', async () => {
+  test('default to six rounds of all arms, at ten probes a second', async () => {
     const { seed, ...others } = await options()
     assert.ok(Number.isInteger(seed))
     assert.deepEqual(others, {
@@ -29,12 +29,12 @@ describe('the flags of overhead', () => {
     })
   })
 
-  test('take the knobs of the protocol', async () => {
+  test('accept protocol settings', async () => {
     const { protocol } = await options('--probe-interval', '20ms', '--relays', '1')
     assert.deepEqual(protocol, configFrom('default', { probeIntervalMs: 20, relayCount: 1 }))
   })
 
-  test('refuse what makes no run', async () => {
+  test('refuse invalid values', async () => {
     const isMisuse = (error: unknown) => error instanceof UserError && error.exitCode === 2
     await assert.rejects(options('--duration', '0'), isMisuse)
     await assert.rejects(options('--probe-timeout', '2s'), isMisuse)

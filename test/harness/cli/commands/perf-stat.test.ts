@@ -23,14 +23,14 @@ test('an address, a pid, members to join and a duration arrive as they were give
   assert.deepEqual([given.join, given.durationMs], [[':1', ':2'], 60_000])
 })
 
-test('what is left out has its default', async () => {
+test('omitted flags have their defaults', async () => {
   const { request, join, durationMs, hasControl, resultsDir, tracesDir } = await options('[::1]:9')
   assert.deepEqual(request, { address: '[::1]:9', pid: undefined })
   assert.deepEqual([join, durationMs, hasControl], [[], 10_000, true])
   assert.deepEqual([resultsDir, tracesDir], ['results', 'traces'])
 })
 
-test('no time at all is refused', async () => {
+test('a duration of zero is refused', async () => {
   await assert.rejects(options(':9000', '--duration', '0'), {
     message: '--duration must be above zero',
     exitCode: 2,

@@ -12,7 +12,7 @@ const FAST_RUN = [
 ]
 
 describe('thresholds of swimbench run', () => {
-  test('end the run with 99 when one is missed, and stand in its record', async () => {
+  test('end the run with 99 when one is missed, and are stored in its record', async () => {
     await using folder = await temporaryFolder()
     const config = join(folder.path, 'swimbench.json')
     const content = { options: { duration: '1s', nodes: 3 }, thresholds: ['rtt.p50<10s'] }

@@ -9,7 +9,7 @@ import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 describe('a sweep', () => {
-  test('of simulated clusters holds each value beside the others, and is read again', async () => {
+  test('of simulated clusters compares the swept values, and can be reopened', async () => {
     await using base = await temporaryFolder()
     const crashes = [
       'simulate',
@@ -34,7 +34,7 @@ describe('a sweep', () => {
     assert.match(listed.stdout, new RegExp(`${id}.*6 of 6`))
   })
 
-  test('that looks for settings says what to choose, also after it was interrupted', async () => {
+  test('with --advise recommends settings, even after an interruption', async () => {
     await using base = await temporaryFolder()
     const wanted = ['simulate', '--nodes', '6', '--advise', '6s', '--false-deaths', '240']
     const limits = ['--for', '3m', '--runs', '8', '--seed', '5', '--out', base.path]

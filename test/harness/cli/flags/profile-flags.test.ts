@@ -1,4 +1,4 @@
-/** What the flags of `flamegraph` mean together. */
+/** How the flags of `flamegraph` combine. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
@@ -34,7 +34,7 @@ describe('the flags of flamegraph', () => {
     })
   })
 
-  test('raise nothing that was set, and accept the highest frequency that is chosen', async () => {
+  test('keep explicit values, and accept the highest frequency that swimbench chooses itself', async () => {
     const chosen = await options(['--nodes', '4', '--duration', '10s', '--frequency', '49999'])
     const { nodes, nodesMax, durationMs, durationMsMax, frequencyHz } = chosen
     assert.deepEqual(
@@ -43,7 +43,7 @@ describe('the flags of flamegraph', () => {
     )
   })
 
-  test('--join goes with an address', async () => {
+  test('accept --join with an address', async () => {
     const argv = ['--join', '127.0.0.1:9000', '--join', '127.0.0.1:9001']
     const { join } = await options(argv, { address: ':9010' })
     assert.deepEqual(join, ['127.0.0.1:9000', '127.0.0.1:9001'])

@@ -19,7 +19,7 @@ async function options(...argv: string[]) {
 }
 
 describe('the flags of trace-syscalls', () => {
-  test('watch what the network asks for, for ten seconds, when none is given', async () => {
+  test('default to tracing network calls for ten seconds', async () => {
     assert.deepEqual(await options(), {
       request: { address: ':9000' },
       join: [],
@@ -42,7 +42,7 @@ describe('the flags of trace-syscalls', () => {
     assert.equal(callFilterFrom('all'), undefined)
   })
 
-  test('know no call that no kernel has', () => {
+  test('refuse an unknown system call', () => {
     assert.throws(
       () => callFilterFrom('sendto,recvmsgg'),
       (error) =>
@@ -54,7 +54,7 @@ describe('the flags of trace-syscalls', () => {
     assert.throws(() => callFilterFrom(''), UserError)
   })
 
-  test('refuse what is no time to watch', async () => {
+  test('refuse a duration that is zero or too long', async () => {
     const isMisuse = (error: unknown) => error instanceof UserError && error.exitCode === 2
     await assert.rejects(options('--duration', '0'), isMisuse)
     await assert.rejects(options('--duration', '2h'), isMisuse)

@@ -21,7 +21,7 @@ describe('a line at the prompt', () => {
     })
   })
 
-  test('does nothing when it is empty or a remark', () => {
+  test('does nothing when it is empty or a comment', () => {
     for (const line of ['', '   ', '# kill 1', '#']) {
       assert.deepEqual(parsePromptLine(line), { ok: true, command: { kind: 'nothing' } })
     }
@@ -43,7 +43,7 @@ describe('a line at the prompt', () => {
     })
   }
 
-  test('is never an exception', () => {
+  test('never throws', () => {
     fc.assert(fc.property(fc.string(), (line) => typeof parsePromptLine(line).ok === 'boolean'))
   })
 })

@@ -18,7 +18,7 @@ import { detections, sampleField } from '../../../support/sample-field.ts'
 import { storeSampleRun } from '../../../support/stored-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-test('runs and comparisons are found with their pages, and what is broken is told', async () => {
+test('runs and comparisons are listed with their pages, and damaged results are reported', async () => {
   await using base = await temporaryFolder()
   const folders = { resultsDir: join(base.path, 'results'), tracesDir: join(base.path, 'traces') }
   const id = await storeSampleRun(base.path)

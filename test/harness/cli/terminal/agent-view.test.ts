@@ -27,7 +27,7 @@ function probes(...rttsNs: readonly (number | null)[]): HeardEvent {
 }
 
 describe("an agent's live view", () => {
-  test('tells of its start and of changes as they come', () => {
+  test('prints its start, and changes as they happen', () => {
     const view = new AgentView(plain)
     const told = (event: HeardEvent) => view.take(event).map((text) => paintText(text, plain))
     const implementation = { name: 'swimbench', version: '0.1.0' }
@@ -46,7 +46,7 @@ describe("an agent's live view", () => {
     assert.deepEqual(told({ event: 'left', ...common }), ['left the cluster'])
   })
 
-  test('tells its members and RTTs when something changed, and else every half a minute', () => {
+  test('prints members and RTTs after a change, and otherwise every 30 seconds', () => {
     const view = new AgentView(plain)
     for (const peer of ['b:2', 'c:3', 'd:4']) view.take(member(peer, 'alive'))
     view.take(member('d:4', 'suspect'))
@@ -67,7 +67,7 @@ describe("an agent's live view", () => {
     assert.deepEqual(ticks(60), ['3 members alive, 1 dead'])
   })
 
-  test('does not count itself twice when it hears of itself', () => {
+  test('does not count itself twice after an event about itself', () => {
     const view = new AgentView(plain)
     view.take(member('a:1', 'alive'))
     assert.equal(view.tick(80), '1 member alive')

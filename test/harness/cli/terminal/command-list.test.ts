@@ -11,7 +11,7 @@ const commands = [
 ]
 
 describe('the list of commands', () => {
-  test('has what most people need first, and what nobody has sorted last', () => {
+  test('has the most used commands first, and unlisted commands last', () => {
     const lines = commandList(commands, { columns: 80, paint: plain }).split('\n')
     assert.deepEqual(lines.slice(1), [
       '  run         Measure.',

@@ -19,10 +19,10 @@ function block(number: number, leftMs: number, some: Partial<MeasuredBlock> = {}
   return { ...position, ...blockRow({ block: number, first: 'base', ...runs, ...some }, position) }
 }
 
-/** The lines that a terminal shows when all that is written. */
+/** Returns the lines that a terminal shows after this output. */
 function onScreen(written: string): string[] {
   const lines = ['']
-  // Each piece begins with one of the few things that we ask of a terminal, or is text.
+  // Each piece is text, or begins with one of the few control sequences that the display uses.
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what this is about
   for (const piece of written.split(/(\r\u001b\[2K|\u001b\[1A\u001b\[2K|\n)/)) {
     if (piece === '\n') lines.push('')
@@ -86,7 +86,7 @@ describe('the progress of an experiment', () => {
 
   const step = { finished: 2, planned: 3, leftMs: 500, figures: () => surveyFigures([point]) }
 
-  test('shows interim figures below the notes, and erases them at the end', () => {
+  test('shows interim metrics below the notes, and erases them at the end', () => {
     const { display, screen } = shown(true)
     display.step(step)
     assert.match(screen().join('\n'), / 5\.00 s/)
@@ -96,7 +96,7 @@ describe('the progress of an experiment', () => {
     assert.deepEqual(screen(), ['seed 3: failed', ''])
   })
 
-  test('is one line where the screen is too small for figures', () => {
+  test('is one line if the screen is too small for the metrics', () => {
     for (const { display, screen } of [shown(true, 8), shown(true, 24, 40)]) {
       display.step(step)
       assert.equal(screen().length, 1)

@@ -19,23 +19,23 @@ const line = {
   by: 'c:3',
 } as const
 
-describe('a change of mind', () => {
-  test('tells whose word it was', () => {
+describe('a membership change', () => {
+  test('names the member that reported it', () => {
     assert.equal(told(line), 'b:2 is suspect (gossip, by c:3)')
   })
 
-  test('does not tell that an agent believes itself', () => {
+  test('does not name the agent as its own reporter', () => {
     const own = { ...line, why: 'probe-failed', by: 'a:1' } as const
     assert.equal(told(own), 'b:2 is suspect (probe failed)')
   })
 
-  test('tells a raised incarnation', () => {
+  test('shows a raised incarnation', () => {
     const { by: _, ...rest } = line
     const refuted = { ...rest, state: 'alive', why: 'refuted', incarnation: 2 } as const
     assert.equal(told(refuted), 'b:2 is alive (refuted, incarnation 2)')
   })
 
-  test('says nothing twice', () => {
+  test('omits a reason that repeats the state', () => {
     const { by: _, ...rest } = line
     assert.equal(told({ ...rest, state: 'left', why: 'left' }), 'b:2 is left')
   })

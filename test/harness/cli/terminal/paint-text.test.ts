@@ -6,7 +6,7 @@ import { paintLines, paintText } from '../../../../harness/cli/terminal/paint-te
 
 const marked: Paint = (format, text) => `<${format}>${text}</${format}>`
 
-test('looks become colours, and nothing else does', () => {
+test('only styles become colours', () => {
   const text = [
     { text: 'red', tone: 'bad' },
     ' \u001b[31mred\u001b[0m ',
@@ -15,7 +15,7 @@ test('looks become colours, and nothing else does', () => {
   assert.equal(paintText(text, marked), '<red>red</red> \\u001b[31mred\\u001b[0m ')
 })
 
-test('line breaks stay only where they are meant', () => {
+test('line breaks are kept only by paintLines', () => {
   assert.equal(paintText('one\r\ntwo\nthree', marked), 'one two three')
   assert.equal(paintLines('one\r\ntwo\u0007\nthree', marked), 'one\n  two\\u0007\n  three')
 })

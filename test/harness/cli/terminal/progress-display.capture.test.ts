@@ -26,7 +26,7 @@ describe('the progress of a capture', () => {
     ])
   })
 
-  test('is a line a phase elsewhere', () => {
+  test('is one line per phase without a terminal', () => {
     const { stream, written } = recordingStream(false)
     const display = captureProgress(stream)
     for (const elapsedMs of [0, 1000, 9000]) {

@@ -42,7 +42,7 @@ describe('the progress line', () => {
     }
   })
 
-  test('counts started agents while they start, and promises no end of a convergence', () => {
+  test('counts agents while they start, and shows no planned time for convergence', () => {
     const starting = {
       ...measuring,
       phase: 'starting',

@@ -58,7 +58,7 @@ describe('the progress of a run', () => {
     ])
   })
 
-  test('gives its place to what else takes long, until that is over', () => {
+  test('is replaced by the status of another long task until that ends', () => {
     const { stream, written } = recordingStream(true)
     const display = progressDisplay(stream)
     display.busy('compiling main  3s')

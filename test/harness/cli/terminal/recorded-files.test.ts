@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { pageIn, recordedFiles } from '../../../../harness/cli/terminal/recorded-files.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-test('files are named if they are there, and the first page of them is the one to open', async () => {
+test('only existing files are listed, and the first page is the one to open', async () => {
   await using folder = await temporaryFolder()
   const [results, traces] = [join(folder.path, 'results'), join(folder.path, 'traces')]
   await mkdir(results)

@@ -1,4 +1,4 @@
-/** Whole reports as they stand in a terminal: two word by word, and all of them at every width and in colour. */
+/** Whole reports in a terminal. Two are checked word for word, and all are checked at every width and in colour. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
@@ -85,7 +85,7 @@ describe('every report in a terminal', () => {
   }
 })
 
-test('a run in short fits a small terminal without scrolling', () => {
+test('the summary of a run fits a small terminal without scrolling', () => {
   const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
   const report = { label: 'report', path: 'results/latest/report.html' }
   const { record } = sampleRun({ agents: 5, durationS: 60, crashes: 3 })
@@ -101,7 +101,7 @@ test('a run in short fits a small terminal without scrolling', () => {
   assert.ok(text.split('\n').length <= 12, text)
 })
 
-test('a run says what came out, how far to trust it, and where the rest is', () => {
+test("a run's report has its results, their reliability and its files", () => {
   const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
   const path = 'results/20261122-193301-steady-3x-ab12/report.html'
   const document = withFiles(runDocument(shownRun({ warnings })), [{ label: 'report', path }])
@@ -191,7 +191,7 @@ Files
   )
 })
 
-test('a comparison gives the verdict first, and then the figures', () => {
+test('a comparison gives the verdict first, and then the metrics', () => {
   const files = [{ label: 'report', path: 'results/comparisons/a..b/report.html' }]
   const document = withFiles(comparisonDocument(sampleView({ change: 0.2 })), files)
   assert.equal(

@@ -1,4 +1,4 @@
-/** How a document looks in a terminal: every kind of block, and what goes where there is little room. */
+/** How a document looks in a terminal: every kind of block, and the layout in narrow terminals. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters, styleText } from 'node:util'
@@ -23,7 +23,7 @@ const documentOf = (...blocks: readonly Block[]): Document => {
   return { command: 'x', title: 'Title', about: [], blocks }
 }
 
-/** What stands below the title. */
+/** Returns the lines below the title. */
 function lines(block: Block, { columns = 80, paint = plain } = {}): string[] {
   const text = renderDocument(documentOf(block), { columns, paint })
   return withNames(text).split('\n').slice(2)
@@ -57,7 +57,7 @@ describe('a document in a terminal', () => {
 })
 
 describe('in a terminal,', () => {
-  test('text keeps its looks, and code stands as it is', () => {
+  test('text keeps its styles, and code is unchanged', () => {
     const text = [
       { text: 'rtt.p50', look: 'strong' },
       ' is ',
@@ -78,7 +78,7 @@ describe('in a terminal,', () => {
     ],
   }
 
-  test('numbers stand below each other, the alarming ones marked', () => {
+  test('numbers are listed one per line, and alarming ones are marked', () => {
     assert.deepEqual(lines(numbers, { paint: COLOURS }), [
       '  RTT p50    193 µs  <dim>95 %: 179 µs … 230 µs</>',
       '  Timed out  <yellow>12</>',
@@ -145,7 +145,7 @@ describe('in a terminal,', () => {
     ])
   })
 
-  test('charts are told in words, or not at all', () => {
+  test('charts are replaced by their text alternative, or omitted', () => {
     const charts: Block = { kind: 'charts', charts: [] }
     assert.deepEqual(lines({ ...charts, inWords: [{ kind: 'text', text: 'It rose.' }] }), [
       '  It rose.',
@@ -153,7 +153,7 @@ describe('in a terminal,', () => {
     assert.deepEqual(lines(charts), [])
   })
 
-  test('of timelines, the first have their titles, and nothing speaks of bars', () => {
+  test('only the titles of the first timelines are shown', () => {
     const timelines = [1, 2, 3, 4].map((index) => ({ title: `${index} ms`, bars: [], note: 'x' }))
     assert.deepEqual(lines({ kind: 'timelines', timelines, legend: 'as bars' }), [
       '  · 1 ms',
@@ -162,7 +162,7 @@ describe('in a terminal,', () => {
     ])
   })
 
-  test('parts have titles, those within others a line above, and references are left out', () => {
+  test('parts have titles, nested parts follow a blank line, and references are omitted', () => {
     const partOf = (title: string, ...blocks: readonly Block[]): Part => {
       return { kind: 'part', id: title, title, weight: 'detail', blocks }
     }
@@ -201,7 +201,7 @@ describe('a table of a document in a terminal', () => {
     ],
   }
 
-  test('has numbers on the right, and no column that says nothing', () => {
+  test('aligns numbers on the right, and omits uninformative columns', () => {
     assert.deepEqual(lines(commits, { paint: COLOURS }), [
       '        <dim>value</>   <dim>low</>   <dim>high</>  <dim>subject</>',
       '  aaaa   <red>9 µs</>  8 µs  10 µs  what was done on a Monday',
@@ -217,7 +217,7 @@ describe('a table of a document in a terminal', () => {
     assert.equal(second(10), '  aaaa   9 µs')
   })
 
-  test('counts the rows that are too many, and says where all are', () => {
+  test('counts the omitted rows, and says where to find them', () => {
     const short = lines({ ...commits, rowsShort: 1, more: 'all in record.json' })
     assert.equal(short.length, 4)
     assert.deepEqual(short.slice(2), ['  and 1 more', '  all in record.json'])
@@ -228,11 +228,11 @@ describe('a table of a document in a terminal', () => {
   })
 })
 
-describe('whatever a document holds,', () => {
+describe('for any document,', () => {
   const documents = arbitraryDocument()
   const widths = fc.integer({ min: 30, max: 120 })
 
-  test('nothing reaches the terminal that it would obey, or that would turn text around', () => {
+  test('no control or direction character reaches the terminal', () => {
     fc.assert(
       fc.property(documents, widths, (document, columns) => {
         const text = renderDocument(document, { columns, paint: plain })

@@ -34,7 +34,7 @@ describe('a table', () => {
     assert.equal(header, 'name   count  x')
   })
 
-  test('cuts what may be cut before a column has to go, and gives it all the room that is left', () => {
+  test('truncates texts before it omits a column, and gives them the remaining room', () => {
     const texts = columns.map((column) => ({ ...column, mayBeCut: column.rank === 1 }))
     const wide = [['alpha', '1', 'a note of many words']]
     const second = (room: number) => table(texts, wide, { columns: room })[1]

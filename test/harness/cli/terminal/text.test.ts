@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { joinFitting, truncate, widthOf, wrap } from '../../../../harness/cli/terminal/text.ts'
 
 describe('text in a terminal', () => {
-  test('is as wide as what is seen of it', () => {
+  test('is as wide as its visible characters', () => {
     assert.equal(widthOf('\u001b[31mµs – ok\u001b[39m'), 7)
   })
 
@@ -33,7 +33,7 @@ describe('text in a terminal', () => {
     )
   })
 
-  test('keeps a figure and its unit together', () => {
+  test('keeps a number and its unit together', () => {
     assert.deepEqual(wrap('took 412 ms, or 0.3 % or so', 9), [
       'took',
       '412 ms,',
@@ -42,7 +42,7 @@ describe('text in a terminal', () => {
     ])
   })
 
-  test('that is cut says so', () => {
+  test('is marked when it is truncated', () => {
     assert.equal(truncate('converging', 5), 'conv…')
     assert.equal(truncate('done', 5), 'done')
   })

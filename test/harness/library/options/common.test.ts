@@ -19,7 +19,7 @@ describe('a threshold on the command line', () => {
     assert.equal(readThreshold('rtt.p99<1ms').limit, 0.001)
   })
 
-  test('that was mistyped is asked for again, with what it may have meant', () => {
+  test('with a typo is refused, with the closest metric', () => {
     const { message, suggestion, exitCode } = failure('rtt.p9<1ms')
     assert.equal(message, 'unknown metric rtt.p9')
     assert.match(suggestion ?? '', /^Did you mean rtt\.p9\d\? Metrics: rtt\.p50, /)

@@ -28,7 +28,7 @@ async function refusal(content: unknown): Promise<UserError> {
 }
 
 describe('a config file', () => {
-  test('says what flags would, by their names or former ones, and leaves the rest as it is', async () => {
+  test('sets options by their current or former flag names, and leaves the others unset', async () => {
     const options = {
       duration: '90s',
       nodes: 7,
@@ -44,7 +44,7 @@ describe('a config file', () => {
     assert.equal(flags.scenario, 'steady')
   })
 
-  test('gives way to the command line, also where that names the default', async () => {
+  test('is overridden by the command line, even by a flag that has its default value', async () => {
     const content = { options: { nodes: 7, scenario: 'crash', spans: false } }
     const flags = await flagsOf(content, { nodes: 4, spans: true, scenario: undefined })
     assert.equal(flags.nodes, 4)
@@ -58,7 +58,7 @@ describe('a config file', () => {
     assert.deepEqual(flags.threshold, ['rtt.p50<1ms', 'rtt.p99<5ms', 'falsePositives.deaths==0'])
   })
 
-  test('that says something else is refused by name, with what it may have meant', async () => {
+  test('with an unknown key is refused, with the closest option', async () => {
     const unknown = await refusal({ options: { durations: '1s' } })
     assert.match(unknown.message, /swimbench\.json: there is no option "durations"$/)
     assert.equal(unknown.suggestion, 'Did you mean duration?')
@@ -72,7 +72,7 @@ describe('a config file', () => {
     assert.match((await refusal('null')).message, /swimbench\.json: /)
   })
 
-  test('that is not there is said to be missing', async () => {
+  test('that does not exist is reported as missing', async () => {
     await assert.rejects(
       withConfigFile(runOptions, { config: 'gone.json' }),
       /gone\.json: there is no such file/,

@@ -5,13 +5,13 @@ import { inFlagWords } from '../../../../harness/subjects/settings.ts'
 import { protocolFrom } from '../../../support/protocol-from.ts'
 
 describe('the protocol flags', () => {
-  test('without any turned give the preset', () => {
+  test('give the preset if none is set', () => {
     for (const preset of Object.keys(PRESETS) as (keyof typeof PRESETS)[]) {
       assert.deepEqual(protocolFrom({ preset }), { preset, protocol: PRESETS[preset] })
     }
   })
 
-  test('turn single knobs, false and zero among them', () => {
+  test('change single settings, including to false and zero', () => {
     const flags = { preset: 'lan', relays: 0, buddy: false, 'gossip-interval': 0 }
     assert.deepEqual(protocolFrom(flags).protocol, {
       ...PRESETS.lan,
@@ -21,7 +21,7 @@ describe('the protocol flags', () => {
     })
   })
 
-  test('keep the ratio of timeout to interval when only the interval is turned', () => {
+  test('keep the ratio of timeout to interval when only the interval is set', () => {
     const { protocol } = protocolFrom({ preset: 'default', 'probe-interval': 10 })
     assert.equal(protocol.probeTimeoutMs, 5)
   })
@@ -41,7 +41,7 @@ describe('the protocol flags', () => {
 })
 
 describe('a problem with a config', () => {
-  test('is told with flags for knobs and durations as one types them', () => {
+  test('is reported with flag names, and with durations as a user types them', () => {
     const [problem = ''] = configProblems({ ...PRESETS.default, probeTimeoutMs: 2000 })
     assert.equal(
       inFlagWords(problem),
@@ -54,7 +54,7 @@ describe('a problem with a config', () => {
     assert.equal(inFlagWords(problem), '--relays is 99: expected a whole number from 0 to 16')
   })
 
-  test('never shows the name of a knob', () => {
+  test('never shows the internal name of a setting', () => {
     const broken = Object.keys(PRESETS.default).map((knob) => ({ ...PRESETS.default, [knob]: -1 }))
     for (const problem of broken.flatMap(configProblems)) {
       assert.doesNotMatch(inFlagWords(problem), /\b\w+(?:Ms|Count|Max|Factor|Fanout|Stretch)\b/)

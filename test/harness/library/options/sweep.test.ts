@@ -27,7 +27,7 @@ describe('--sweep', () => {
     ])
   })
 
-  test('leaves a flag out for `default`, and turns switches', () => {
+  test('omits the flag for `default`, and sets switches', () => {
     assert.deepEqual(
       swept('suspicion=default,4s').map(({ given }) => given),
       [{}, { suspicion: 4000 }],
@@ -43,11 +43,11 @@ describe('--sweep', () => {
     )
   })
 
-  test('of nothing is the options as they are', () => {
+  test('leaves the options unchanged if nothing is swept', () => {
     assert.deepEqual(swept(), [{ settings: {}, given: {} }])
   })
 
-  test('refuses a flag that is given besides', () => {
+  test('refuses a flag that is also set directly', () => {
     assert.throws(
       () => variationsOf(methodOptions, { sweep: ['nodes=4,8'], nodes: 4 }),
       /--nodes .*swept/,
