@@ -9,7 +9,7 @@ import { WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
 /** Tests with real processes wait for about half of their time. */
-const PROCESS_WORKERS = CORES + 1
+const PROCESS_WORKERS = CORES + 2
 
 const { values, positionals } = parseArgs({
   options: { name: { type: 'string' } },

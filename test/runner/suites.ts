@@ -27,12 +27,16 @@ const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts
 const SLOW = [
   // They need Serf.
   'test/harness/cluster/packets/{run-observer.memberlist,unseal}.test.ts',
-  // They install packages, pack Node or run further profilers.
+  // They install packages, pack Node, attach to real processes or fuzz for a fixed time.
   'test/harness/measurements/building/build-agent.test.ts',
   'test/harness/cluster/hosts/own-program.test.ts',
-  'test/harness/inspect/profiling/{perf/perf,zero-x/zero-x}.test.ts',
+  'test/harness/inspect/profiling/{inspector/inspector,perf/perf,zero-x/zero-x}.test.ts',
+  'test/harness/inspect/perf-stat/record-perf-stat.test.ts',
+  'test/harness/inspect/target/target.test.ts',
   'test/fuzzing/search.test.ts',
 ]
+
+export const LISTED = [...KINDS.map(([, glob]) => glob), ...QUICK_END_TO_END, ...SLOW]
 
 const matches = (file: string, globs: readonly string[]) =>
   globs.some((glob) => matchesGlob(file, glob))

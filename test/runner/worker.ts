@@ -9,7 +9,6 @@ import { pathToFileURL } from 'node:url'
 import type { WorkerMessage } from './results.ts'
 
 for (;;) {
-  // Only this listener keeps the process alive, so Node fails a test that waits for something impossible.
   const [file] = await once(process, 'message')
   if (file === '') break
   const beforeMs = cpuMs()
