@@ -4,6 +4,7 @@
  */
 import { z } from 'zod'
 import { commit, environment } from './environment.ts'
+import { memberExit } from './member-exit.ts'
 import { parseStored } from './parse-stored.ts'
 import { perfStatReport } from './perf-stat-report.ts'
 import { profileReport } from './profile-report.ts'
@@ -62,6 +63,8 @@ const common = z.object({
   commit,
   environment,
   cost: cost.nullable(),
+  /** The started members that exited unexpectedly, earliest first. Absent if there were none. */
+  exits: z.array(memberExit).exactOptional(),
   /** Names of raw data in `traces/<capture id>/`. */
   files: z.array(z.string()),
   warnings: z.array(warning),

@@ -4,6 +4,7 @@
  */
 import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
+import { memberExit } from './member-exit.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
 import { warning } from './run-record.ts'
 
@@ -30,10 +31,21 @@ const memberTrial = z.object({
 /** Clusters, each with its members in the order of their start. */
 const clusters = z.array(z.array(memberTrial))
 
+/** A cluster that was started for a trial. Those with `exits` have no readings. */
+const trial = z.object({
+  side: z.enum(['base', 'candidate']),
+  /** The folder under `traces/` that has its members' output. */
+  name: z.string(),
+  nodes: index,
+  exits: z.array(memberExit),
+})
+
 const explanation = z.object({
   schemaVersion: z.literal(1),
   base: clusters,
   candidate: clusters,
+  /** Absent in files of earlier releases. */
+  trials: z.array(trial).exactOptional(),
   frames: z.array(z.object({ name: z.string(), file: z.string(), layer: z.enum(LAYER_NAMES) })),
   /** Indexes into `frames`, outermost first. */
   stacks: z.array(z.array(index)),
@@ -41,8 +53,12 @@ const explanation = z.object({
   warnings: z.array(warning),
 })
 
+/** The code of the warning about a trial in which a member exited. */
+export const TRIAL_EXITED = 'trial-exited'
+
 export type Period = z.infer<typeof period>
 export type MemberTrial = z.infer<typeof memberTrial>
+export type Trial = z.infer<typeof trial>
 export type Explanation = z.infer<typeof explanation>
 
 export function parseExplanation(text: string): Stored<Explanation> {

@@ -6,10 +6,12 @@ import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
 import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
+import { TRIAL_EXITED } from '../records/explanation.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'
 import { changeSummary, flameGraphPart } from './comparison/change-summary.ts'
 import {
   asideOf,
+  asSentence,
   type Cell,
   type Document,
   presentOf,
@@ -97,8 +99,11 @@ function verdictOf(bisection: Bisection): Verdict {
   )
   const isSought = soughtFailure(steps) !== undefined && reason === undefined
   const text = (isSought ? failureVerdictText(bisection) : undefined) ?? verdictText(bisection)
+  const exited = bisection.warnings?.find(({ code }) => code === TRIAL_EXITED)
+  if (exited !== undefined) failures.push(asSentence(exited.message))
   return {
-    tone: outcome === 'found' && (isSought || shown === undefined) ? 'good' : 'attention',
+    tone:
+      outcome === 'found' && !exited && (isSought || shown === undefined) ? 'good' : 'attention',
     word: WORDS[outcome],
     text: [text, ...failures.map((failure) => `${failure}.`)].join(' '),
     ...(shown && { quote: quoteOf(counts) }),

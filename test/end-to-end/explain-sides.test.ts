@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { writeFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { readFile, writeFile } from 'node:fs/promises'
+import { basename, join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { trialChanges } from '../../analysis/metrics/changes/trial-changes.ts'
@@ -56,6 +56,32 @@ describe('untimed trials', () => {
     const isSampled = explanation.frames.some(({ name }) => name === 'validate_ping')
     assert.ok(isSampled || explanation.warnings.some(({ message }) => /^functions/.test(message)))
     assert.deepEqual(await storedExplanation(folder.path), explanation)
+  })
+
+  test('in which a member exits are replaced, and the exit is kept', { skip }, async () => {
+    await using folder = await temporaryFolder()
+    const base = await build(folder.path, 'before')
+    await build(folder.path, 'after', '-DSYSCALL')
+    // Only the first member to start crashes, while it is being traced.
+    const script = join(folder.path, 'once.sh')
+    const crash = 'timeout 4 "$@"; echo "panic: planted" >&2; exit 7'
+    await writeFile(script, `if mkdir ${script}.lock 2>/dev/null; then ${crash}; fi; exec "$@"`)
+    const { program, protocol } = await openSubject(
+      `sh ${script} ${folder.path}/after {address} 50 {seeds}`,
+    )
+    const runOptions = tinyRuns(folder.path)
+    const builds = { base, candidate: { program, settings: { protocol } } }
+    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 } }
+    const { signal, observer } = mockContext()
+    const phases = { tracingMs: 2000, profilingMs: 1000 }
+    const explanation = await explainSides(sides, { signal, observer }, phases)
+    const [failed, ...others] = explanation.trials.filter(({ exits }) => exits.length > 0)
+    assert.deepEqual([failed.side, failed.exits[0].code, others], ['candidate', 7, []])
+    assert.deepEqual([explanation.base.length, explanation.candidate.length], [2, 2])
+    const names = trialChanges(explanation).map(({ name }) => name)
+    assert.ok(names.includes('getsockname'), JSON.stringify([names, explanation.warnings]))
+    const output = join(runOptions.tracesDir, basename(folder.path), failed.name, 'events.jsonl')
+    assert.match(await readFile(output, 'utf8'), /panic: planted/)
   })
 
   test('that were damaged on disk become a warning', async () => {

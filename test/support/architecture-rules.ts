@@ -54,6 +54,26 @@ const WINGS: Readonly<Record<string, readonly string[]>> = {
     'machine',
   ],
 }
+/** The layers of `harness/cluster`, from top to bottom. Its top-level files are above all of them. */
+const CLUSTER_LAYERS = [
+  'simulation',
+  'processes',
+  'hosts',
+  'adapted',
+  'packets',
+  'telemetry',
+  'members',
+]
+/** The only files that may open a network or start members, by the call that does it. */
+const STARTERS: Readonly<Record<string, readonly string[]>> = {
+  'VirtualNetwork.open(': ['start-cluster.ts', 'hosts/hosts.ts'],
+  '.openNetwork(': ['start-cluster.ts'],
+  'new LiveObserver(': ['start-cluster.ts'],
+  'ProcessCluster.start(': ['start-cluster.ts'],
+  'LaunchedProcess.start(': ['processes/process-cluster.ts', 'start-agent.ts'],
+  'new SimulatedCluster(': ['simulation/start-simulation.ts'],
+  'SimulatorCluster.start(': ['simulation/start-simulation.ts'],
+}
 const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
 const WRITING =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
@@ -88,6 +108,13 @@ function containing(modules: readonly (readonly [string, string])[], pattern: Re
 /** 0 is the top floor; −1 is no wing at all. */
 function floorOf(folder: string, wing: string): number {
   return WINGS[folder]?.indexOf(wing) ?? -1
+}
+
+/** -1 for the top-level files, and NaN for an unknown folder. */
+function clusterDepthOf(path: string): number {
+  const [, , folder = '', file] = path.split('/')
+  if (file === undefined) return -1
+  return CLUSTER_LAYERS.includes(folder) ? CLUSTER_LAYERS.indexOf(folder) : Number.NaN
 }
 
 export const RULES: readonly Rule[] = [
@@ -144,6 +171,45 @@ export const RULES: readonly Rule[] = [
       'analysis/index.ts': "import { d } from './reports/d.ts'",
     },
     says: ['harness/machine/a.ts imports harness/records/b.ts', 'harness/attic/c.ts is in no wing'],
+  },
+  {
+    sentence: 'the folders of harness/cluster import only from the folders below them',
+    offenders: (tree) =>
+      modulesIn(tree, 'harness/cluster').flatMap(([path, text]) => {
+        const depth = clusterDepthOf(path)
+        if (Number.isNaN(depth)) return [`${path} is in no layer`]
+        return relativeImports(path, text)
+          .filter((target) => target.startsWith('harness/cluster/'))
+          .filter((target) => clusterDepthOf(target) < depth)
+          .map((target) => `${path} imports ${target}`)
+      }),
+    broken: {
+      'harness/cluster/a.ts': "import { b } from './members/b.ts'",
+      'harness/cluster/members/b.ts': "import type { C } from '../processes/c.ts'",
+      'harness/cluster/processes/c.ts': "import { a } from '../a.ts'",
+      'harness/cluster/attic/d.ts': '',
+    },
+    says: [
+      'harness/cluster/members/b.ts imports harness/cluster/processes/c.ts',
+      'harness/cluster/processes/c.ts imports harness/cluster/a.ts',
+      'harness/cluster/attic/d.ts is in no layer',
+    ],
+  },
+  {
+    sentence: 'only startCluster opens a network or starts the members of a cluster',
+    offenders: (tree) =>
+      modulesIn(tree, 'harness').flatMap(([path, text]) =>
+        Object.entries(STARTERS)
+          .filter(([, files]) => !files.some((file) => path === `harness/cluster/${file}`))
+          .filter(([call]) => withoutComments(text).includes(call))
+          .map(([call]) => `${path}: ${call}`),
+      ),
+    broken: {
+      'harness/cluster/start-cluster.ts': 'await VirtualNetwork.open({ seed })',
+      'harness/inspect/a.ts': 'await VirtualNetwork.open({ seed })',
+      'harness/run/b.ts': 'await ProcessCluster.start(options)',
+    },
+    says: ['harness/inspect/a.ts: VirtualNetwork.open(', 'harness/run/b.ts: ProcessCluster.start('],
   },
   {
     sentence: 'no files import each other in a circle, not even types',

@@ -4,6 +4,7 @@
  * every block, and its levels allow for that.
  */
 import type { Change, Comparison } from '../../records/comparison.ts'
+import type { Trial } from '../../records/explanation.ts'
 import type { FailureCount, Failures } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 import { describeFailures } from '../run-failures.ts'
@@ -20,6 +21,35 @@ export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candid
 
 function failsMoreOften(one: FailureCount, other: FailureCount): boolean {
   return one.failed >= 2 && fisherP(one, other) <= (other.failed === 0 ? ALPHA.alone : ALPHA.more)
+}
+
+/** Once a member has exited in an untimed trial, the trials count as runs of their sides. */
+export function withTrialExits(
+  counts: FailureCounts | undefined,
+  trials: readonly Trial[] = [],
+): FailureCounts | undefined {
+  if (trials.every(({ exits }) => exits.length === 0)) return counts
+  const countOf = (side: Trial['side']): FailureCount => {
+    const { runs = 0, failed = 0, example } = counts?.[side] ?? {}
+    const own = trials.filter((trial) => trial.side === side)
+    const failures = own
+      .filter(({ exits }) => exits.length > 0)
+      .map(({ name: run, nodes, exits }) => ({
+        name: 'exit' as const,
+        run,
+        nodes,
+        exits,
+        isAtStart: false,
+        advice: null,
+      }))
+    const first = example ?? failures[0]
+    return {
+      runs: runs + own.length,
+      failed: failed + failures.length,
+      ...(first && { example: first }),
+    }
+  }
+  return { base: countOf('base'), candidate: countOf('candidate') }
 }
 
 /** Whether only the candidate has failed, but too rarely to be blamed. More runs may settle that. */

@@ -1,5 +1,6 @@
 /** What there is to say of a capture, whichever tool made it. */
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
+import { describeExits, lastLinesOf } from '../../metrics/member-exits.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
 import { type Document, type Part, part, presentOf, tableOf, warningsOf } from '../document.ts'
@@ -52,7 +53,12 @@ function documentOf(record: CaptureRecord, title: string, blocks: Document['bloc
   }
 }
 
-function endedEarly({ outcome }: CaptureRecord): Pick<Document, 'verdict'> {
+function endedEarly({ outcome, exits = [], target }: CaptureRecord): Pick<Document, 'verdict'> {
+  if (exits.length > 0) {
+    const effect = outcome === 'target-ended' ? 'ended early' : 'is not of a steady cluster'
+    const text = `${describeExits(exits, target.cluster?.nodes ?? 1)}, so the capture ${effect}.`
+    return { verdict: { tone: 'bad', text, quote: lastLinesOf(exits) } }
+  }
   if (outcome === 'complete') return {}
   const how =
     outcome === 'interrupted' ? 'was interrupted' : 'ended early because the process exited'

@@ -1,18 +1,21 @@
 /**
- * The way that every capture goes: folders are made, a tool watches a process for a while, and what it saw
- * ends up in a record. If anything fails on the way, the folders are removed again, except for the raw data
- * of a tool that has watched.
+ * The steps that all captures share: create the folders, open the target, let a tool watch it, and store the record.
+ * After a failure the folders are removed, except for the raw data of a tool or of members that failed.
  */
-import { readdirSync } from 'node:fs'
+import { readdirSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { describeExits, lastLinesOf } from '../../../analysis/metrics/member-exits.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { CYCLE_SOURCE_WORDS } from '../../../analysis/records/probe-cycles.ts'
 import { attachInstrument, type Watch } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
-import { interrupted } from '../../machine/errors.ts'
+import { interrupted, UserError } from '../../machine/errors.ts'
 import { removeFolder } from '../../machine/files/write.ts'
+import { readProcess } from '../../machine/process-info.ts'
 import {
   abandonRun,
   createCapture,
@@ -20,6 +23,11 @@ import {
   writeCapture,
 } from '../../records/store/store.ts'
 import type { Target } from '../target/target.ts'
+import {
+  type MemberLauncher,
+  openTargetOrCluster,
+  type TargetOrClusterOptions,
+} from '../target/target-or-cluster.ts'
 import { captureCost } from './capture-cost.ts'
 import { type CaptureObserver, letPass, type Passed, whileShown } from './let-pass.ts'
 import { type Moment, WatchedMoment } from './watched-moment.ts'
@@ -38,6 +46,8 @@ export type Captured<R extends CaptureRecord = CaptureRecord> = {
 }
 
 const WARM_UP_MS = 2000
+/** How long the exit code may take after a member is gone. A tool that started the member first writes its report. */
+const EXIT_MS_MAX = { member: 2000, tool: 180_000 }
 
 /** What the record of every capture begins with. */
 type Head = Pick<CaptureRecord, 'schemaVersion' | 'id' | 'startedAt' | 'commit' | 'environment'>
@@ -71,17 +81,21 @@ export async function recordCapture<R extends CaptureRecord>(
   } catch (error) {
     // `swimbench report` takes a folder without a record for a run that has not ended.
     await removeFolder(folders.results)
-    if (capturing.hasAttached) await abandonRun(folders)
+    if (capturing.hasRawData) await abandonRun(folders)
     else await removeFolder(folders.traces)
-    // After Ctrl-C such an error is only a symptom: an agent was killed while it started, a tool while it
-    // attached.
-    const isCutShort = options.signal.aborted && !capturing.hasAttached
-    throw isCutShort ? interrupted('interrupted before the capture started', error) : error
+    // After Ctrl-C the error is only a symptom: a member was killed while it started, or a tool while it attached.
+    if (options.signal.aborted && !capturing.hasAttached) {
+      throw interrupted('interrupted before the capture started', error)
+    }
+    throw capturing.blameExits(error)
   }
 }
 
 /** What every record says about the watching, and what this tool has seen. */
-export type Watched<Seen> = Pick<CaptureRecord, 'durationS' | 'outcome' | 'target' | 'cost'> & {
+export type Watched<Seen> = Pick<
+  CaptureRecord,
+  'durationS' | 'outcome' | 'target' | 'cost' | 'exits'
+> & {
   readonly seen: Seen
 }
 
@@ -92,25 +106,60 @@ export type Overtime = { readonly msMax: number; isEnough(): boolean }
 export class Capturing {
   readonly folders: RunFolders
   readonly head: Head
-  /** Whether a tool has come to watch: what it writes from then on is worth keeping. */
   hasAttached = false
   /** From when the tool had attached until it was told to stop. */
   window: TimeWindow = { fromNs: 0, toNs: 0 }
   readonly #options: CaptureOptions
   readonly #observer: CaptureObserver
+  readonly #outputPath: string
+  /** Noted before any member is told to stop. */
+  #exits: readonly MemberExit[] = []
+  #nodes = 1
+  #hasFailedStart = false
 
   constructor(folders: RunFolders, head: Head, options: CaptureOptions, observer: CaptureObserver) {
     this.folders = folders
     this.head = head
     this.#options = options
     this.#observer = observer
+    this.#outputPath = join(folders.traces, OUTPUT_FILE)
+  }
+
+  /** Whether the raw data is worth keeping after a failure. */
+  get hasRawData(): boolean {
+    return this.hasAttached || this.#hasFailedStart || this.#exits.length > 0
+  }
+
+  /** Finds the process, or starts members and keeps their output. `tool` is one that needs them started in its own way. */
+  async open(options: TargetOrClusterOptions, tool?: MemberLauncher): Promise<Target> {
+    const outputPath = this.#outputPath
+    const note = (text: string) => this.#observer.note(text)
+    const folder = this.folders.traces
+    try {
+      return await openTargetOrCluster({ ...options, outputPath, note }, tool && { tool, folder })
+    } catch (error) {
+      const hasOutput = Boolean(statSync(outputPath, { throwIfNoEntry: false })?.size)
+      this.#hasFailedStart = hasOutput && !options.signal.aborted
+      throw error
+    }
+  }
+
+  /** If members have exited, that is the likely cause of the error, so it comes first. */
+  blameExits(error: unknown): unknown {
+    const exits = this.#exits
+    if (exits.length === 0 || !(error instanceof UserError)) return error
+    const lines = [describeExits(exits, this.#nodes), ...lastLinesOf(exits)]
+    const output = this.files().includes(OUTPUT_FILE)
+      ? ` The members' output is in ${this.#outputPath}`
+      : ''
+    const suggestion = `There is no capture: ${error.message}.${output}`
+    return new UserError(lines.join('\n'), { suggestion, cause: error })
   }
 
   /** Waits until the time is up, Ctrl-C is pressed or the process ends. */
-  pass(phase: string, plannedMs: number, target: Target): Promise<Passed> {
-    const { signal } = this.#options
-    const isOver = () => !target.isAlive()
-    return letPass({ phase, plannedMs, signal, isOver, observer: this.#observer })
+  async pass(phase: string, plannedMs: number, target: Target): Promise<void> {
+    await this.#wait(phase, plannedMs, () => !target.isAlive())
+    await this.#noteExits(target, !target.isAlive(), EXIT_MS_MAX.member)
   }
 
   /** Keeps the start-up work of a new member out of the measurement. */
@@ -139,58 +188,76 @@ export class Capturing {
     control: Moment | undefined,
     more?: Overtime,
   ): Promise<Watched<Seen>> {
-    const { durationMs: plannedMs, signal } = this.#options
+    const { signal } = this.#options
     const observer = this.#observer
     signal.throwIfAborted()
     if (target.probes !== undefined) target.probes.isWarm = true
     await using attached = await whileShown('attaching', observer, () =>
       attachInstrument(target, attach),
-    )
-    const { watch } = attached
+    ).catch(async (error: unknown) => {
+      await this.#noteExits(target, !target.isAlive(), EXIT_MS_MAX.member)
+      throw error
+    })
     this.hasAttached = true
-    // A process that was started under the tool never ran without it, so nobody can tell what the tool
-    // costs.
-    using moment = watch.childPid === undefined ? await WatchedMoment.begin(target) : undefined
-    const isGone = () => watch.ended === 'target' || !target.isAlive()
-    const isOver = () => watch.ended !== undefined || isGone()
-    let { durationS, end } = await letPass({ phase, plannedMs, signal, isOver, observer })
-    if (end === 'planned' && more !== undefined && more.msMax > plannedMs && !more.isEnough()) {
-      const extra = await letPass({
-        phase: `${phase} longer, for more samples`,
-        signal,
-        observer,
-        plannedMs: more.msMax - plannedMs,
-        isOver: () => isOver() || more.isEnough(),
-      })
-      durationS += extra.durationS
-      end = extra.end
-    }
+    const { watch } = attached
+    const { childPid } = watch
+    // A process that was started under the tool never ran without it, so the tool's cost is unknown.
+    using moment = childPid === undefined ? await WatchedMoment.begin(target) : undefined
+    const isChildGone = () => childPid !== undefined && readProcess(childPid) === undefined
+    const isGone = () => watch.ended === 'target' || !target.isAlive() || isChildGone()
+    const { durationS, end } = await this.#last(phase, () => !!watch.ended || isGone(), more)
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
     moment?.close()
+    await this.#noteExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
     // Stopped first, so that the tool does not see the member answer the request for its probe cycles.
     const { seen, window } = await whileShown('processing the capture', observer, attached.detach)
     this.window = window
     const during = await moment?.end()
     const { pid, address = null, command, isOurs, cluster } = target
-    const { source: origin = null } = target.probes?.count(this.window, target.address) ?? {}
-    const source =
-      origin === null || origin === 'events'
-        ? `reported by the agent on ${address ?? 'its address'}`
-        : CYCLE_SOURCE_WORDS[origin]
     return {
       durationS,
       outcome,
       target: {
-        pid: watch.childPid ?? pid,
+        pid: childPid ?? pid,
         address,
         command,
         startedByUs: isOurs,
         ...(cluster && { cluster }),
       },
-      cost: during === undefined ? null : captureCost(control, during, source),
+      cost: during === undefined ? null : captureCost(control, during, rttSourceOf(target, window)),
+      ...(this.#exits.length > 0 && { exits: [...this.#exits] }),
       seen,
     }
+  }
+
+  /** Waits for the planned duration of the capture, and then for its overtime. */
+  async #last(phase: string, isOver: () => boolean, more: Overtime | undefined): Promise<Passed> {
+    const { durationMs } = this.#options
+    const planned = await this.#wait(phase, durationMs, isOver)
+    const needsMore = more !== undefined && more.msMax > durationMs && !more.isEnough()
+    if (planned.end !== 'planned' || !needsMore) return planned
+    const { durationS, end } = await this.#wait(
+      `${phase} longer, for more samples`,
+      more.msMax - durationMs,
+      () => isOver() || more.isEnough(),
+    )
+    return { durationS: planned.durationS + durationS, end }
+  }
+
+  /** If the inspected member is gone, this waits for its exit code. */
+  async #noteExits(target: Target, isGone: boolean, msMax: number): Promise<void> {
+    const started = target.agent?.process
+    if (isGone && started !== undefined) {
+      await this.#wait('waiting for the exit code', msMax, () => started.condition === 'died')
+    }
+    this.#exits = target.exits()
+    this.#nodes = target.cluster?.nodes ?? 1
+  }
+
+  #wait(phase: string, plannedMs: number, isOver: () => boolean): Promise<Passed> {
+    const { signal } = this.#options
+    return letPass({ phase, plannedMs, signal, isOver, observer: this.#observer })
   }
 
   /** Names of all files with raw data. */
@@ -201,4 +268,11 @@ export class Capturing {
       .map(({ parentPath, name }) => relative(traces, join(parentPath, name)))
       .sort()
   }
+}
+
+function rttSourceOf({ probes, address }: Target, window: TimeWindow): string {
+  const source = probes?.count(window, address).source ?? 'events'
+  return source === 'events'
+    ? `reported by the agent on ${address ?? 'its address'}`
+    : CYCLE_SOURCE_WORDS[source]
 }

@@ -19,11 +19,7 @@ import type { CaptureObserver } from '../capture/let-pass.ts'
 import { type Captured, type CaptureOptions, recordCapture } from '../capture/record-capture.ts'
 import type { StartedMember } from '../target/started-member.ts'
 import type { Target } from '../target/target.ts'
-import {
-  type AgentLauncher,
-  openTargetOrCluster,
-  type TargetOrClusterOptions,
-} from '../target/target-or-cluster.ts'
+import type { MemberLauncher, TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { CLINIC_TOOLS, type ClinicTool } from './clinic-tools.ts'
 import { type Clinic, findClinic } from './find-clinic.ts'
 
@@ -45,10 +41,7 @@ export async function recordClinic(
   const page = `${NAME}.clinic-${tool}.html`
   return recordCapture('clinic', options, observer, async (capture) => {
     const folder = capture.folders.traces
-    await using target = await openTargetOrCluster(
-      { ...options, note: (text) => observer.note(text) },
-      { tool: launcherOf(tool, clinic), folder },
-    )
+    await using target = await capture.open(options, launcherOf(tool, clinic))
     const attach = async () => watchOf(target, tool)
     const phase = `profiling with clinic ${tool}`
     const { seen: words, ...facts } = await capture.watch(phase, target, attach, undefined)
@@ -76,7 +69,7 @@ export async function recordClinic(
   })
 }
 
-function launcherOf(tool: ClinicTool, { bin }: Clinic): AgentLauncher {
+function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
   return {
     name: 'clinic',
     attaches: false,

@@ -24,7 +24,7 @@ import {
   type Watched,
 } from '../capture/record-capture.ts'
 import { probesPerSecond } from '../target/probe-rate.ts'
-import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
+import type { TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { attachPerfStat, THREADS_MAX } from './count-events.ts'
 import { counterWarnings } from './counter-warnings.ts'
 
@@ -46,11 +46,7 @@ export async function recordPerfStat(
   const version = requireAvailable(await perfAvailability(thisMachine()))
   return recordCapture('perf-stat', options, observer, async (capture) => {
     const capturePath = join(capture.folders.traces, RAW)
-    const watched = await count(
-      { ...options, note: (text) => observer.note(text) },
-      capture,
-      capturePath,
-    )
+    const watched = await count(options, capture, capturePath)
     const { seen: problems, probeCycles, warnings, ...facts } = watched
     const counted = parsePerfStat(await readFile(capturePath, 'utf8').catch(() => ''))
     const cycles = probeCycles.count
@@ -96,7 +92,7 @@ async function count(
   capturePath: string,
 ): Promise<Counted> {
   const { hasControl, signal } = options
-  await using target = await openTargetOrCluster(options)
+  await using target = await capture.open(options)
   const { address, probes } = target
   const perSecond = probesPerSecond(readCommandLine(target.pid))
   await capture.warmUp(target)

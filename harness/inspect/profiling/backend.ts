@@ -8,12 +8,12 @@ import type { Watch } from '../../cluster/attach-instrument.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { Availability } from '../../machine/tools/tool.ts'
 import type { Target } from '../target/target.ts'
-import type { AgentLauncher } from '../target/target-or-cluster.ts'
+import type { MemberLauncher } from '../target/target-or-cluster.ts'
 
 /** These names stand in records. */
 export type BackendName = 'inspector' | 'perf' | '0x' | 'async-profiler'
 
-export interface Backend extends AgentLauncher {
+export interface Backend extends MemberLauncher {
   readonly name: BackendName
   readonly seesOffCpu: boolean
   /** The only rate at which it can sample. */

@@ -8,7 +8,7 @@ import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { messageOf, UserError } from '../../machine/errors.ts'
+import { UserError } from '../../machine/errors.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -23,11 +23,10 @@ import {
 } from '../capture/record-capture.ts'
 import { findRunning, type Target, type TargetRequest } from '../target/target.ts'
 import { parseTargetAddress } from '../target/target-address.ts'
-import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
+import type { TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import type { Backend, BackendName, Profiled } from './backend.ts'
-import { BACKENDS } from './backends.ts'
+import { BACKENDS, chooseProfiler } from './backends.ts'
 import { hasSamples } from './has-samples.ts'
-import { askJvm } from './jvm/attach.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import {
   CpuMeter,
@@ -132,8 +131,9 @@ async function profile(
   const folder = capture.folders.traces
   const note = (text: string) => observer.note(text)
   await planned.prepare?.(note)
-  await using target = await openTargetOrCluster({ ...options, note }, { tool: planned, folder })
-  const backend = await betterBackend(planned, target, options, note)
+  await using target = await capture.open(options, planned)
+  const isOpen = options.backend === undefined && !options.isOffCpu && target.isOurs
+  const backend = isOpen ? await chooseProfiler(target.pid, planned, note) : planned
   const version = requireAvailable(await backend.availability(thisMachine()))
   backend.requireWatchable?.(target.pid)
   await capture.warmUp(target)
@@ -190,27 +190,6 @@ async function profile(
       members: profiled,
       probeCycles: cycles?.length || null,
     },
-  }
-}
-
-/** Only a started member shows whether a command runs a JVM. perf's launch suits async-profiler too. */
-async function betterBackend(
-  planned: Backend,
-  target: Target,
-  { backend, isOffCpu }: ProfileOptions,
-  note: (text: string) => void,
-): Promise<Backend> {
-  const isOpen = backend === undefined && !isOffCpu && target.isOurs
-  if (!isOpen || runtimeOf(target.pid) !== 'jvm') return planned
-  const forJvm = BACKENDS['async-profiler']
-  try {
-    requireAvailable(await forJvm.availability(thisMachine()))
-    await forJvm.prepare?.(note)
-    await askJvm(target.pid, 'properties', [])
-    return forJvm
-  } catch (error) {
-    note(`Using perf instead of async-profiler: ${messageOf(error)}.`)
-    return planned
   }
 }
 

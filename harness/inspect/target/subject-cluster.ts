@@ -1,5 +1,7 @@
 /** Starts a cluster of a subject as `run` does, and makes its last member the target of a capture. */
 import { randomInt } from 'node:crypto'
+import { plural } from '../../../analysis/formatting/format.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { formationError } from '../../cluster/formation.ts'
@@ -78,7 +80,7 @@ export async function startSubjectCluster(
     get cluster() {
       return describeCluster(subject, cluster.addresses.length)
     },
-    warnings: () => [...startProblems, ...polling(program)],
+    warnings: () => [...startProblems, ...lostPeers(exits(), address), ...polling(program)],
     memberPids: () => [
       pids(),
       ...cluster.pids.filter((one) => one !== process.pid).map(pidsOfTree),
@@ -138,6 +140,12 @@ async function requirePid(member: Slot): Promise<number> {
   if (pid !== undefined) return pid
   const { message, advice } = unreachedWarning(1)
   throw new UserError(message, { suggestion: advice ?? undefined })
+}
+
+function lostPeers(exits: readonly MemberExit[], inspected: string): Warning[] {
+  const lost = exits.flatMap(({ members }) => members).filter((member) => member !== inspected)
+  const message = `${plural(lost.length, 'other member')} exited during the capture: ${lost.join(', ')}`
+  return lost.length === 0 ? [] : [{ code: 'peers-exited', message, advice: null }]
 }
 
 function polling({ adapted }: MemberProgram): Warning[] {

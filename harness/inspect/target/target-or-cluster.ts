@@ -41,7 +41,7 @@ export type Load = {
 }
 
 /** A tool that needs members to be started in a special way. */
-export interface AgentLauncher {
+export interface MemberLauncher {
   readonly name: string
   /** Whether it can watch a running process. If not, it starts a Node.js member as its child. */
   readonly attaches: boolean
@@ -49,7 +49,7 @@ export interface AgentLauncher {
   launch(folder: string, program?: MemberProgram): ToolLaunch
 }
 
-type Profiler = { readonly tool: AgentLauncher; readonly folder: string }
+type Profiler = { readonly tool: MemberLauncher; readonly folder: string }
 
 const NODES = 4
 /**

@@ -22,7 +22,7 @@ import {
   recordCapture,
   type Watched,
 } from '../capture/record-capture.ts'
-import { openTargetOrCluster, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
+import type { TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import { attachFirst, type ChosenTool, chooseTool, type ToolChoice } from './choose-tool.ts'
 import { type Control, measureControl, withRoundTrips } from './control-moment.ts'
 
@@ -100,10 +100,7 @@ async function trace(
   capture: Capturing,
 ): Promise<Traced> {
   const { calls, hasControl, signal } = options
-  await using target = await openTargetOrCluster({
-    ...options,
-    note: (text) => observer.note(text),
-  })
+  await using target = await capture.open(options)
   const { address, probes } = target
   await capture.warmUp(target)
   const control = hasControl

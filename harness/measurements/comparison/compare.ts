@@ -6,7 +6,11 @@ import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
-import { blamedSide, withFailures } from '../../../analysis/metrics/comparison/blame.ts'
+import {
+  blamedSide,
+  withFailures,
+  withTrialExits,
+} from '../../../analysis/metrics/comparison/blame.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
@@ -274,7 +278,8 @@ export async function judgeSides(
   const options = await compareOptionsFor(sides, judging)
   const { explanation } = judging
   const timed = withChanges(compareSides(base.side, candidate.side, options), explanation)
-  const { invalidRuns, failures, shortfall } = sides
+  const { invalidRuns, shortfall } = sides
+  const failures = withTrialExits(sides.failures, explanation?.trials)
   const reason = timed.verdict === 'inconclusive' ? shortfall : undefined
   const judged = withFailures({ ...timed, ...(reason && { reason }) }, failures, !!shortfall)
   const isExplained = reason !== undefined || judged.failures?.blamed === 'candidate'

@@ -1,15 +1,19 @@
 /**
  * Traces, profiles and counts both sides of a measurement, in clusters of their own that never enter the timings.
- * All clusters run at once: first under strace, then under perf. Memory is sampled throughout.
+ * All clusters run at once: first under strace, then under a profiler. Memory is sampled throughout.
  */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { describeExits, lastLinesOf } from '../../../analysis/metrics/member-exits.ts'
 import {
   type Explanation,
   type MemberTrial,
   parseExplanation,
+  TRIAL_EXITED,
+  type Trial,
 } from '../../../analysis/records/explanation.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
@@ -19,23 +23,26 @@ import { CpuMeter } from '../../inspect/profiling/sampling-plan.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { makeFolder } from '../../machine/files/write.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
 import {
   allEnded,
+  chooseProfilers,
   countInstructions,
   countSyscalls,
-  mainPid,
   profile,
   type Reading,
+  StackTable,
   sampleMemory,
 } from './instruments.ts'
-import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
+import { startTrialCluster, type TrialCluster, type TrialMember } from './trial-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const NOT_EXPLAINED = 'not-explained'
+const EVERYTHING = 'functions, system calls, messages and memory growth'
 const TO_REPEAT = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
@@ -72,7 +79,7 @@ export async function explainSides(
     'Tracing and profiling both sides in untimed trials (about 30 s; --no-explain skips this).',
   )
   try {
-    const explanation = await runTrials(sides, phases, signal)
+    const explanation = await runTrials(sides, phases, { signal, observer })
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
     return explanation
   } catch (error) {
@@ -92,7 +99,7 @@ export async function storedExplanation(folder: string): Promise<Explanation | u
 }
 
 function unexplained(reason: string, advice: string | null): Explanation {
-  const warnings = [missing('functions, system calls, messages and memory growth', reason, advice)]
+  const warnings = [missing(EVERYTHING, reason, advice)]
   return { schemaVersion: 1, base: [], candidate: [], frames: [], stacks: [], warnings }
 }
 
@@ -100,69 +107,160 @@ function missing(what: string, reason: string, advice: string | null): Warning {
   return { code: NOT_EXPLAINED, message: `${what} were not compared: ${reason}`, advice }
 }
 
-type Started = { readonly side: SideName; readonly cluster: TrialCluster }
+type Started = Pick<Trial, 'side' | 'name' | 'nodes'> & {
+  readonly round: number
+  readonly cluster: TrialCluster
+}
+
+/** One side in one round. `members` is undefined if the trial failed. */
+type Measured = Pick<Started, 'side' | 'round'> & { readonly members: MemberTrial[] | undefined }
+
+/** What all rounds share. */
+type Session = Pick<Context, 'signal' | 'observer'> & {
+  readonly sides: Sides
+  readonly phases: typeof PHASES
+  readonly table: StackTable
+  readonly trials: Trial[]
+  readonly warnings: Warning[]
+}
+
+async function runTrials(
+  sides: Sides,
+  phases: typeof PHASES,
+  context: Pick<Context, 'signal' | 'observer'>,
+): Promise<Explanation> {
+  const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
+  const session: Session = { ...context, sides, phases, table, trials: [], warnings: [] }
+  const measured = await measureRounds(session, ROUNDS)
+  const failedRounds = () =>
+    new Set(measured.flatMap(({ round, members }) => (members ? [] : [round])))
+  // One failed round is replaced. If both have failed, the cause would probably recur.
+  if (failedRounds().size === 1) measured.push(...(await measureRounds(session, [ROUNDS.length])))
+  const whole = measured.filter(({ round }) => !failedRounds().has(round))
+  const isReplicated = whole.length >= ROUNDS.length * SIDES.length
+  if (!isReplicated) {
+    const reason = 'too few untimed trials ran to their end'
+    session.warnings.push(missing(EVERYTHING, reason, TO_REPEAT))
+  }
+  const clustersOf = (name: SideName): MemberTrial[][] =>
+    (isReplicated ? whole : measured).flatMap(({ side, members }) =>
+      side === name && members ? [members] : [],
+    )
+  const warnings = new Map(session.warnings.map((warning) => [warning.message, warning]))
+  return {
+    schemaVersion: 1,
+    base: clustersOf('base'),
+    candidate: clustersOf('candidate'),
+    trials: session.trials,
+    frames: table.frames,
+    stacks: table.stacks,
+    warnings: [...warnings.values()],
+  }
+}
+
+/** Runs a cluster of each side for each round, all at the same time. */
+async function measureRounds(session: Session, rounds: readonly number[]): Promise<Measured[]> {
+  await using scratch = await temporaryFolder()
+  await using opened = new AsyncDisposableStack()
+  const started = await startClusters(session, rounds, perf.launch(scratch.path), opened)
+  const members = started.flatMap(({ cluster }) => cluster.members)
+  const hasGo = members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const twins = hasGo ? await startClusters(session, rounds, SMALL_GO_HEAP, opened) : []
+  const all = [...started, ...twins]
+  const { readings, memory } =
+    members.length === 0
+      ? { readings: [], memory: () => ({}) }
+      : await readInstruments(session, started, hasGo ? twins : started)
+  await allEnded(all.map(({ cluster }) => cluster.finish()))
+  const failed = all.filter((one) => !noteOutcome(session, one))
+  return started.map((one, index) => {
+    const twin = twins[index] ?? one
+    const readingsOf = (member: TrialMember, place: number): MemberTrial =>
+      Object.assign(
+        memory(twin.cluster.members[place] ?? member),
+        ...readings.map((of) => of(member)),
+      )
+    const hasFailed = failed.includes(one) || failed.includes(twin)
+    return { ...one, members: hasFailed ? undefined : one.cluster.members.map(readingsOf) }
+  })
+}
 
 /** The clusters are in the same order in every call, and end with `opened`. */
 function startClusters(
-  { builds, runOptions, set }: Sides,
+  { sides, signal }: Session,
+  rounds: readonly number[],
   launch: ToolLaunch,
   opened: AsyncDisposableStack,
-  signal: AbortSignal,
 ): Promise<Started[]> {
+  const { builds, runOptions, set } = sides
   const programs = SIDES.map((side) => builds[side].program)
   const nodesMax = programs.some(({ warmupMs }) => warmupMs) ? NODES.min : NODES.max
-  const starting = ROUNDS.flatMap((round) =>
-    (round === 0 ? SIDES : SIDES.toReversed()).map(async (side) => {
+  const nodes = Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes))
+  const starting = rounds.flatMap((round) =>
+    (round % 2 === 0 ? SIDES : SIDES.toReversed()).map(async (side) => {
       const { program, settings } = builds[side]
+      const name = `untimed-${side}-${round + 1}${launch === SMALL_GO_HEAP ? '-memory' : ''}`
+      await makeFolder(outputFolder(sides, name))
       const cluster = await startTrialCluster({
         program,
         launch,
         signal,
+        nodes,
         transport: runOptions.transport,
         seed: seedOf(set.seed, round),
-        phasePosition: round,
+        phasePosition: round % 2 === 0 ? 0 : 1,
         protocol: settings?.protocol ?? runOptions.protocol,
-        nodes: Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes)),
         isVirtual: programs.some(({ isOurs }) => !isOurs),
+        outputPath: join(outputFolder(sides, name), OUTPUT_FILE),
       })
-      return { side, cluster: opened.use(cluster) }
+      return { side, round, name, nodes, cluster: opened.use(cluster) }
     }),
   )
   return allEnded(starting)
 }
 
-async function runTrials(
-  sides: Sides,
-  { tracingMs, profilingMs }: typeof PHASES,
-  signal: AbortSignal,
-): Promise<Explanation> {
-  const { builds, runOptions } = sides
-  await using scratch = await temporaryFolder()
-  await using opened = new AsyncDisposableStack()
-  const started = await startClusters(sides, perf.launch(scratch.path), opened, signal)
-  const clusters = started.map(({ cluster }) => cluster)
-  for (const { problem } of clusters) if (problem) throw new UserError(problem.message)
-  const members = clusters.flatMap((cluster) => cluster.members)
-  const into: Pick<Explanation, 'frames' | 'stacks' | 'warnings'> = {
-    frames: [],
-    stacks: [],
-    warnings: [],
-  }
+function outputFolder({ runOptions, folder }: Sides, name: string): string {
+  return join(runOptions.tracesDir, basename(folder), name)
+}
+
+/** Records a trial that has ended, with a warning if it failed. Returns whether its readings can be used. */
+function noteOutcome({ sides, trials, warnings }: Session, started: Started): boolean {
+  const { side, name, nodes, cluster } = started
+  const exits = cluster.exits()
+  trials.push({ side, name, nodes, exits })
+  const reason =
+    exits.length > 0
+      ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')
+      : cluster.problem?.message
+  if (reason === undefined) return true
+  warnings.push({
+    code: exits.length > 0 ? TRIAL_EXITED : 'trial-failed',
+    message: `an untimed trial of the ${side} failed and was left out: ${reason}`,
+    advice: `The members' output is in ${join(outputFolder(sides, name), OUTPUT_FILE)}`,
+  })
+  return false
+}
+
+/** After a warm-up, traces and then profiles `started`. Meanwhile it samples the memory of `sampled`. */
+async function readInstruments(
+  { sides, phases, table, warnings, signal, observer }: Session,
+  started: readonly Started[],
+  sampled: readonly Started[],
+): Promise<{ readonly readings: Reading[]; readonly memory: Reading }> {
+  const { tracingMs, profilingMs } = phases
+  const members = started.flatMap(({ cluster }) => cluster.members)
   const attempt = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
       if (signal.aborted || !(error instanceof UserError)) throw error
-      into.warnings.push(
-        missing(what, error.message, `${error.suggestion ?? ''} ${TO_REPEAT}`.trim()),
-      )
+      warnings.push(missing(what, error.message, `${error.suggestion ?? ''} ${TO_REPEAT}`.trim()))
       return () => ({})
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
+  const profilers = await chooseProfilers(members, (text) => observer.note(text))
   const meter = new CpuMeter(members.flatMap((member) => member.pids()))
-  const hasGo = members.some((member) => runtimeOf(mainPid(member)) === 'go')
-  const twins = hasGo ? await startClusters(sides, SMALL_GO_HEAP, opened, signal) : []
-  await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, runOptions.warmupMs)), signal)
-  const subjects = SIDES.map((side) => builds[side].program.name)
-  const profiling = { cores: meter.cores ?? 0, subjects, into }
+  const { warmupMs } = sides.runOptions
+  await waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
+  const profiling = { cores: meter.cores ?? 0, table, warn: (one: Warning) => warnings.push(one) }
   const inTurn = async (): Promise<Reading[]> => {
     // The wait keeps the schedule when there is no tracer.
     const [syscalls] = await Promise.all([
@@ -170,27 +268,19 @@ async function runTrials(
       waitFor(tracingMs, signal),
     ])
     const others = await allEnded([
-      attempt('functions', profile(during(profilingMs), profiling)),
+      attempt('functions', profile(during(profilingMs), profilers, profiling)),
       attempt('instructions', countInstructions(during(profilingMs))),
-      ...clusters.map((cluster) => countMessages(cluster, profilingMs, signal)),
+      ...started.map(({ cluster }) => countMessages(cluster, profilingMs, signal)),
     ])
     return [syscalls, ...others]
   }
-  const sampled = hasGo ? twins.flatMap(({ cluster }) => cluster.members) : members
-  const memory = sampleMemory({ ...during(tracingMs + profilingMs), members: sampled }).then(
-    (of): Reading[] => [(member) => of(sampled[members.indexOf(member)] ?? member)],
-  )
-  const readings = (await allEnded([memory, inTurn()])).flat()
-  await allEnded([...started, ...twins].map(({ cluster }) => cluster.finish()))
-  for (const { cluster } of [...started, ...twins])
-    if (cluster.exits().length > 0) throw new UserError('a member exited')
-  const trialsOf = (name: SideName): MemberTrial[][] =>
-    started
-      .filter(({ side }) => side === name)
-      .map(({ cluster }) =>
-        cluster.members.map((member) => Object.assign({}, ...readings.map((of) => of(member)))),
-      )
-  return { schemaVersion: 1, base: trialsOf('base'), candidate: trialsOf('candidate'), ...into }
+  const memory = sampleMemory({
+    ...during(tracingMs + profilingMs),
+    members: sampled.flatMap(({ cluster }) => cluster.members),
+  })
+  const readings = inTurn()
+  await Promise.allSettled([memory, readings])
+  return { readings: await readings, memory: await memory }
 }
 
 async function countMessages(

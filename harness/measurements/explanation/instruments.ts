@@ -6,8 +6,11 @@ import type { Frame, Profile } from '../../../analysis/readers/profiles/profile.
 import { CountTable } from '../../../analysis/readers/strace/count-table.ts'
 import type { Explanation, MemberTrial } from '../../../analysis/records/explanation.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
+import { attachInstrument } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { attachPerfStat } from '../../inspect/perf-stat/count-events.ts'
+import type { Backend } from '../../inspect/profiling/backend.ts'
+import { chooseProfiler } from '../../inspect/profiling/backends.ts'
 import { perf } from '../../inspect/profiling/perf/perf.ts'
 import { runtimeOf } from '../../inspect/profiling/process-runtime.ts'
 import { chooseFrequency } from '../../inspect/profiling/sampling-plan.ts'
@@ -36,6 +39,7 @@ export type Reading = (member: TrialMember) => MemberTrial
 const MEMORY_EVERY_MS = 250
 /** Each cluster of a trial gets about as many samples as one capture of `flamegraph`. */
 const CAPTURES = 4
+const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named. */
 const UNNAMED = /stripped|-unnamed$/
 
@@ -84,17 +88,29 @@ async function watchEach(
   attach: (options: Parameters<typeof attachStraceCounts>[0]) => Promise<Attachment>,
 ): Promise<Map<TrialMember, Output>> {
   await using folder = await temporaryFolder()
-  const watched = members.map(async (member, index) => {
+  const watch = async (member: TrialMember, index: number) => {
     const capturePath = join(folder.path, `${index}.txt`)
-    await using attachment = await attach({ pids: member.pids(), capturePath, signal })
-    const fromNs = nowNs()
+    await using attached = await attachInstrument(member, (pids) =>
+      attach({ pids, capturePath, signal }),
+    )
     await waitFor(durationMs, signal)
-    const window = { fromNs, toNs: nowNs() }
-    const [problem] = await attachment.stop()
+    const { seen, window } = await attached.detach()
+    const [problem] = seen
     if (problem !== undefined) throw new UserError(problem)
-    return [member, { text: readText(capturePath), window }] as const
-  })
-  return new Map(await allEnded(watched))
+    return [[member, { text: readText(capturePath), window }] as const]
+  }
+  const watched = members.map((member, index) =>
+    watch(member, index).catch(unlessExited([member], [])),
+  )
+  return new Map((await allEnded(watched)).flat())
+}
+
+/** A tool that fails because its members have exited must not cost the readings of the others. */
+function unlessExited<T>(members: readonly TrialMember[], fallback: T): (error: unknown) => T {
+  return (error) => {
+    if (error instanceof UserError && !members.some((one) => one.isAlive())) return fallback
+    throw error
+  }
 }
 
 /** Like `Promise.all`, but rejects only when nothing is running any more. */
@@ -122,80 +138,90 @@ export async function sampleMemory({ members, durationMs, signal }: Watching): P
 export type Profiling = {
   /** The CPU use of all members, where 1 is one busy core. */
   readonly cores: number
-  /** The names of the programs, whose libraries count as their own code. */
-  readonly subjects: readonly string[]
-  /** Receives the stacks and warnings. */
-  readonly into: Pick<Explanation, 'frames' | 'stacks' | 'warnings'>
+  /** Receives the stacks. */
+  readonly table: StackTable
+  readonly warn: (warning: Warning) => void
 }
 
-/** One perf samples both sides, unless their runtimes need different unwinding. */
-export async function profile(watching: Watching, profiling: Profiling): Promise<Reading> {
-  const { members, durationMs, signal } = watching
-  const { cores, subjects, into } = profiling
-  requireAvailable(await perf.availability(thisMachine()))
+/** Members with the same runtime share a profiler, which is the one that `flamegraph` would choose. */
+export async function chooseProfilers(
+  members: readonly TrialMember[],
+  note: (text: string) => void,
+): Promise<Map<readonly TrialMember[], Backend>> {
+  const groups = [...Map.groupBy(members, ({ pid }) => runtimeOf(pid)).values()]
+  const chosen = groups.map(
+    async (group) => [group, await chooseProfiler(group[0]?.pid ?? 0, perf, note)] as const,
+  )
+  return new Map(await Promise.all(chosen))
+}
+
+export async function profile(
+  { durationMs, signal }: Watching,
+  profilers: ReadonlyMap<readonly TrialMember[], Backend>,
+  { cores, table, warn }: Profiling,
+): Promise<Reading> {
+  const limits = [...profilers.values()].map(({ frequencyHzMax }) => frequencyHzMax ?? HZ_MAX)
   const frequencyHz = chooseFrequency({
     cores: cores / CAPTURES,
     durationS: durationMs / 1000,
-    frequencyHzMax: Math.min(perf.frequencyHzMax ?? Number.POSITIVE_INFINITY, 19_997),
+    frequencyHzMax: Math.min(...limits, HZ_MAX),
   })
-  const table = new StackTable(into, subjects)
   const readings = new Map<TrialMember, { window: TimeWindow; samples: Samples }>()
-  const byRuntime = Map.groupBy(members, (member) => runtimeOf(mainPid(member)))
-  const watched = [...byRuntime.values()].map(async (group) => {
+  const watch = async (members: readonly TrialMember[], backend: Backend): Promise<void> => {
+    requireAvailable(await backend.availability(thisMachine()))
     await using folder = await temporaryFolder()
-    const info = readProcess(mainPid(group[0] as TrialMember))
-    if (info === undefined) throw new UserError('a member has exited')
+    const group = members.filter((member) => member.isAlive())
+    const info = group[0] && readProcess(group[0].pid)
+    if (info === undefined) return
     const target = {
       ...(await targetOf({ ...info, address: undefined })),
       isOurs: true,
       memberPids: () => group.map((member) => member.pids()),
     }
     const options = { frequencyHz, isOffCpu: false, folder: folder.path, signal }
-    await using watch = await perf.watch(target, options)
-    const fromNs = nowNs()
+    await using attached = await attachInstrument(target, () => backend.watch(target, options))
     await waitFor(durationMs, signal)
     signal.throwIfAborted()
-    const window = { fromNs, toNs: nowNs() }
     const tids = group.map((member) => member.pids().flatMap(readThreads))
-    const { profiles, warnings } = await watch.stop()
-    const [sampled] = profiles
-    if (!sampled?.threads.length) throw new UserError('perf collected no samples')
-    into.warnings.push(...warnings.filter(({ code }: Warning) => UNNAMED.test(code)))
-    const samplesOf = table.add(subjects.reduce(withSubjectAsOwn, sampled))
+    const { seen, window } = await attached.detach()
+    const [sampled] = seen.profiles
+    if (!sampled?.threads.length) throw new UserError(`${backend.name} collected no samples`)
+    seen.warnings.filter(({ code }) => UNNAMED.test(code)).forEach(warn)
+    const samplesOf = table.add(sampled)
     group.forEach((member, index) => {
       const samples = (tids[index] ?? []).flatMap(({ tid }) => samplesOf.get(tid) ?? [])
       readings.set(member, { window, samples })
     })
-  })
-  await allEnded(watched)
+  }
+  await allEnded(
+    [...profilers].map(([group, backend]) =>
+      watch(group, backend).catch(unlessExited(group, undefined)),
+    ),
+  )
   return (member) => {
     const reading = readings.get(member)
     return reading ? { cpu: { ...member.period(reading.window), samples: reading.samples } } : {}
   }
 }
 
-/** A wrapper script is the parent of the member itself. */
-export function mainPid(member: TrialMember): number {
-  const pids = member.pids()
-  return pids.find((pid) => runtimeOf(pid) !== 'native') ?? pids.at(-1) ?? 0
-}
-
 type Samples = NonNullable<MemberTrial['cpu']>['samples']
 
 /** Numbers the frames and stacks of all members. */
-class StackTable {
-  readonly #into: Profiling['into']
+export class StackTable {
+  readonly frames: Explanation['frames'] = []
+  readonly stacks: Explanation['stacks'] = []
   readonly #subjects: readonly string[]
   readonly #frames = new Map<string, number>()
   readonly #stacks = new Map<string, number>()
 
-  constructor(into: Profiling['into'], subjects: readonly string[]) {
-    this.#into = into
+  /** `subjects`: the names of the programs, whose libraries count as their own code. */
+  constructor(subjects: readonly string[]) {
     this.#subjects = subjects
   }
 
   /** Returns the samples by thread id. */
-  add({ frames, threads }: Profile): Map<number | undefined, Samples> {
+  add(profile: Profile): Map<number | undefined, Samples> {
+    const { frames, threads } = this.#subjects.reduce(withSubjectAsOwn, profile)
     const ids = frames.map((frame) => this.#frame(frame))
     const byThread = new Map<number | undefined, Samples>()
     for (const { tid, tree } of threads) {
@@ -206,7 +232,7 @@ class StackTable {
         const stack: number[] = []
         for (let at = node; at > 0; at = tree.parents[at] ?? 0)
           stack.unshift(ids[tree.frames[at] ?? 0] ?? 0)
-        const id = numbered(this.#stacks, stack.join(), this.#into.stacks, stack)
+        const id = numbered(this.#stacks, stack.join(), this.stacks, stack)
         samples.push([id, count, Number((tree.self[node] ?? 0).toPrecision(6))])
       })
     }
@@ -219,7 +245,7 @@ class StackTable {
     const repository = goPackage(name)?.split('/')[2] ?? ''
     const isSubject = this.#subjects.some((subject) => isNamedAfter(subject, repository))
     const layer = given === 'library' && isSubject ? 'own' : given
-    return numbered(this.#frames, `${file}\n${name}`, this.#into.frames, { name, file, layer })
+    return numbered(this.#frames, `${file}\n${name}`, this.frames, { name, file, layer })
   }
 }
 

@@ -7,6 +7,7 @@ import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 
 /** Cumulative counts, and the time for which they hold. */
@@ -16,8 +17,9 @@ export type TrialMember = {
   readonly address: string
   /** The process that holds the gossip port. */
   readonly pid: number
-  /** Its process tree, the root first. */
+  /** Its process tree, with the root first. */
   pids(): readonly number[]
+  isAlive(): boolean
   /** Current after the cluster's `report`. */
   sent(): Sent | undefined
   /** Complete after the cluster's `finish`. */
@@ -66,18 +68,20 @@ export async function startTrialCluster(spec: ClusterSpec): Promise<TrialCluster
   const [problem] = warnings
   if (problem !== undefined) await cluster.stop()
   const members = await Promise.all(
-    (problem === undefined ? cluster.slots : []).map(
-      async (slot): Promise<TrialMember> => ({
+    (problem === undefined ? cluster.slots : []).map(async (slot): Promise<TrialMember> => {
+      const pid = (await memberPid(slot)) ?? slot.process.pid
+      return {
         address: slot.address,
-        pid: (await memberPid(slot)) ?? slot.process.pid,
+        pid,
         pids: () => pidsOfTree(slot.process.pid),
+        isAlive: () => slot.process.isRunning && readProcess(pid)?.isZombie === false,
         sent: () => sent.get(slot.address),
         period: (window) => ({
           durationS: (window.toNs - window.fromNs) / 1e9,
           cycles: probes.count(window, slot.address).count,
         }),
-      }),
-    ),
+      }
+    }),
   )
   const kept = opened.move()
   return {

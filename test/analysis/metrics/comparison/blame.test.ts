@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { blamedSide, isSuspected } from '../../../../analysis/metrics/comparison/blame.ts'
+import {
+  blamedSide,
+  isSuspected,
+  withTrialExits,
+} from '../../../../analysis/metrics/comparison/blame.ts'
 import { fisherP } from '../../../../analysis/statistics/fisher.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 
@@ -63,4 +67,15 @@ test('members that exit equally often on both sides are called a regression in a
     }
     assert.ok(blamedShare({ base: 0, candidate: 0.3 }, isDuet) > 0.95)
   }
+})
+
+test('an exit in an untimed trial counts as a failed run of its side', () => {
+  const exit = { members: ['a:1'], code: 2, signal: null, afterS: 1, lastLines: ['panic'] }
+  const trial = (side, exits = []) => ({ side, name: side, nodes: 4, exits })
+  const counts = { base: { runs: 6, failed: 0 }, candidate: { runs: 6, failed: 0 } }
+  const clean = [trial('base'), trial('base'), trial('candidate')]
+  assert.equal(withTrialExits(counts, clean), counts)
+  const { base, candidate } = withTrialExits(counts, [...clean, trial('candidate', [exit])])
+  assert.deepEqual(base, { runs: 8, failed: 0 })
+  assert.deepEqual([candidate.runs, candidate.failed, candidate.example.exits], [8, 1, [exit]])
 })
