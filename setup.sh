@@ -18,6 +18,8 @@ TEST_TOOLS=(
   "/usr/include/stdio.h libc6-dev the C baseline"
   "python3 python3 the example member"
   "ip iproute2 network tests"
+  "tcsh tcsh tests of remote login shells"
+  "/usr/share/fonts/truetype/dejavu fonts-dejavu-core PNG chart tests"
 )
 FULL_TEST_TOOLS=(
   "chromium chromium HTML report tests"
@@ -27,7 +29,6 @@ FULL_TEST_TOOLS=(
   "tcpdump tcpdump packet capture tests"
   "ssh openssh-client multi-host tests"
   "/usr/sbin/sshd openssh-server multi-host tests"
-  "tcsh tcsh multi-host tests"
   "promtool prometheus tests of the alerting rules"
   "/usr/sbin/slurmctld slurm-wlm multi-host tests"
   "munge munge multi-host tests"

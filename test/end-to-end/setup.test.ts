@@ -11,9 +11,9 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const SETUP = fileURLToPath(new URL('../../setup.sh', import.meta.url))
 /** What it would otherwise install. */
 const TOOLS = ['strace', 'perf', 'bpftrace']
-/** A machine with systemd that lacks four test programs. */
+/** A machine with systemd that lacks five test programs. */
 const WORKSTATION = `
-command() { case $2 in serf | promtool | munge | tcsh) return 1 ;; *) builtin command "$@" ;; esac; }
+command() { case $2 in serf | promtool | munge | tcsh | tcpdump) return 1 ;; *) builtin command "$@" ;; esac; }
 systemctl() { echo running; }
 id() { echo 0; }
 `
@@ -91,10 +91,10 @@ describe('setup.sh', () => {
     assert.deepEqual(await installedBy('--tests'), names)
     assert.deepEqual(await installedBy(), names)
     const installs = async () =>
-      (await readFile(at('apt.log'), 'utf8')).match(/serf|prometheus|munge|tcsh/g)
-    assert.equal(await installs(), null)
-    await installedBy('--full-tests')
+      (await readFile(at('apt.log'), 'utf8')).match(/serf|prometheus|munge|tcsh|tcpdump/g)
     assert.deepEqual(await installs(), ['tcsh'])
+    await installedBy('--full-tests')
+    assert.deepEqual(await installs(), ['tcsh', 'tcsh', 'tcpdump'])
   })
 
   test('shows what npm could not do', async () => {
