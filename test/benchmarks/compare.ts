@@ -6,8 +6,11 @@
  * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
  * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
  *
+ * With `--hog`, every comparison runs beside a CPU hog that comes and goes. Give it a DIR of its own.
+ *
  * Finished comparisons are kept in DIR and not repeated.
  */
+
 import { execFileSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -15,6 +18,7 @@ import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
 import type { Comparison, MetricComparison } from '../../analysis/records/comparison.ts'
 import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
+import { startHog } from './compare/hog.ts'
 import { type Plant, plant, SUBJECTS } from './compare/planted.ts'
 import { resample } from './compare/resample.ts'
 
@@ -29,6 +33,7 @@ const { values } = parseArgs({
     subject: { type: 'string', default: 'native' },
     out: { type: 'string', default: 'results/compare-benchmark' },
     'delay-us': { type: 'string' },
+    hog: { type: 'boolean', default: false },
     tries: { type: 'string', default: '10' },
     only: { type: 'string', default: 'no-op,slowdown,named,together,serial,resample' },
   },
@@ -92,6 +97,7 @@ async function compare(name: Plant, number: number, ...flags: string[]): Promise
   const sides = ['base', plant(subject, repository, name, name === 'slowdown' ? delayUs : 0)]
   for (const side of sides) await build(side)
   rmSync(out, { recursive: true, force: true })
+  await using _hog = values.hog ? startHog(number) : undefined
   const startedAtMs = performance.now()
   const args = [CLI, 'compare', ...sides, ...subject.flags, ...flags, '--out', out]
   const summary = execFileSync(process.execPath, args, { cwd: repository, encoding: 'utf8' })

@@ -63,11 +63,12 @@ export async function resample(folders: readonly string[]): Promise<string> {
   const ratios = pool.map(({ base, candidate }) =>
     Math.log((candidate?.rtt?.p50 ?? 1) / (base?.rtt?.p50 ?? 1)),
   )
+  const short = pool.filter(({ isShortOfCpu }) => isShortOfCpu).length
   const named = [...Map.groupBy(claims.flat(), String)].map(
     ([name, all]) => `${name} ${all.length}`,
   )
   return (
-    `${RESAMPLES} replays of ${pool.length} blocks (sd of the p50 ratio ${(100 * sampleStandardDeviation(ratios)).toFixed(1)} %): ` +
+    `${RESAMPLES} replays of ${pool.length} blocks (${short} short of CPU, sd of the p50 ratio ${(100 * sampleStandardDeviation(ratios)).toFixed(1)} %): ` +
     `${equivalent} equivalent, ${claims.length} with a false claim (${named.join(', ') || 'none'})`
   )
 }

@@ -1,0 +1,105 @@
+/** Commits whose real members panic, exit later, hang or do not converge. The comparisons mostly wait, and run at once. */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { copyFileSync, globSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, describe, test } from 'node:test'
+import { compare } from '../../harness/index.ts'
+import { cli } from '../support/cli.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const PANIC = 'panic: integer divide by zero'
+const START = 'python3 -S member.py {address} {seeds}'
+const RUNS = ['--nodes', '3', '--warmup', '0', '--join-timeout', '1s', '--no-explain']
+
+const repository = await temporaryFolder()
+const cache = await temporaryFolder()
+process.env['XDG_CACHE_HOME'] = cache.path
+after(() => Promise.all([repository, cache].map((folder) => folder[Symbol.asyncDispose]())))
+const git = (...args: string[]) =>
+  execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@example.org', ...args], {
+    cwd: repository.path,
+    stdio: 'pipe',
+  })
+git('init')
+copyFileSync(
+  new URL('../fixtures/planted/failing-member.py', import.meta.url),
+  join(repository.path, 'member.py'),
+)
+for (const failure of ['none', 'panic', 'exit', 'hang', 'no-gossip']) {
+  writeFileSync(join(repository.path, 'failure'), failure)
+  git('add', '--all')
+  git('commit', '-m', failure)
+  git('tag', failure)
+}
+
+async function gate(base: string, candidate: string, duration = '1s') {
+  await using out = await temporaryFolder()
+  const flags = [
+    '--start',
+    START,
+    ...RUNS,
+    '-d',
+    duration,
+    '--out',
+    out.path,
+    '--fail-on',
+    'regression',
+  ]
+  const result = await cli(['compare', base, candidate, '--measure', ...flags], {
+    cwd: repository.path,
+  })
+  const read = (glob: string) =>
+    globSync(join(out.path, glob)).map((path) => readFileSync(path, 'utf8'))
+  const [comparison] = read('results/*/comparison.json').map((text) => JSON.parse(text))
+  return { ...result, comparison, warmUpOutput: read('traces/*warm-up*/*/events.jsonl').join('') }
+}
+
+describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
+  test('fails on a panic at start, prints it, and keeps the output of the warm-up', async () => {
+    const { code, stdout, stderr, warmUpOutput } = await gate('none', 'panic')
+    assert.equal(code, 99, stderr)
+    assert.match(stdout, /✗ Regression: 1 of 3 members of the candidate exited \(code 2\) after/)
+    assert.ok(stdout.includes(`\n  ${PANIC}\n`))
+    assert.ok(warmUpOutput.includes(PANIC))
+  })
+
+  for (const [commit, duration, detail] of [
+    ['hang', '4s', /3 of 3 members hung/],
+    ['no-gossip', '1s', /star around their seed/],
+  ] as const) {
+    test(`fails on ${commit}`, async () => {
+      const { code, stderr, comparison } = await gate('none', commit, duration)
+      assert.equal(code, 99, stderr)
+      assert.partialDeepStrictEqual(comparison.changes, [{ kind: 'failure', name: 'convergence' }])
+      assert.match(comparison.failures.candidate.example.detail, detail)
+    })
+  }
+
+  test('passes if only the base exits, and is an error if both sides do', async () => {
+    const [fixed, both] = [await gate('exit', 'none', '2s'), await gate('exit', 'exit', '2s')]
+    assert.deepEqual([fixed.code, fixed.comparison.failures.blamed], [0, 'base'])
+    assert.deepEqual([both.code, both.comparison.failures.blamed], [1, 'both'])
+  })
+
+  test('in a program sees one member exit later, and keeps the RTT metrics as primary', async () => {
+    await using out = await temporaryFolder()
+    const cwd = process.cwd()
+    process.chdir(repository.path)
+    const { verdict, changes, failures, options } = await compare({
+      base: 'none',
+      candidate: 'exit',
+      start: START,
+      nodes: 3,
+      warmup: 0,
+      duration: '2s',
+      out: out.path,
+    }).finally(() => process.chdir(cwd))
+    assert.deepEqual([verdict, options.primary], ['regression', ['rtt.p50', 'rtt.p99']])
+    assert.partialDeepStrictEqual(changes, [{ kind: 'failure', name: 'exit', base: 0 }])
+    assert.partialDeepStrictEqual(failures.candidate.example.exits, [
+      { code: 2, lastLines: [PANIC] },
+    ])
+  })
+})
