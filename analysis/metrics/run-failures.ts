@@ -36,14 +36,19 @@ function lostConvergence({
 /** `outcomes` has one entry per run. Interrupted runs without a failure are no evidence, so callers leave them out. */
 export function countFailures(outcomes: readonly (RunFailure | null | undefined)[]): FailureCount {
   const failed = outcomes.flatMap((one) => one ?? [])
-  const [commonest] = [...Map.groupBy(failed, ({ name }) => name).values()].sort(
-    (a, b) => b.length - a.length,
-  )
+  const exits = failed.filter(({ name }) => name === 'exit')
+  const example = exits[0] ?? failed[0]
   return {
     runs: outcomes.length,
     failed: failed.length,
-    ...(commonest && { example: commonest[0] }),
+    exited: exits.length,
+    ...(example && { example }),
   }
+}
+
+/** The more frequent kind of failure. */
+export function failureName({ failed, exited }: FailureCount): RunFailure['name'] {
+  return 2 * exited >= failed ? 'exit' : 'convergence'
 }
 
 /** One entry for each run that failed or lasted to its end. */
@@ -60,12 +65,16 @@ export function describeFailure({ name, exits, nodes, detail }: RunFailure, owne
     : `${owner} failed to converge: ${detail}`
 }
 
-/** The example with its frequency: `…, in 3 of 5 runs`. Empty if no run failed. */
-export function describeFailures({ runs, failed, example }: FailureCount, owner: string): string {
+/** The example with its frequency. Empty if no run failed. `isBrief` leaves out who saw whom. */
+export function describeFailures(count: FailureCount, owner: string, isBrief = false): string {
+  const { runs, failed, exited, example } = count
   if (example === undefined) return ''
-  const share =
-    runs === 1 ? 'its only run' : failed === runs ? `all ${runs} runs` : `${failed} of ${runs} runs`
-  return `${describeFailure(example, owner)}; ${share} failed`
+  const share = (some: number): string =>
+    runs === 1 ? 'its only run' : some === runs ? `all ${runs} runs` : `${some} of ${runs} runs`
+  if (exited === 0)
+    return `${owner} failed to converge in ${share(failed)}${isBrief ? '' : ` (${example.detail})`}`
+  const others = failed > exited ? `, and ${failed - exited} more did not converge` : ''
+  return `${describeFailure(example, owner)}; ${share(exited)} had an exit${others}`
 }
 
 export function neverStarts({ runs, failed, example }: FailureCount): boolean {

@@ -18,9 +18,16 @@ export const runFailure = z
   })
   .readonly()
 
-/** Counts every attempt, including warm-ups and repeats. `example` is the first failure of the most frequent kind. */
+/** Counts every attempt, including warm-ups and repeats. */
 export const failureCount = z
-  .object({ runs: z.number(), failed: z.number(), example: runFailure.optional() })
+  .object({
+    runs: z.number(),
+    failed: z.number(),
+    /** How many of the failed runs had an exit. */
+    exited: z.number(),
+    /** The first exit, or else the first failure. */
+    example: runFailure.optional(),
+  })
   .readonly()
 
 export const failures = z

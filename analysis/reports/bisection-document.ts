@@ -4,7 +4,7 @@ import { plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
 import type { ProfileDiff } from '../metrics/profiles/diff-profiles.ts'
-import { describeFailures, quoteOf } from '../metrics/run-failures.ts'
+import { describeFailures, failureName, quoteOf } from '../metrics/run-failures.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import { TRIAL_EXITED } from '../records/explanation.ts'
 import { soughtFailure } from '../searches/bisection/failure-search.ts'
@@ -117,7 +117,8 @@ function failureVerdictText({
   confidence,
 }: Bisection): string | undefined {
   if (confidence === null) return undefined
-  const verb = soughtFailure(steps)?.example?.name === 'exit' ? 'crashes' : 'fails to converge'
+  const sought = soughtFailure(steps)
+  const verb = sought && failureName(sought) === 'exit' ? 'crashes' : 'fails to converge'
   const found = culprit
     ? `${culprit.sha.slice(0, 8)} “${culprit.subject}” is the first commit that ${verb}`
     : `The first commit that ${verb} is one of ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}`

@@ -7,12 +7,12 @@ import type { Change, Comparison } from '../../records/comparison.ts'
 import type { Trial } from '../../records/explanation.ts'
 import type { FailureCount, Failures } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
-import { describeFailures } from '../run-failures.ts'
+import { describeFailures, failureName } from '../run-failures.ts'
 
 export type FailureCounts = Pick<Failures, 'base' | 'candidate'>
 
-/** For a side that alone has failed, and for one that has merely failed more often. */
-const ALPHA = { alone: 0.03, more: 0.002 }
+/** For a side that alone has failed, for one that alone has had exits, and for one that has merely failed more often. */
+const ALPHA = { alone: 0.03, exitsAlone: 0.005, more: 0.002 }
 
 export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candidate' | undefined {
   if (failsMoreOften(candidate, base)) return 'candidate'
@@ -20,7 +20,12 @@ export function blamedSide({ base, candidate }: FailureCounts): 'base' | 'candid
 }
 
 function failsMoreOften(one: FailureCount, other: FailureCount): boolean {
-  return one.failed >= 2 && fisherP(one, other) <= (other.failed === 0 ? ALPHA.alone : ALPHA.more)
+  if (one.failed < 2) return false
+  if (fisherP(one, other) <= (other.failed === 0 ? ALPHA.alone : ALPHA.more)) return true
+  const exits = ({ runs, exited }: FailureCount) => ({ runs, failed: exited })
+  return (
+    one.exited >= 2 && other.exited === 0 && fisherP(exits(one), exits(other)) <= ALPHA.exitsAlone
+  )
 }
 
 /** Once a member has exited in an untimed trial, the trials count as runs of their sides. */
@@ -30,7 +35,7 @@ export function withTrialExits(
 ): FailureCounts | undefined {
   if (trials.every(({ exits }) => exits.length === 0)) return counts
   const countOf = (side: Trial['side']): FailureCount => {
-    const { runs = 0, failed = 0, example } = counts?.[side] ?? {}
+    const { runs = 0, failed = 0, exited = 0, example } = counts?.[side] ?? {}
     const own = trials.filter((trial) => trial.side === side)
     const failures = own
       .filter(({ exits }) => exits.length > 0)
@@ -42,10 +47,11 @@ export function withTrialExits(
         isAtStart: false,
         advice: null,
       }))
-    const first = example ?? failures[0]
+    const first = exited > 0 ? example : (failures[0] ?? example)
     return {
       runs: runs + own.length,
       failed: failed + failures.length,
+      exited: exited + failures.length,
       ...(first && { example: first }),
     }
   }
@@ -86,7 +92,7 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
   const share = ({ runs, failed }: FailureCount): number => failed / runs
   return {
     kind: 'failure',
-    name: counts[side].example?.name ?? 'exit',
+    name: failureName(counts[side]),
     base: share(counts.base),
     candidate: share(counts.candidate),
     unit: 'share',
@@ -97,16 +103,19 @@ function changeOf(counts: FailureCounts, side: 'base' | 'candidate'): Change {
 /** What failed on which side, and what follows from it. */
 export function failuresText(failures: Failures): string {
   const { base, candidate, blamed } = failures
-  const [ofBase, ofCandidate] = [
-    describeFailures(base, 'the base'),
-    describeFailures(candidate, 'the candidate'),
-  ]
+  const isOccasional = blamed === null && base.failed > 0 && candidate.failed > 0
+  const ofBase = describeFailures(base, 'the base', isOccasional || blamed === 'candidate')
+  const ofCandidate = describeFailures(
+    candidate,
+    'the candidate',
+    isOccasional || blamed === 'base',
+  )
   if (ofBase === '') {
     const doubt = blamed === null ? '. That is too few to rule out chance; measure more runs' : ''
-    return `${ofCandidate}, and none of the base's ${base.runs}${doubt}`
+    return `${ofCandidate}. None of the base's ${base.runs} runs failed${doubt}`
   }
   if (ofCandidate === '')
-    return `only the base failed: ${ofBase}, and none of the candidate's ${candidate.runs}`
+    return `only the base failed: ${ofBase}. None of the candidate's ${candidate.runs} runs failed`
   const both = blamed === 'base' ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
   return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}`
 }

@@ -5,6 +5,7 @@ import { changesChart } from '../../charts/comparison-changes.ts'
 import { distributionCharts } from '../../charts/comparison-distribution.ts'
 import { runsChart } from '../../charts/comparison-runs.ts'
 import { shiftCharts } from '../../charts/comparison-shift.ts'
+import { MEMBERS_NOT_PROBING } from '../../metrics/detection/passive-members.ts'
 import { quoteOf } from '../../metrics/run-failures.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import {
@@ -32,7 +33,9 @@ import { segmentChangeBlocks } from './segment-changes.ts'
 export function storedComparisonDocument(comparison: Comparison, noise = ''): Document {
   const others = metricTable(comparison, 'exploratory')
   const { verdict, failures } = comparison
-  const isQualified = hasOtherRegressions(comparison) || (failures && verdict !== 'regression')
+  const hasPassiveMembers = comparison.warnings.some(({ code }) => code === MEMBERS_NOT_PROBING)
+  const isQualified =
+    hasOtherRegressions(comparison) || ((failures || hasPassiveMembers) && verdict !== 'regression')
   const hasFailed = failures?.blamed === 'both'
   return {
     command: 'compare',

@@ -1,5 +1,7 @@
 /** Judges a commit when the search is for the first one that crashes or breaks the cluster, as BAD does. */
+
 import { blamedSide, type FailureCounts, isSuspected } from '../../metrics/comparison/blame.ts'
+import { failureName } from '../../metrics/run-failures.ts'
 import type { BisectionStep } from '../../records/bisection.ts'
 import type { FailureCount } from '../../records/failures.ts'
 import { fisherP } from '../../statistics/fisher.ts'
@@ -21,7 +23,7 @@ export function decideByFailures(
 ): Pick<BisectionStep, 'verdict' | 'confidence'> {
   const { base, candidate } = counts
   if (blamedSide(counts) === 'candidate') {
-    return candidate.example?.name === sought.example?.name
+    return failureName(candidate) === failureName(sought)
       ? { verdict: 'bad', confidence: 1 - fisherP(candidate, base) }
       : { verdict: 'skipped', confidence: null }
   }

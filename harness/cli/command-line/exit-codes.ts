@@ -27,7 +27,7 @@ export function comparisonExitCode(
   // A blamed candidate has no timing verdict either, so it fails every gate.
   const isUndecided = verdict === 'inconclusive' || failures?.blamed === 'candidate'
   if (isUndecided && failOn.includes('inconclusive')) return INCONCLUSIVE_EXIT_CODE
-  const hasExits = counts.some(({ example }) => example?.name === 'exit')
+  const hasExits = counts.some(({ exited }) => exited > 0)
   return failures?.blamed === 'both' && (hasExits || failOn.length > 0) ? 1 : 0
 }
 

@@ -108,21 +108,26 @@ async function attempt(sides: Sides, context: Context): Promise<Choice | undefin
 }
 
 async function chooseDuet(sides: Sides, context: Context): Promise<Choice> {
+  const hasRun = (choice: Choice | undefined): choice is Choice =>
+    choice?.records.every(({ outcome }) => outcome !== 'failed') === true
   const duet = sides.runOptions.isDuet ? await attempt(sides, context) : undefined
-  const hasRun = duet?.records.every(({ outcome }) => outcome !== 'failed') === true
-  if (duet && hasRun && !isTooBusy(duet)) return duet
+  const hasDuetRun: boolean = hasRun(duet)
+  if (hasRun(duet) && !isTooBusy(duet)) return duet
   const runOptions = { ...sides.runOptions, isDuet: undefined }
   const serial = await warmUp({ ...sides, runOptions }, context)
-  const isConflict = !hasRun && serial.warmUps.length === 0
-  if (sides.runOptions.isDuet && (hasRun || isConflict) && !context.signal.aborted) {
-    const reason = hasRun ? 'use too much CPU to run at once' : 'failed when they ran at once'
+  const earlier = duet?.warmUps ?? []
+  const choice = { ...serial, runOptions, warmUps: [...earlier, ...serial.warmUps] }
+  if (!sides.runOptions.isDuet || context.signal.aborted) return choice
+  const takeTurns = (reason: string): void =>
     context.observer.note(`The two clusters ${reason}, so they take turns.`)
-  }
-  const earlier = (duet?.warmUps ?? []).map((run) => ({
-    ...run,
-    ...(isConflict && { isConflict }),
-  }))
-  return { ...serial, runOptions, warmUps: [...earlier, ...serial.warmUps] }
+  if (hasDuetRun) takeTurns('use too much CPU to run at once')
+  if (hasDuetRun || serial.warmUps.length > 0) return choice
+  // The subject may fail at random, so the two clusters conflict only if they fail together again.
+  const again = await attempt(sides, context)
+  if (hasRun(again))
+    return isTooBusy(again) ? choice : { ...again, warmUps: [...earlier, ...again.warmUps] }
+  takeTurns('failed when they ran at once')
+  return { ...choice, warmUps: earlier.map((run) => ({ ...run, isConflict: true })) }
 }
 
 async function chooseNodes(sides: Sides, small: Choice, context: Context): Promise<Choice> {

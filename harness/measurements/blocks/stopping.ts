@@ -23,8 +23,8 @@ const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
 const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 const BLOCKS_MAX = 1000
-/** How many blocks in a row may be lost: if none was ever complete, and otherwise. */
-const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4 }
+/** How many blocks in a row may be lost: if none was ever complete, otherwise, and while blame is pending. */
+const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
 
 /** The tail is too noisy to be shown equivalent in minutes. Unless the user names it, it only has to be no worse. */
 const BOUNDED_BY_DEFAULT = ['rtt.p99']
@@ -102,13 +102,14 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   return blocks.length >= set.planned || (isSpent && hasEnough) ? 'budget' : undefined
 }
 
-/** While only one side fails, the measurement goes on until that side can be blamed. */
+/** While one side seems to be at fault, the measurement goes on until that side can be blamed. */
 export function shouldAbandon({ blocks, failures }: Progress, lostInARow: number): boolean {
-  const { atFirst, later } = LOST_IN_A_ROW_MAX
-  const failed = SIDES.map((side) => failures[side].failed)
-  const isBlamePending =
-    Math.min(...failed) === 0 && Math.max(...failed) >= lostInARow && !blamedSide(failures)
-  return lostInARow >= (blocks.some(isComplete) ? later : atFirst) && !isBlamePending
+  const { atFirst, later, forBlame } = LOST_IN_A_ROW_MAX
+  const [better, worse] = [failures.base, failures.candidate].sort((a, b) => a.failed - b.failed)
+  const isOneSided =
+    better && worse && worse.failed >= lostInARow && 2 * better.failed <= worse.failed
+  if (isOneSided && !blamedSide(failures)) return lostInARow >= forBlame
+  return lostInARow >= (blocks.some(isComplete) ? later : atFirst)
 }
 
 /** Has only the primary metrics, since judging the others would delay the next block. */

@@ -62,7 +62,13 @@ import {
   readNoiseFloor,
   unusedNoiseFloorWarnings,
 } from './noise-floor.ts'
-import { type ComparedSide, type ComparedSides, measuredSides, recordedSides } from './sides.ts'
+import {
+  type ComparedSide,
+  type ComparedSides,
+  measuredSides,
+  passiveMemberWarnings,
+  recordedSides,
+} from './sides.ts'
 
 export type CompareRequest = Omit<MeasureRequest, 'resumed' | 'criteria'> & {
   /** `needed`: only if a commit has no recorded runs. */
@@ -295,6 +301,7 @@ export async function judgeSides(
     warnings: [
       ...invalidRunWarnings(invalidRuns),
       ...warnings,
+      ...passiveMemberWarnings(sides),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),

@@ -13,6 +13,7 @@ import {
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
+import { MEMBERS_NOT_PROBING } from '../../../analysis/metrics/detection/passive-members.ts'
 import {
   countInvalid,
   invalidRunWarnings,
@@ -222,6 +223,20 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warnin
       'They then took turns. If they share a file or a port, pass --serial.',
     ),
   ]
+}
+
+/** A member that does not probe is missing from its side's RTT. */
+export function passiveMemberWarnings(sides: ComparedSides): Warning[] {
+  return SIDES.flatMap((side) => {
+    const { stored } = sides[side]
+    const found = stored.flatMap(({ record }) =>
+      record.warnings.filter(({ code }) => code === MEMBERS_NOT_PROBING),
+    )
+    const where = `in ${found.length} of the ${side}'s ${plural(stored.length, 'run')}`
+    return found
+      .slice(0, 1)
+      .map((warning) => ({ ...warning, message: `${where}, ${warning.message}` }))
+  })
 }
 
 export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Warning[] {

@@ -8,7 +8,7 @@ import {
 import { fisherP } from '../../../../analysis/statistics/fisher.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 
-const of = (failed: number, runs: number) => ({ failed, runs })
+const of = (failed: number, runs: number) => ({ failed, runs, exited: 0 })
 
 test("Fisher's test gives the exact values for the lady tasting tea", () => {
   const ps = [4, 3, 0].map((right) => fisherP(of(right, 4), of(4 - right, 4)) * 70)
@@ -37,6 +37,12 @@ test('a side is blamed only when chance does not explain its failures', () => {
       JSON.stringify(counts),
     )
   }
+})
+
+test('exits of one side are not excused by the other side failing to converge', () => {
+  const base = of(3, 6)
+  const blamed = [6, 5].map((exited) => blamedSide({ base, candidate: { ...of(6, 6), exited } }))
+  assert.deepEqual(blamed, ['candidate', undefined])
 })
 
 /** The share of measurements of 30 blocks that blame the candidate. A failed run is repeated once. */
@@ -76,6 +82,9 @@ test('an exit in an untimed trial counts as a failed run of its side', () => {
   const clean = [trial('base'), trial('base'), trial('candidate')]
   assert.equal(withTrialExits(counts, clean), counts)
   const { base, candidate } = withTrialExits(counts, [...clean, trial('candidate', [exit])])
-  assert.deepEqual(base, { runs: 8, failed: 0 })
-  assert.deepEqual([candidate.runs, candidate.failed, candidate.example.exits], [8, 1, [exit]])
+  assert.deepEqual(base, { runs: 8, failed: 0, exited: 0 })
+  assert.deepEqual(
+    [candidate.runs, candidate.failed, candidate.exited, candidate.example.exits],
+    [8, 1, 1, [exit]],
+  )
 })

@@ -157,6 +157,33 @@ test('an exit that happens only when both clusters run at once is not held again
   assert.ok(result.warnings.some(({ code }) => code === 'duet-failed'))
 })
 
+test('a random exit in the first warm-up counts, and the sides still run at once', async () => {
+  await using out = await temporaryFolder()
+  let warmUps = 0
+  const planted = (_, name) =>
+    name === 'warm-up-base' && warmUps++ === 0 && PLANTED['a panic at start'].run
+  const { result, context } = await compare(out.path, planted, { blocks: 6 })
+  assert.deepEqual([result.failures.base.exited, 'partner' in context.measured()[0]], [1, true])
+})
+
+test('a candidate that always exits is blamed although the base sometimes fails too', async () => {
+  for (const flaw of [NOT_CONVERGED, withExits(1)]) {
+    await using out = await temporaryFolder()
+    const planted = (side, name) =>
+      side === 'candidate' ? withExits(3) : /^block-0[13]-base$/.test(name) && flaw
+    const { result, exitCodes } = await compare(out.path, planted)
+    assert.deepEqual([result.failures.blamed, exitCodes[1]], ['candidate', 99])
+  }
+})
+
+test('a side with a member that never probes is named, and gets no check mark', async () => {
+  await using out = await temporaryFolder()
+  const planted = (side) => side === 'candidate' && warned('members-not-probing')
+  const { result, document } = await compare(out.path, planted, { blocks: 6 })
+  assert.deepEqual([result.verdict, document.verdict.tone], ['equivalent', 'attention'])
+  assert.ok(result.warnings.some(({ message }) => message.startsWith("in 6 of the candidate's")))
+})
+
 test('recorded runs with exits enter no timing, and blame their side', async () => {
   await using out = await temporaryFolder()
   const { page } = await compare(out.path, (side) => side === 'candidate' && withExits(1))
