@@ -107,3 +107,12 @@ describe('traffic after a fault', () => {
     assert.deepEqual([state(81, 'ab'), state(79, 'abc')], [VIOLATED, MET])
   })
 })
+
+test('a member that joins within the first second ends the baseline', () => {
+  const script = new CaseScript().start(0.5, 'd', 'd1').affect(15, 'c')
+  const phases: Phase[] = [
+    [2, 1, 0],
+    [80, 100, 0],
+  ]
+  assert.equal(judge(quiet, phases, { script }).state, VIOLATED)
+})

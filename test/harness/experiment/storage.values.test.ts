@@ -1,6 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { differences, refuseChanges, storable } from '../../../harness/experiment/storage.ts'
+import {
+  differences,
+  pinConditions,
+  refuseChanges,
+  storable,
+} from '../../../harness/experiment/storage.ts'
+import { mockContext } from '../../support/mock-executor.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 test('credentials are masked in nested keys and strings, and other values are kept', () => {
   const command = 'member --token=hunter2hunter2'
@@ -21,4 +28,16 @@ test('an absent option equals false and an empty object, but no other value', ()
 
 test('a refusal to resume names each change once', () => {
   assert.throws(() => refuseChanges('id', ['a', 'b', 'a']), { message: /: a; b$/, exitCode: 2 })
+})
+
+test('changed settings are refused, unless the experiment restarts', async () => {
+  await using folder = await temporaryFolder()
+  const { observer, notes } = mockContext()
+  const pin = (nodes: number, isRestart = false) =>
+    pinConditions(folder.path, { programs: {}, settings: { nodes }, isRestart }, { observer })
+  await pin(4)
+  await assert.rejects(pin(5), /nodes: 4, now 5/)
+  await pin(5, true)
+  await assert.rejects(pin(4), /nodes: 5, now 4/)
+  assert.deepEqual(notes, [])
 })

@@ -3,9 +3,14 @@ import assert from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
+import { bisectionDocument } from '../../../../analysis/reports/bisection-document.ts'
 import { bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import { bisect, readBisection } from '../../../../harness/measurements/bisect/bisect.ts'
+import {
+  bisect,
+  bisectionReport,
+  readBisection,
+} from '../../../../harness/measurements/bisect/bisect.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { mockContext, NOT_CONVERGED, withRtt } from '../../../support/mock-executor.ts'
 import { makeRepository } from '../../../support/stored-history.ts'
@@ -101,6 +106,7 @@ test('ends after the first step if BAD is within the margin, and counts invalid 
   )
   assert.deepEqual([result.outcome, ...steps], ['no-difference', '4 good 6'])
   assert.deepEqual(result.invalidRuns, { cpuShortage: 0, notConverged: 1 })
+  assert.deepEqual(await bisectionReport(result, folder.path), bisectionDocument(result, undefined))
 })
 
 test('takes every look before it calls noisy ends undecided', async () => {
