@@ -4,6 +4,8 @@
  * environment and exit code of the process.
  */
 import { AsyncLocalStorage } from 'node:async_hooks'
+import { syncBuiltinESMExports } from 'node:module'
+import v8 from 'node:v8'
 import { start } from '../../harness/cli/command-line/start.ts'
 import { TerminalSession } from '../../harness/cli/command-line/terminal-session.ts'
 import type { Executor } from '../../harness/experiment/executors.ts'
@@ -60,6 +62,14 @@ async function call(args: readonly string[], options: InProcessOptions): Promise
       })
     }
   }
+
+  // V8 aborts if the command switches off its memory reducer long after start-up, and other tuning would outlast the call.
+  const { setFlagsFromString } = v8
+  restore.defer(syncBuiltinESMExports)
+  replace(v8, 'setFlagsFromString', (flag: string) => {
+    if (flag === '--expose-gc') setFlagsFromString(flag)
+  })
+  syncBuiltinESMExports()
 
   const { executor, cwd = '.', environment } = options
   const { experimentContext } = TerminalSession.prototype

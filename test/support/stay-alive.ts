@@ -1,6 +1,10 @@
-/** Test files that share a process would end unseen, and count as passed, when one of them ended it. */
-process.exit = (exitCode) => {
-  throw new Error(`a test called process.exit(${exitCode ?? ''})`)
+/** Test files share a process, which none of them may end. */
+import { isMainThread } from 'node:worker_threads'
+
+if (isMainThread) {
+  process.exit = (exitCode) => {
+    throw new Error(`a test called process.exit(${exitCode ?? ''})`)
+  }
 }
 
 // Tests share the machine and use timeouts of milliseconds, so their serial runs would often be short of CPU.
