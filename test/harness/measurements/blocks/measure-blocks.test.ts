@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
-import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
+import { blamedSide } from '../../../../analysis/metrics/comparison/blame.ts'
 import { balancedPairs } from '../../../../harness/experiment/trial.ts'
 import { readBlocks, storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import {
   type MeasureRequest,
   measureBlocks,
 } from '../../../../harness/measurements/blocks/measure-blocks.ts'
-import { UnmeasurableError } from '../../../../harness/measurements/building/build-checkout.ts'
 import { listRuns } from '../../../../harness/records/store/store.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
@@ -105,33 +104,16 @@ describe('a measurement in blocks', () => {
     assert.deepEqual((await readMeasuredBlocks(folder))?.blocks, blocks)
   })
 
-  test('of a build that stops working gives up after two blocks, which are incomplete and not forgotten', async () => {
-    const observer = watch()
-    await assert.rejects(
-      measure({ blocks: 6, candidate: repository.shas[4] }, observer),
-      (error) => {
-        assert.ok(error instanceof UnmeasurableError)
-        assert.match(error.message, /2 blocks in a row failed: block 2, candidate: .*failed/)
-        const [id = ''] = /--resume \S+/.exec(error.suggestion ?? '') ?? []
-        assert.notEqual(id, '')
-        return true
-      },
-    )
-    const names = await readdir(join(base.path, 'results'))
-    const { blocks } = await readMeasuredBlocks(
-      join(base.path, 'results', names.sort().at(-1) ?? ''),
-    )
-    assert.deepEqual(
-      blocks.map(({ base, candidate, problems }) => [
-        base !== undefined,
-        candidate,
-        problems.length,
-      ]),
-      [
-        [true, undefined, 2],
-        [true, undefined, 2],
-      ],
-    )
+  test('of a build that stops working blames it, ends early and stores the incomplete blocks', async () => {
+    const { folder, stopped, failures } = await measure({
+      blocks: 6,
+      candidate: repository.shas[4],
+    })
+    assert.deepEqual([stopped, blamedSide(failures)], ['decided', 'candidate'])
+    const { blocks } = await readMeasuredBlocks(folder)
+    assert.ok(blocks.length > 0 && blocks.length < 6, `${blocks.length} blocks`)
+    for (const { base, candidate, problems } of blocks)
+      assert.deepEqual([base?.outcome, candidate, problems.length], ['complete', undefined, 2])
   })
 
   test('against itself builds once and measures the same twice', async () => {
