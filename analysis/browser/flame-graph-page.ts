@@ -1,6 +1,6 @@
 /**
- * What the flame graph's page does by itself: shows one view and thread at a time, zooms, searches, tells
- * what is under the pointer, and all of it by keyboard, too.
+ * The script of the flame graph page. It shows one view and thread at a time, with zoom, search and tooltips, all of
+ * which also work by keyboard.
  */
 
 import { threadLabel } from '../reports/flamegraph/wording.ts'
@@ -16,7 +16,7 @@ import { state, views } from './flame-graph/state.ts'
 import { showTabs } from './flame-graph/tabs.ts'
 import { elementOf } from './page-element.ts'
 
-/** Shows what follows from view and choice. */
+/** Recomputes the arrangement from the current view and choice, and redraws the page. */
 function show(): void {
   const { view, choice } = state
   state.arrangement = arrange(view, choice)
@@ -35,7 +35,7 @@ function choose(changed: Partial<Choice>): void {
   show()
 }
 
-/** Nodes of another tree are others. */
+/** Node indexes are per thread, so the zoom and the selection are reset. */
 function chooseThread(thread: number): void {
   state.zoom = 0
   state.selected = 0
@@ -49,7 +49,7 @@ function showViews(): void {
   showTabs(list, tabs, views.indexOf(state.view), (place) => {
     const before = state.view.threads[state.choice.thread]
     state.view = views[place] ?? state.view
-    // The same thread, where it is there, is what is looked for on the other side.
+    // Stay on the same thread if the new view has it.
     const same = state.view.threads.findIndex(
       ({ name, tid }) => name === before?.name && tid === before.tid,
     )

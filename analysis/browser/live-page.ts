@@ -1,4 +1,4 @@
-/** The page of a cluster that lives: shows whatever it is sent. */
+/** The script of the live page. It renders the updates that the server sends for a running cluster. */
 import type { LiveUpdate } from '../reports/live/live-update.ts'
 import { LiveAside } from './live/aside.ts'
 import { countDownFrom, showFinishing } from './live/countdown.ts'
@@ -15,7 +15,7 @@ const plots = new LivePlots(live, (member, why) => aside.open(`${why}-${member}`
 let newest: LiveUpdate | undefined
 
 function show(): void {
-  // Where nobody looks, or somebody is clicking, the newest is shown afterwards.
+  // While the tab is hidden or a click is in progress, rendering is deferred.
   if (newest === undefined || document.hidden || isPressed()) return
   const { html, charts, members } = newest
   replaceChanged(live, html)

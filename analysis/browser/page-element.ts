@@ -1,13 +1,13 @@
-/** Elements: those that a script and its page agreed on, and new ones. Text only ever becomes text. */
+/** Finds and creates DOM elements. Text is always inserted as text, never as HTML. */
 
-/** The element of this id; that it is missing or of another kind is a mistake of ours. */
+/** Returns the element with this id. A missing element or a wrong type is a bug, and throws. */
 export function elementOf<T extends HTMLElement>(id: string, kind: new () => T): T {
   const found = document.getElementById(id)
   if (!(found instanceof kind)) throw new Error(`the page has no ${kind.name} with the id ${id}`)
   return found
 }
 
-/** What the page carries as JSON. */
+/** Parses the JSON embedded in the script element with this id. */
 export function dataOf<T>(id: string): T {
   return JSON.parse(elementOf(id, HTMLScriptElement).text) as T
 }

@@ -1,6 +1,6 @@
 /**
- * Points of charts that lead to a part of the page (`leadsTo`, an id) have links over them: the same for
- * pointer, touch and keyboard. They stand beside the plot, since what is inside a picture is not read out.
+ * Overlays a link on each chart point that refers to a part of the page (`leadsTo` is its element id), for pointer,
+ * touch and keyboard alike. The links are siblings of the plot, because screen readers skip the contents of an image.
  */
 import type { ECharts } from 'echarts'
 import { newElement } from './page-element.ts'
@@ -32,12 +32,12 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
     const link = newElement('a', '', 'point')
     link.href = `#${point.leadsTo}`
     link.ariaLabel = `slow probe cycle ${point.name}`
-    const tell = () => chart.dispatchAction({ type: 'showTip', seriesIndex, dataIndex })
-    const hush = () => chart.dispatchAction({ type: 'hideTip' })
-    link.addEventListener('pointerenter', tell)
-    link.addEventListener('focus', tell)
-    link.addEventListener('pointerleave', hush)
-    link.addEventListener('blur', hush)
+    const showTooltip = () => chart.dispatchAction({ type: 'showTip', seriesIndex, dataIndex })
+    const hideTooltip = () => chart.dispatchAction({ type: 'hideTip' })
+    link.addEventListener('pointerenter', showTooltip)
+    link.addEventListener('focus', showTooltip)
+    link.addEventListener('pointerleave', hideTooltip)
+    link.addEventListener('blur', hideTooltip)
     link.addEventListener('click', () => unfold(link.hash))
     return link
   })
@@ -58,7 +58,7 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
   chart.on('finished', place)
 }
 
-/** Opens what is folded around the element that a link names, or by it. */
+/** Expands the `<details>` element that is, or contains, the link's target. */
 export function unfold(hash: string): void {
   const fold = document.getElementById(hash.slice(1))?.closest('details')
   if (fold !== null && fold !== undefined) fold.open = true

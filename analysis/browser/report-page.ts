@@ -1,6 +1,6 @@
 /**
- * What a page with charts does by itself: draws them in the colours of the reader's scheme, draws them
- * again when width or scheme change, sorts tables. Everything readable is in the page without it.
+ * The script of report pages. It draws the charts in the reader's colour scheme, redraws them when the width or scheme
+ * changes, and sorts tables. All text is readable without it.
  */
 import type * as Echarts from 'echarts'
 import type { ChartOption } from '../charts/chart.ts'
@@ -11,7 +11,7 @@ import { dataOf } from './page-element.ts'
 import { linkPoints, unfold } from './point-links.ts'
 import { sortOnClick } from './sort-table.ts'
 
-/** The library stands in the page as a script of its own. */
+/** The page loads echarts as a separate script. */
 declare const echarts: typeof Echarts
 
 const options = dataOf<Readonly<Record<string, ChartOption>>>('charts')
@@ -45,7 +45,7 @@ dark.addEventListener('change', () => plots.forEach(draw))
 addEventListener('beforeprint', () => print(true))
 addEventListener('afterprint', () => print(false))
 
-// A hidden plot has no width; it is drawn at its true one when it shows.
+// A hidden plot has no width, so it is resized when it becomes visible.
 const resized = new ResizeObserver((entries) => {
   for (const { target, contentRect } of entries) {
     const chart = drawn.get(target)

@@ -1,4 +1,4 @@
-/** Tables that sort by the column whose heading is clicked: the largest first, and on the next click last. */
+/** Sorts a table by the column whose heading is clicked: descending first, and ascending on the next click. */
 import { compareKeys, type SortKey } from './sort-keys.ts'
 
 export function sortOnClick(table: HTMLTableElement): void {
@@ -16,7 +16,7 @@ export function sortOnClick(table: HTMLTableElement): void {
   })
 }
 
-/** What a cell sorts by: the number that it says it stands for, else its text. */
+/** A cell's sort key is its `data-sort` number, or else its text. */
 function keyOf(row: HTMLTableRowElement, column: number): SortKey {
   const cell = row.cells[column]
   const number = cell?.dataset['sort']

@@ -3,7 +3,7 @@ import { type ChartOption, color, fn, type Json } from './chart.ts'
 
 const NANOSECOND = 1e-9
 
-/** Where the ticks of a logarithmic axis stand within a decade, by how many decades it spans. */
+/** Tick positions within a decade of a logarithmic axis. The more decades it spans, the fewer ticks each gets. */
 const STEPS_WIDE = [1]
 const STEPS_MIDDLE = [1, 2, 5]
 const STEPS_NARROW = [1, 1.5, 2, 3, 4, 5, 6, 8]
@@ -58,7 +58,7 @@ export function logDurationAxis({ min, max, ticks }: LogRange): ChartOption {
   }
 }
 
-/** Steps that people count time in, in seconds. */
+/** Tick intervals for time axes, in seconds. */
 const TIME_STEPS_S = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400]
 const TIME_TICKS_MAX = 9
 
@@ -115,7 +115,7 @@ export function clockAxis(fromS: number, toS: number): ChartOption {
   }
 }
 
-/** Shares of all samples by how many nines they have: 0 %, 90 %, 99 %, 99.9 % … */
+/** A percentile axis scaled by the number of nines: 0 %, 90 %, 99 %, 99.9 % … */
 export function tailAxis(nines: number): ChartOption {
   const ticks = Array.from({ length: Math.floor(nines) + 1 }, (_, index) => index)
   return {
@@ -134,14 +134,14 @@ export function tailAxis(nines: number): ChartOption {
   }
 }
 
-/** Where an axis may end that holds so much: the next half of a power of ten. */
+/** An axis maximum for `value`: rounds it up to a multiple of half its power of ten. */
 export function axisEnd(value: number): number {
   if (!(value > 0)) return 1
   const step = 10 ** Math.floor(Math.log10(value)) / 2
   return Math.ceil(value / step) * step
 }
 
-/** Anything that starts at zero. */
+/** A linear axis that starts at zero. */
 export function linearAxis(
   format: 'percent' | 'percent-short' | 'number' | 'duration-short' | 'bytes-short' | 'count',
 ): ChartOption {

@@ -1,6 +1,6 @@
 /**
- * A chart as data: an echarts option in plain JSON with markers where echarts wants a function or a
- * colour of the surroundings (`revive.ts` puts them in), beside the same content in words and as a table.
+ * A chart as data: an echarts option in plain JSON, a caption, and a table of the same values. Markers take the place
+ * of functions and theme colours, and `revive.ts` resolves them.
  */
 import type { ColorName } from './palette.ts'
 
@@ -49,17 +49,17 @@ export type FunctionName =
   | 'cross'
   | 'cell'
 
-/** Stands for a function. */
+/** A marker for a function. */
 export function fn(name: FunctionName): Json {
   return { $fn: name }
 }
 
-/** Stands for a colour of the palette. */
+/** A marker for a palette colour. */
 export function color(name: ColorName): Json {
   return { $color: name }
 }
 
-/** What all charts have in common. `grid.top` leaves room for one line of legend. */
+/** Adds the defaults that all charts share. `grid.top` leaves room for one line of legend. */
 export function baseOption(option: ChartOption): ChartOption {
   return {
     animation: false,

@@ -1,4 +1,4 @@
-/** The cluster's size as its members see it: where the lines part, they disagree. */
+/** The cluster size that members report over time. The lines diverge while members disagree. */
 
 import { plural } from '../formatting/format.ts'
 import type { ClusterSizes } from '../metrics/views/cluster-sizes.ts'
@@ -18,7 +18,7 @@ type SizesInput = {
   readonly sampled?: number | undefined
 }
 
-/** `sizes`: whenever they changed. Undefined while all agree all the time: a straight line says nothing. */
+/** `sizes` has an entry for each change. Returns undefined if every member always saw the full cluster. */
 export function clusterSizeChart(
   sizes: readonly ClusterSizes[],
   { members, durationS, faults, sampled }: SizesInput,
@@ -26,11 +26,11 @@ export function clusterSizeChart(
   const least = Math.min(...sizes.map((size) => size.least))
   if (sizes.length === 0 || least === members.length) return undefined
   const last = sizes.at(-1)
-  const told = last === undefined ? sizes : [...sizes, { ...last, atS: durationS }]
+  const extended = last === undefined ? sizes : [...sizes, { ...last, atS: durationS }]
   const series = [
-    sizeLine('largest view', 'third', told, ({ most }) => most),
-    sizeLine('median', 'first', told, ({ median }) => median),
-    sizeLine('smallest view', 'dead', told, ({ least }) => least),
+    sizeLine('largest view', 'third', extended, ({ most }) => most),
+    sizeLine('median', 'first', extended, ({ median }) => median),
+    sizeLine('smallest view', 'dead', extended, ({ least }) => least),
   ]
   const range = { fromS: 0, toS: durationS }
   const view = sampled === undefined ? 'view' : `of ${plural(sampled, 'sampled view')}`
@@ -81,7 +81,7 @@ export function sizeAxis(least: number, members: number): ChartOption {
   return { ...linearAxis('count'), min, max: members, minInterval: 1 }
 }
 
-/** Zero, unless what is missing of the whole would be too small to see. */
+/** The axis starts at zero, unless the drop from `whole` would then be too small to see. */
 export function axisStart(least: number, whole: number): number {
   const missing = whole - least
   return missing >= whole / 3 ? 0 : Math.max(0, whole - axisEnd(1.5 * missing))

@@ -1,4 +1,4 @@
-/** The change of each block: whether blocks agree, and whether the change itself drifts. */
+/** The change measured in each block, which shows whether blocks agree and whether the change drifts. */
 
 import { plural } from '../formatting/format.ts'
 import { changeIntervalText, changeText, isTooWide } from '../formatting/metric-text.ts'
@@ -14,7 +14,7 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
   if (blocks.length === 0 || scale !== 'ratio') return undefined
   const isWeighted = blocks.some(({ weight }) => weight !== undefined)
   const higher = blocks.filter((block) => block.change > 0).length
-  const { min: _, ...fromAnywhere } = linearAxis('percent-short')
+  const { min: _, ...unanchoredAxis } = linearAxis('percent-short')
   const band: Json[] =
     interval === null || isTooWide(interval)
       ? []
@@ -41,7 +41,7 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
           ...axisLook(),
           splitLine: { show: false },
         },
-        yAxis: fromAnywhere,
+        yAxis: unanchoredAxis,
         series: [
           {
             name: 'change',

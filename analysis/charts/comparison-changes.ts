@@ -7,17 +7,17 @@ import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json } from './chart.ts'
 
 const ROW_PX = 26
-/** What the strips are painted in: see `stripRenderer`. */
+/** Colour indexes for `stripRenderer`. */
 const COLORS: Readonly<Record<Verdict, number>> = {
   regression: 2,
   improvement: 5,
   equivalent: 8,
   inconclusive: 3,
 }
-/** Thin strips leave the row to the dot. */
+/** The strips are thin, so that the dot stands out. */
 const [STRIP_LOW, STRIP_HIGH] = [0.36, 0.64]
 
-/** What goes beyond is so large that how large can be read from the table, unless all that decides does. */
+/** Larger changes are clipped and can be read from the table, unless every primary metric exceeds this. */
 const EXTENT_MAX = 0.5
 
 type Row = MetricComparison & {
@@ -25,7 +25,7 @@ type Row = MetricComparison & {
   readonly interval: readonly [number, number]
 }
 
-/** Of those that have a relative change; undefined where there is none. */
+/** Charts the metrics that have a relative change. Returns undefined if there are none. */
 export function changesChart({ metrics, options }: Comparison): Chart | undefined {
   const rows = metrics.filter(
     (metric): metric is Row =>
@@ -109,19 +109,22 @@ export function changesChart({ metrics, options }: Comparison): Chart | undefine
   }
 }
 
-/** Nothing becomes less by more than all of it. */
+/** The axis ends at −100 % at the lowest, because a value cannot fall further. */
 function changeAxis(extent: number): ChartOption {
   const axis = linearAxis('percent-short')
   const axisLabel = {
     ...(axis['axisLabel'] as ChartOption),
-    // The ends are wherever the data are, and no round numbers.
+    // The ends depend on the data and are not round numbers.
     showMinLabel: false,
     showMaxLabel: false,
   }
   return { ...axis, min: -Math.min(1, extent), max: extent, axisLabel }
 }
 
-/** Wide enough for what decides and for every estimate; one wild interval must not flatten the others. */
+/**
+ * Wide enough for every estimate and the primary metrics' intervals, but capped so that one very wide interval does not
+ * flatten the others.
+ */
 function extentOf(rows: readonly Row[], margin: number): number {
   const ends = rows.flatMap(({ role, change, interval }) =>
     role === 'primary' ? [change, ...interval] : [change],

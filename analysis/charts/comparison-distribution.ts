@@ -1,4 +1,4 @@
-/** How the round trips of both sides are distributed: cumulated, and the tail by nines. All runs of a side together. */
+/** The RTT distributions of both sides, as cumulative curves and as tails. Each side's runs are merged. */
 
 import type { Histogram } from 'hdr-histogram-js'
 import { formatDuration, plural } from '../formatting/format.ts'
@@ -21,7 +21,7 @@ const TABLE_QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999]
 
 type Curve = { readonly name: string; readonly hue: 'first' | 'second'; readonly of: Histogram }
 
-/** None where a side has no round trip. */
+/** Returns no charts if a side has no RTTs. */
 export function distributionCharts({ base, candidate }: RttHistograms): Chart[] {
   const curves: readonly [Curve, Curve] = [
     { name: 'base', hue: 'second', of: merged(base) },
@@ -41,7 +41,7 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
       name,
       hue,
       Array.from({ length: POINTS + 1 }, (_, step): Json => {
-        // The last percent is the other chart's: it would stretch this one until nothing can be seen.
+        // The top 1 % is left to the tail chart, because it would stretch this axis until the curves are unreadable.
         const share = (0.99 * step) / POINTS
         return [log(valueAt(of, share)), round(share)]
       }),
@@ -74,7 +74,7 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
 
 function tailChart(curves: readonly [Curve, Curve]): Chart {
   const fewest = Math.min(...curves.map(({ of }) => of.totalCount))
-  // The last nine that has a sample of its own on both sides.
+  // The axis ends at the highest percentile that both sides have enough samples to resolve.
   const nines = Math.min(NINES_MAX, Math.max(1, Math.log10(fewest)))
   const series = curves.map(({ name, hue, of }) =>
     lineSeries(

@@ -1,4 +1,4 @@
-/** One metric run by run in the order in which they were measured, so that drift shows, and so do outliers. */
+/** One metric for each run, in measurement order, so that drift and outliers are visible. */
 
 import { plural } from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
@@ -10,7 +10,7 @@ import { type Chart, type ChartOption, color, fn, type Json, legend } from './ch
 
 export type Sides = { readonly base: Side; readonly candidate: Side }
 
-type Point = { readonly run: RunValues; readonly place: number; readonly value: number }
+type Point = { readonly run: RunValues; readonly position: number; readonly value: number }
 type Format = 'duration-short' | 'bytes-short' | 'percent-short' | 'number'
 
 const FORMATS: Readonly<Record<MetricComparison['unit'], Format>> = {
@@ -35,19 +35,19 @@ export function runsChart(
   sides: Sides,
   options: CompareOptions,
 ): Chart | undefined {
-  const places = placesOf(sides)
+  const positions = positionsOf(sides)
   const read = valueReader(metric, options)
-  const of = (side: Side) => pointsOf(side, read, places)
+  const of = (side: Side) => pointsOf(side, read, positions)
   const [base, candidate] = [of(sides.base), of(sides.candidate)]
-  const all = [...base, ...candidate].sort((one, other) => one.place - other.place)
+  const all = [...base, ...candidate].sort((one, other) => one.position - other.position)
   if (all.length === 0) return undefined
   const format = FORMATS[metric.unit]
   const series = [
     pointSeries('base', base, 'second', TOOLTIPS[format]),
     pointSeries('candidate', candidate, 'first', TOOLTIPS[format]),
   ]
-  // What is compared lies far from zero, and it is the differences that are looked for.
-  const { min: _, ...fromAnywhere } = linearAxis(format)
+  // The axis does not start at zero, because the differences are small relative to the values.
+  const { min: _, ...unanchoredAxis } = linearAxis(format)
   return {
     id: `comparison-runs-${idOf(metric.metric)}`,
     title: `${metric.title} by run`,
@@ -65,14 +65,14 @@ export function runsChart(
         xAxis: {
           type: 'value',
           min: 0,
-          max: Math.max(1, ...all.map(({ place }) => place)) + 1,
+          max: Math.max(1, ...all.map(({ position }) => position)) + 1,
           minInterval: 1,
           ...axisLook(),
           splitLine: { show: false },
           axisLine: { show: true, lineStyle: { color: color('grid') } },
           axisLabel: { show: false },
         },
-        yAxis: { ...fromAnywhere, scale: true },
+        yAxis: { ...unanchoredAxis, scale: true },
         tooltip: { trigger: 'item', confine: true },
         series,
       },
@@ -89,8 +89,8 @@ export function runsChart(
   }
 }
 
-/** Where each run stands: by when it began where all say so, else side by side. */
-function placesOf({ base, candidate }: Sides): ReadonlyMap<RunValues, number> {
+/** The x position of each run: in order of start time if all runs have one, otherwise alternating between sides. */
+function positionsOf({ base, candidate }: Sides): ReadonlyMap<RunValues, number> {
   const runs = [...base.runs, ...candidate.runs]
   if (isTimed({ base, candidate })) {
     const began = ({ startedAt }: RunValues) => startedAt ?? ''
@@ -109,11 +109,11 @@ function isTimed({ base, candidate }: Sides): boolean {
 function pointsOf(
   side: Side,
   read: (run: RunValues) => number | null,
-  places: ReadonlyMap<RunValues, number>,
+  positions: ReadonlyMap<RunValues, number>,
 ): Point[] {
   return side.runs.flatMap((run) => {
     const value = read(run)
-    return value !== null ? [{ run, value, place: places.get(run) ?? 0 }] : []
+    return value !== null ? [{ run, value, position: positions.get(run) ?? 0 }] : []
   })
 }
 
@@ -129,15 +129,15 @@ function pointSeries(
     symbol: 'circle',
     symbolSize: 8,
     data: points
-      .toSorted((one, other) => one.place - other.place)
-      .map(({ place, value }): Json => [place, round(value)]),
+      .toSorted((one, other) => one.position - other.position)
+      .map(({ position, value }): Json => [position, round(value)]),
     lineStyle: { width: 1, opacity: 0.5 },
     itemStyle: { color: color(hue) },
     tooltip: { valueFormatter: fn(format) },
   }
 }
 
-/** Of a metric's id, which may come from elsewhere, something that can be an element's id and a file's name. */
+/** Converts a metric id, which may come from external data, into a safe element id and file name. */
 export function idOf(metric: string): string {
   return metric.toLowerCase().replace(/[^a-z0-9]+/g, '-')
 }

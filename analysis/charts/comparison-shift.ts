@@ -9,10 +9,10 @@ import { type Chart, type ChartOption, color, fn, type Json, legend } from './ch
 
 const RELATIVE = { scale: 'ratio', unit: 'seconds' } as const
 
-/** None without points; a list, so that it stands beside other charts. */
+/** Returns a list, which is empty without points, so that it can be spread among other charts. */
 export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
   if (points.length === 0) return []
-  const outside = points.filter(({ changeBand }) => isAway(changeBand))
+  const outside = points.filter(({ changeBand }) => excludesZero(changeBand))
   const hasBands = points.some(({ changeBand }) => changeBand !== null)
   const extent = extentOf(points)
   const isCut = points.some(({ changeBand }) => changeBand?.some((end) => Math.abs(end) > extent))
@@ -37,7 +37,7 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
       },
     },
   ]
-  const { min: _, ...fromAnywhere } = linearAxis('percent-short')
+  const { min: _, ...unanchoredAxis } = linearAxis('percent-short')
   return [
     {
       id: 'comparison-shift',
@@ -59,7 +59,7 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
             ...axisLook(),
             splitLine: { show: false },
           },
-          yAxis: { ...fromAnywhere, scale: true },
+          yAxis: { ...unanchoredAxis, scale: true },
           series: hasBands ? series : series.slice(2),
         },
       ),
@@ -93,7 +93,7 @@ function bandEdge(points: readonly ShiftPoint[], end: 0 | 1, extent: number): Ch
   }
 }
 
-/** Room for every change and for most bands; a wild one in the tail must not flatten the others. */
+/** Wide enough for every change and most bands. One very wide band in the tail must not flatten the others. */
 function extentOf(points: readonly ShiftPoint[]): number {
   const widths = points
     .flatMap(({ changeBand }) => (changeBand === null ? [] : Math.max(...changeBand.map(Math.abs))))
@@ -102,7 +102,7 @@ function extentOf(points: readonly ShiftPoint[]): number {
   return 1.5 * Math.max(usual, ...points.map(({ change }) => Math.abs(change)))
 }
 
-function isAway(band: ShiftPoint['changeBand']): boolean {
+function excludesZero(band: ShiftPoint['changeBand']): boolean {
   return band !== null && (band[0] > 0 || band[1] < 0)
 }
 

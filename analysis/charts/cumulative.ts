@@ -73,7 +73,7 @@ export function cumulativeChart(input: DistributionInput): Chart {
 /** RTT by percentile on an axis of nines, with the distribution-free interval of every point. */
 export function tailChart({ rtts }: DistributionInput): Chart {
   const { count } = rtts
-  // The last nine that has a sample of its own.
+  // The axis ends at the highest percentile that the samples can resolve.
   const nines = Math.max(1, Math.log10(count))
   const steps = 120
   const curve: Json[] = []

@@ -1,4 +1,4 @@
-/** How soon crashes were noticed: the measured times as steps, over what the protocol promises. */
+/** The distribution of measured crash detection times, with the SWIM model's prediction. */
 
 import { formatDuration, formatPercent, plural } from '../formatting/format.ts'
 import { checkDetection } from '../metrics/detection/agreement.ts'
@@ -47,7 +47,7 @@ export function detectionChart(
     tooltip: { valueFormatter: fn('percent') },
   })
   const series: ChartOption[] = [
-    // A flat line would claim that nobody suspected, when suspicions may just not be reported.
+    // A flat line would imply that there were no suspicions, but the implementation may just not report them.
     ...(suspect.length === 0 ? [] : [steps('first suspicion', 'suspect', suspect)]),
     steps('first detection', 'second', dead),
     steps('full detection', 'dead', all),
@@ -90,7 +90,7 @@ export function detectionChart(
   }
 }
 
-/** The same for all crashes of several runs, of which there may be thousands. */
+/** The same chart for the crashes of several runs. There may be thousands, so its table lists quantiles. */
 export function detectionOverRuns(records: readonly RunRecord[]): Chart | undefined {
   const [first] = records
   const crashes = records.flatMap(({ detection }) => detection)

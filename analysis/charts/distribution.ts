@@ -17,7 +17,7 @@ import { timeoutMark } from './timeout-mark.ts'
 export type DistributionInput = {
   /** At least one. */
   readonly rtts: Ranked
-  /** Answered through a relay: they have no RTT. */
+  /** Probes acknowledged only through a relay, which have no RTT. */
   readonly relayed: number
   readonly timedOut: number
   readonly probeTimeoutS: number | undefined
@@ -80,7 +80,7 @@ export function distributionChart(input: DistributionInput): Chart {
   }
 }
 
-/** What became of the probes that are not in the distribution. */
+/** Describes the probes that are missing from the distribution because they have no RTT. */
 function withoutRttText({ relayed, timedOut }: DistributionInput): string {
   if (relayed + timedOut === 0) return 'No probe timed out.'
   const parts = [

@@ -1,4 +1,4 @@
-/** Periods in which somebody doubted a member, in order of time; all the rest is everybody thinking it alive. */
+/** A chronological table of the periods in which any observer saw a member as suspect, dead or left. */
 import { formatDuration, formatDurationShort } from '../formatting/format.ts'
 import type { ViewCounts } from '../metrics/views/view-counts.ts'
 import type { DataTable } from './chart.ts'

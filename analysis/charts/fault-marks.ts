@@ -1,16 +1,16 @@
-/** What was done to the cluster, as spans of time behind a chart: a line where each begins, shaded for as long as it lasts. */
+/** Marks injected faults behind a chart: a line at the start of each, and shading for its duration. */
 import { filterText, whomText } from '../formatting/fault-text.ts'
 import type { TimeRange } from '../metrics/latency/time-buckets.ts'
 import type { Fault } from '../records/fault.ts'
 import { round } from './axes.ts'
 import { type ChartOption, color, type Json } from './chart.ts'
 
-/** Names run along their lines: those of lines that are nearer, as a share of the time shown, would cover each other. */
+/** Labels run along their lines, and would overlap if the lines were closer than this share of the time axis. */
 const NAME_SHARE = 0.06
-/** With more of them their names would lie on top of each other. */
+/** With more faults than this, labels are omitted because they would overlap. */
 const NAMED_MARKS_MAX = 6
 
-/** A series that draws nothing but the marks; nothing at all without faults. */
+/** Returns a series that draws only the marks, or no series if there are no faults. */
 export function faultMarks(
   faults: readonly Fault[],
   short: (address: string) => string,
@@ -45,8 +45,8 @@ export function faultMarks(
         lineStyle: { color: color('dead'), type: 'dashed', width: 1, opacity: named ? 1 : 0.45 },
         label: {
           formatter: '{b}',
-          // On the right of its line, for the first fault is often at the very left; and at its foot, for what
-          // is slow or timed out lies at its head.
+          // To the right of the line, because the first fault is often at the left edge, and at the bottom, because
+          // slow and timed-out probes are drawn at the top.
           position: 'insideStartBottom',
           color: color('muted'),
           fontSize: 11,

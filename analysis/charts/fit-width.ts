@@ -1,15 +1,15 @@
-/** What of a chart depends on how wide it is drawn: a legend that needs more lines moves the plot down. */
+/** Adapts a chart to its width: a legend that wraps onto more lines moves the plot down. */
 import type { ChartOption, Json } from './chart.ts'
 
-/** Of one line of a legend. */
+/** The height of one legend line. */
 const LINE_PX = 22
-/** An entry is its icon, a gap and its name, whose letters are about so wide. */
+/** The width of an entry's icon and gap, and the approximate width of a letter in its name. */
 const ENTRY_PX = 35
 const LETTER_PX = 6.8
 
 type Entry = { readonly name: string }
 
-/** The grid for that width; charts of several grids keep theirs. */
+/** The grid option for this width. Charts with several grids are left unchanged. */
 export function gridFor({ legend, grid }: ChartOption, widthPx: number): Json {
   const { show = true, type = 'plain', data = [] } = (legend ?? {}) as ChartOption
   if (show === false || type === 'scroll' || Array.isArray(grid) || grid === undefined)

@@ -1,4 +1,4 @@
-/** A metric over commits: every run a dot, the median of a commit's runs a line, steps marked. */
+/** A metric over commits, with a dot per run, a line through each commit's median, and marks at change points. */
 
 import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
@@ -30,7 +30,7 @@ const FORMATS: Readonly<Record<Quantity['unit'], Format>> = {
 
 export function historyChart(history: History, series: HistorySeries): Chart {
   const { points } = history
-  // Plain samples have one run a point: its median is the run.
+  // Plain samples have one run per point, so the median line already shows every run.
   const dots = history.order === 'given' ? [] : [runs(series)]
   const curves = [...dots, medians(points, series), strays(series), levels(series)]
   const drawn = curves.filter((curve) => (curve['data'] as readonly Json[]).length > 0)
@@ -59,12 +59,12 @@ export function historyChart(history: History, series: HistorySeries): Chart {
   }
 }
 
-function runs({ spreads, strays: apart }: HistorySeries): ChartOption {
+function runs({ spreads, strays: outliers }: HistorySeries): ChartOption {
   return {
     name: 'run',
     type: 'scatter',
     data: spreads.flatMap((spread, index) =>
-      apart.includes(index) ? [] : spread.values.map((value): Json => [index, round(value)]),
+      outliers.includes(index) ? [] : spread.values.map((value): Json => [index, round(value)]),
     ),
     symbolSize: 5,
     itemStyle: { color: color('faint') },
@@ -73,16 +73,16 @@ function runs({ spreads, strays: apart }: HistorySeries): ChartOption {
   }
 }
 
-/** A point with changes in no commit is hollow. */
+/** A point measured with uncommitted changes is hollow. */
 function medians(
   points: readonly HistoryPoint[],
-  { spreads, strays: apart, unit }: HistorySeries,
+  { spreads, strays: outliers, unit }: HistorySeries,
 ): ChartOption {
   return {
     name: 'median',
     type: 'line',
     data: spreads.flatMap((spread, index): Json[] => {
-      if (spread.median === null || apart.includes(index)) return []
+      if (spread.median === null || outliers.includes(index)) return []
       const value: Json = [index, round(spread.median)]
       const hollow = { color: color('background'), borderColor: color('first'), borderWidth: 1.5 }
       return points[index]?.dirty ? [{ value, itemStyle: hollow }] : [{ value }]
@@ -95,17 +95,17 @@ function medians(
   }
 }
 
-/** At the edge and with their value: drawn to scale, one of them would flatten all the others. */
-function strays({ spreads, strays: apart, unit }: HistorySeries): ChartOption {
+/** Outliers are drawn at the edge and labelled with their value. To scale, one would flatten all other points. */
+function strays({ spreads, strays: outliers, unit }: HistorySeries): ChartOption {
   const medians = spreads.map(({ median }) => median)
-  const drawn = withinOthers(medians, apart)
+  const drawn = withinOthers(medians, outliers)
   return {
     name: 'outlier',
     type: 'scatter',
     symbol: 'triangle',
-    data: apart.map((index): Json => {
+    data: outliers.map((index): Json => {
       const [own, shown] = [medians[index] ?? 0, drawn[index] ?? 0]
-      // Towards the others: beyond the edge stand the marks of steps.
+      // The label points inwards, because the change point labels are at the edge.
       const label = { formatter: metricText(unit, own), position: own > shown ? 'bottom' : 'top' }
       return { value: [index, round(shown)], label }
     }),
@@ -117,7 +117,7 @@ function strays({ spreads, strays: apart, unit }: HistorySeries): ChartOption {
   }
 }
 
-/** What the metric was like between one step and the next. */
+/** The metric's level between successive change points. */
 function levels(series: HistorySeries): ChartOption {
   const last = series.spreads.length - 1
   const data = series.steps.flatMap((step, index): Json[] => {
@@ -162,9 +162,9 @@ function levels(series: HistorySeries): ChartOption {
   }
 }
 
-/** From anywhere: what is looked for are differences, far from zero. */
-function valueAxis({ unit, spreads, strays: apart }: HistorySeries): ChartOption {
-  const values = spreads.flatMap(({ values: of }, index) => (apart.includes(index) ? [] : of))
+/** The axis does not start at zero, because the differences are small relative to the values. */
+function valueAxis({ unit, spreads, strays: outliers }: HistorySeries): ChartOption {
+  const values = spreads.flatMap(({ values: of }, index) => (outliers.includes(index) ? [] : of))
   return {
     type: 'value',
     scale: true,
@@ -227,7 +227,7 @@ function pointTable({ order, points }: History, series: HistorySeries): Chart['t
   return { columns, rows }
 }
 
-/** Its id may come from elsewhere; this can be an element's id and a file's name. */
+/** Converts a series id, which may come from external data, into a safe element id and file name. */
 export function chartIdOf({ id }: HistorySeries): string {
   return `history-${id.toLowerCase().replace(/[^a-z0-9]+/g, '-')}`
 }

@@ -19,7 +19,7 @@ const RESOLUTION = 1 / 400
 const LANE_PX = 24
 const TABLE_ROWS_MAX = 200
 
-/** Several members share a lane if they are not worth one each. */
+/** Less important members can share a lane. */
 export type Lane = { readonly label: string; readonly members: readonly string[] }
 
 export function memberLanesChart(
@@ -46,7 +46,7 @@ export function memberLanesChart(
       .flatMap((member) => episodesOf.get(member) ?? [])
       .filter((one) => explained.has(one))
     const names = new Set(members)
-    // A finding without a member shows in the lanes of those that were not reached.
+    // A finding without a member is shown in the lanes of the members that could not be reached.
     const shared = (ofMember.get(undefined) ?? []).map(({ symptoms }) =>
       symptoms.filter(({ subject }) => names.has(subject)),
     )

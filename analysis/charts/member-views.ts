@@ -1,7 +1,7 @@
 /**
- * Who thought what of whom: a strip per member over time, filled by the share of agents that thought
- * it alive, suspect, dead or left. Members that nobody ever doubted share one strip, so that the
- * chart reads the same at four agents and at two hundred.
+ * Membership views over time: a strip per member, filled by the share of agents that saw it as alive, suspect, dead or
+ * left. In large clusters, members that were always seen alive share one strip, so that the chart is as readable at two
+ * hundred agents as at four.
  */
 
 import { plural } from '../formatting/format.ts'
@@ -18,12 +18,12 @@ import { shortNames } from './short-names.ts'
 
 /** Up to this many members all get a strip of their own. */
 const ALL_ROWS_MAX = 16
-/** Doubted members beyond these, by how long they were doubted, are put together as well. */
-const DOUBTED_ROWS_MAX = 40
+/** At most this many members get their own strip, chosen by how long they were not seen as alive. */
+const OWN_ROWS_MAX = 40
 const COLUMNS = 800
-/** Stacking order from the bottom of a strip: what is worst stands first. */
+/** The stacking order from the bottom of a strip, worst state first. */
 const STACKED = [2, 1, 3, 0] as const
-/** Ground truth, beside what the agents thought. */
+/** The label for the ground truth, which is drawn next to the agents' views. */
 const DOWN = 'actually down'
 
 export type MemberViewsInput = {
@@ -35,7 +35,7 @@ export type MemberViewsInput = {
 
 type Strip = {
   readonly name: string
-  /** Undefined for the strip that stands for several. */
+  /** Undefined for the strip that combines several members. */
   readonly member: string | undefined
   readonly steps: readonly ViewCounts[]
 }
@@ -102,7 +102,7 @@ function stripSeries(
       }
       const [low, high] = [round(below / total), round((below + share) / total)]
       const last = parts.at(-1)
-      // One agent more or less changes nothing to see, and a seam would look as if it did.
+      // Merge adjacent parts with the same shares, because a seam would suggest a change.
       if (last?.row === row && last.toS === step.fromS && last.low === low && last.high === high) {
         last.toS = step.toS
       } else parts.push({ row, fromS: step.fromS, toS: step.toS, low, high })
@@ -147,7 +147,7 @@ function outageSeries(
   }
 }
 
-/** Members of their own first, in address order, then the strip that stands for all others. */
+/** Returns the individual strips in address order, then one strip that combines all other members. */
 function stripsOf(
   counts: ReadonlyMap<string, readonly ViewCounts[]>,
   short: (address: string) => string,
@@ -156,14 +156,14 @@ function stripsOf(
     name: short(member),
     member,
     steps,
-    doubtedS: doubtedS(steps),
+    notAliveS: notAliveS(steps),
   }))
   if (all.length <= ALL_ROWS_MAX) return all
   const own = new Set(
     all
-      .filter((strip) => strip.doubtedS > 0)
-      .sort((a, b) => b.doubtedS - a.doubtedS)
-      .slice(0, DOUBTED_ROWS_MAX),
+      .filter((strip) => strip.notAliveS > 0)
+      .sort((a, b) => b.notAliveS - a.notAliveS)
+      .slice(0, OWN_ROWS_MAX),
   )
   const others = all.filter((strip) => !own.has(strip))
   const strips: Strip[] = all.filter((strip) => own.has(strip))
@@ -178,8 +178,8 @@ function stripsOf(
   ]
 }
 
-/** Seconds in which at least one agent did not think the member alive. */
-function doubtedS(steps: readonly ViewCounts[]): number {
+/** The time in seconds during which at least one agent did not see the member as alive. */
+function notAliveS(steps: readonly ViewCounts[]): number {
   return steps
     .filter(({ counts: [, suspect, dead, left] }) => suspect + dead + left > 0)
     .reduce((sum, step) => sum + step.toS - step.fromS, 0)
@@ -208,13 +208,13 @@ function summarize(
   counts: ReadonlyMap<string, readonly ViewCounts[]>,
   outages: readonly Outage[],
 ): string {
-  const doubted = [...counts.values()].filter((steps) => doubtedS(steps) > 0).length
+  const affected = [...counts.values()].filter((steps) => notAliveS(steps) > 0).length
   const every = plural(counts.size, 'member')
   if (counts.size === 0) return 'No member was seen.'
   const truth =
     outages.length === 0 ? '' : ' The line under a strip marks when the member was actually down.'
   const height = `The height of a colour is the share of running agents that reported that state.${truth}`
-  return doubted === 0
+  return affected === 0
     ? `Every agent saw ${every === '1 member' ? 'the one member' : `all ${every}`} alive throughout. ${height}`
-    : `${doubted} of ${every} were marked suspect, dead or left at some point. ${height}`
+    : `${affected} of ${every} were marked suspect, dead or left at some point. ${height}`
 }

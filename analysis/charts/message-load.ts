@@ -1,4 +1,4 @@
-/** What a member sends, by kind of message: how many and how many bytes per second. */
+/** The messages and bytes that a member sends per second, by message type. */
 
 import { formatBytes, formatCount, formatNumber } from '../formatting/format.ts'
 import type { RunRecord } from '../records/run-record.ts'

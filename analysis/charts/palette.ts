@@ -1,7 +1,7 @@
 /**
- * The colours of charts and report by what they mean, for light and dark surroundings. Blue, amber
- * and red differ in lightness as well as in hue, so that they stay apart for colour-blind readers
- * and in grey print (after Okabe & Ito and Paul Tol).
+ * The colours of charts and reports by role, for light and dark themes. Blue, amber and red differ in lightness as well
+ * as in hue, so that they are distinguishable for colour-blind readers and in greyscale print (after Okabe & Ito and
+ * Paul Tol).
  */
 
 export type Palette = {

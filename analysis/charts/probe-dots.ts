@@ -1,6 +1,6 @@
 /**
- * Single probe cycles as dots that say who probed whom. Those that the page tells more of have a ring,
- * which leads there.
+ * Individual probe cycles as dots, labelled with prober and target. The slowest cycles get a ring that links to their
+ * details on the page.
  */
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { SlowCycle } from '../records/run-record.ts'
@@ -8,13 +8,13 @@ import { log, round } from './axes.ts'
 import { type ChartOption, color, fn, type Json } from './chart.ts'
 import { shortNames } from './short-names.ts'
 
-/** Hangs what lies on the upper end of the axis into the plot. */
-const HANGING: ChartOption = {
+/** Shifts a dot on the upper edge of the axis down into the plot. */
+const TOP_EDGE_LOOK: ChartOption = {
   symbolOffset: [0, 6],
   tooltip: { formatter: '{b}: timed out' },
 }
 
-/** Rows of a probe table as points; what has no answer lies at `topLog`, the upper end of the axis. */
+/** Converts rows of a probe table to points. Unanswered probes are placed at `topLog`, the top of the axis. */
 export function dotsOf(probes: ProbeTable, topLog: number): (row: number) => ChartOption {
   const short = shortNames(probes.addresses)
   const nameOf = (id: number | undefined) => short(probes.addresses[id ?? -1] ?? '')
@@ -23,19 +23,19 @@ export function dotsOf(probes: ProbeTable, topLog: number): (row: number) => Cha
     const atS = round(probes.sentAtS[row] as number)
     const answerS = probes.answerS[row] as number
     return Number.isNaN(answerS)
-      ? { name, value: [atS, topLog], ...HANGING }
+      ? { name, value: [atS, topLog], ...TOP_EDGE_LOOK }
       : { name, value: [atS, log(answerS)] }
   }
 }
 
-/** What all series of dots have in common: each tells of itself, and not of its moment. */
+/** Options shared by all dot series. A tooltip describes one dot rather than everything at that time. */
 export const DOT_LOOK: ChartOption = {
   type: 'scatter',
   encode: { x: 0, y: 1, tooltip: [1] },
   tooltip: { trigger: 'item', valueFormatter: fn('log-duration') },
 }
 
-/** The id of what the page tells of a slow cycle, by its place among them. */
+/** The element id of a slow cycle's details, from its index among the slowest cycles. */
 export function cycleId(index: number): string {
   return `cycle-${index + 1}`
 }
@@ -61,7 +61,10 @@ export function ringsOf(
   }
 }
 
-/** Tables on disk have fewer digits than records: the row of the same two members that is nearest in time. */
+/**
+ * Finds the row with the same prober and target that is nearest in time, because tables on disk have fewer digits than
+ * records.
+ */
 function rowOf(probes: ProbeTable, { agent, target, atS }: SlowCycle): number | undefined {
   const [from, to] = [probes.addresses.indexOf(agent), probes.addresses.indexOf(target)]
   let nearest: number | undefined

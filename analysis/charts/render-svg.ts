@@ -1,4 +1,4 @@
-/** A chart as an SVG picture, drawn by echarts without a browser. The same chart gives the same text. */
+/** Renders a chart as SVG with echarts, without a browser. The output is deterministic. */
 import type { Chart, ChartOption } from './chart.ts'
 import type { Palette } from './palette.ts'
 import { reviveOption } from './revive.ts'
@@ -24,13 +24,13 @@ export async function renderSvg(chart: Chart, { palette, widthPx }: Picture): Pr
   }
 }
 
-/** All in one file: to load the hundreds that its main entry consists of takes a second. */
+/** Loads the single-file build, because the main entry's hundreds of modules take a second to load. */
 async function loadEcharts(): Promise<typeof import('echarts')> {
   // @ts-expect-error It has types for its main entry alone.
   return await import('echarts/dist/echarts.esm.min.mjs')
 }
 
-/** Labels may come from logs: XML has no place for control characters, not even as entities. */
+/** Labels may come from logs, and XML does not allow control characters, even as entities. */
 function validXml(svg: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for
   return svg.replace(/[\u0000-\u0008\u000b\u000c\u000e-\u001f\ufffe\uffff]/g, '\ufffd')
@@ -39,7 +39,7 @@ function validXml(svg: string): string {
 export const TITLE_PX = 34
 const MARGIN_PX = 12
 
-/** A picture stands alone: it has its title, a background and margins, and no tooltip. */
+/** A standalone image needs its own title, background and margins, and has no tooltip. */
 function withTitle(chart: Chart): ChartOption {
   const option = chart.option
   const grids = Array.isArray(option['grid']) ? option['grid'] : [option['grid']]

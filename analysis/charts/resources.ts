@@ -1,4 +1,4 @@
-/** What the agents' processes cost: CPU and memory, a bar per process. */
+/** The CPU and memory use of the agents, with a bar per process. */
 
 import { formatBytes, formatPercent, plural } from '../formatting/format.ts'
 import { processOf } from '../metrics/process-of.ts'
@@ -100,7 +100,7 @@ function binaryTicks(most: number): { max: number; interval: number } {
   return { max: Math.ceil(most / interval) * interval, interval }
 }
 
-/** Agents of one process show the same figures; they are one bar, named after the first of them. */
+/** Agents in one process report the same values, so they share a bar named after the first. */
 function processesOf(agents: readonly AgentRecord[]): Process[] {
   const short = shortNames(agents.map(({ agent }) => agent))
   return [...Map.groupBy(agents, processOf).values()].map((group) => {

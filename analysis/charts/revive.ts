@@ -1,6 +1,6 @@
 /**
- * Turns a chart's JSON into what echarts takes: colours and functions in place of their markers. Pictures
- * and pages both do it here, and so draw the same.
+ * Converts a chart's JSON into an echarts option by replacing markers with colours and functions. SVG export and pages
+ * both use it, so they draw the same chart.
  */
 import {
   ABSENT,
@@ -91,7 +91,7 @@ function drawCross(_parameters: unknown, api: Api): unknown {
   }
 }
 
-/** What stands in a cell besides its colour. */
+/** The symbols that a cell can show in addition to its colour. */
 export const CELL_MARKS = ['empty', 'none', 'question', 'cross', 'dash'] as const
 export type CellMark = (typeof CELL_MARKS)[number]
 const LETTERS = ['', '', '?', '×', '–']
@@ -102,7 +102,7 @@ function cellRenderer(palette: Readonly<Record<string, string>>): unknown {
   return (_parameters: unknown, api: Api) => {
     const [x, y] = api.coord([api.value(0), api.value(1)])
     const [width, height] = api.size([1, 1])
-    // What is empty hides the lines as well.
+    // An empty cell also covers the grid lines.
     const gap = api.value(2) === 0 || Math.min(width, height) < 6 ? -1 : 1
     const letter = Math.min(width, height) < LETTER_ROOM_PX ? '' : LETTERS[api.value(2)]
     const shape = { x: x - width / 2 + gap, y: y - height / 2 + gap }
@@ -125,8 +125,8 @@ function cellRenderer(palette: Readonly<Record<string, string>>): unknown {
 }
 
 /**
- * Draws `[row, from, to, low, high, status]`: a part of a row's height, low and high as shares of it;
- * below zero is the gap under the row.
+ * Draws `[row, from, to, low, high, status]` as a strip. `low` and `high` are shares of the row's height, and negative
+ * values reach into the gap under the row.
  */
 function stripRenderer(palette: Readonly<Record<string, string>>): unknown {
   const names = ['alive', 'suspect', 'dead', 'left', 'ink', 'first', 'second', 'third', 'faint']

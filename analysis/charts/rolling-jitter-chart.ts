@@ -1,4 +1,4 @@
-/** How steady the RTT was: its standard deviation in a sliding window. */
+/** RTT jitter over time: the standard deviation in a sliding window. */
 
 import { formatCount, formatDuration, formatDurationShort } from '../formatting/format.ts'
 import { rollingJitter } from '../metrics/latency/rolling-jitter.ts'

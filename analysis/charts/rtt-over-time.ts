@@ -1,4 +1,7 @@
-/** RTT over time: every sample when there are few; else median, p99 and maximum per slice of time, and the highest samples singly. */
+/**
+ * RTT over time. A small run shows every sample. A larger one shows the median, p99 and maximum per time bucket, and
+ * the highest samples individually.
+ */
 
 import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import {
@@ -21,10 +24,10 @@ import { timeoutMark } from './timeout-mark.ts'
 
 const POINTS_MAX = 2000
 const OUTLIERS_MAX = 600
-/** Of probes that have no RTT, by what became of them. */
+/** The most marks drawn for each outcome that has no RTT. */
 const MARKS_MAX = 400
 const BUCKETS_MAX = 240
-/** A median of fewer samples is hardly more than one of them. */
+/** With fewer samples, a bucket's median is almost as noisy as a single sample. */
 const SAMPLES_PER_BUCKET = 8
 
 export type TimeChartInput = {
@@ -32,7 +35,7 @@ export type TimeChartInput = {
   readonly durationS: number
   readonly probeTimeoutS: number | undefined
   readonly faults: RunRecord['faults']
-  /** What the page tells more of. */
+  /** The slow cycles that the page describes in detail. */
   readonly slowest?: readonly SlowCycle[]
 }
 
@@ -118,7 +121,7 @@ export function rttOverTime(input: TimeChartInput): Chart {
   }
 }
 
-/** From the median up to what hardly any round trip exceeds. */
+/** A shaded band from the median to p99, or to the maximum if a bucket has no p99. */
 function bandOf(buckets: readonly RttBucket[]): ChartOption[] {
   const known = buckets.filter(({ p50S }) => Number.isFinite(p50S))
   const edge = (of: (bucket: RttBucket) => number, opacity: number): ChartOption => ({
@@ -155,7 +158,7 @@ function curve(
     symbol: data.length === 1 ? 'circle' : 'none',
     lineStyle: { width },
     itemStyle: { color: color(hue) },
-    // The dots below it are to be found by the pointer.
+    // Let pointer events reach the dots under the line.
     silent: true,
     tooltip: { valueFormatter: fn('log-duration') },
   }
@@ -189,7 +192,7 @@ function withoutRttText(relayed: Points, lost: Points): string {
   )
 }
 
-/** At most 30 rows: neighbours are put together. */
+/** Adjacent buckets are merged to give at most 30 rows. */
 function bucketTable(buckets: readonly RttBucket[]): Chart['table'] {
   const group = Math.ceil(buckets.length / 30)
   const rows: string[][] = []

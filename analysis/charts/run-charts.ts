@@ -1,4 +1,4 @@
-/** Which charts there are, in the order of the report. */
+/** The charts of a run, in report order. */
 import { rank } from '../metrics/latency/ranked.ts'
 import { rttsOf } from '../metrics/latency/time-buckets.ts'
 import { clusterSizesOf } from '../metrics/views/cluster-sizes.ts'
@@ -43,7 +43,7 @@ export function runCharts(
   const { probeTimeoutS } = record.implementation.settings
   const { durationS, faults, messages } = record
   const own = record.perAgent.map(({ agent }) => agent)
-  // Not all of a large cluster have figures of their own.
+  // In a large cluster, only some members have per-agent metrics.
   const isWhole = record.config.nodes <= own.length
   const members = isWhole ? own : [...new Set([...own, ...changes.map(({ member }) => member)])]
   const observers = new Set(changes.map(({ agent }) => agent)).size

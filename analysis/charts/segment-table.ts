@@ -1,4 +1,4 @@
-/** The segments of a round trip in figures. */
+/** A table of the percentiles of each RTT segment. */
 import { formatDuration } from '../formatting/format.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES } from '../metrics/latency/segments.ts'
 import type { Segments } from '../records/run-record.ts'

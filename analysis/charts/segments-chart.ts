@@ -1,6 +1,6 @@
 /**
- * Where the round trip goes: the medians of its segments end to end, and below them each segment by
- * itself with its p50, p90 and p99. Blue is our thread, amber the peer's; numbers tell the segments apart.
+ * A breakdown of the RTT: the medians of its segments end to end and, below them, each segment's p50, p90 and p99. Blue
+ * is the prober's thread and amber the peer's. Numbers identify the segments.
  */
 
 import { formatDuration, formatPercent, plural } from '../formatting/format.ts'
@@ -19,8 +19,8 @@ import { segmentTable } from './segment-table.ts'
 
 const HUES = { prober: 'first', peer: 'second' } as const
 
-/** Where the figures of the points stand, so that those of one row and of the next never meet. */
-const FIGURES = [
+/** Value labels are positioned so that those of adjacent rows never overlap. */
+const VALUE_LABELS = [
   { percentile: 'p50', position: 'bottom', symbolPx: 12, ink: 'ink' },
   { percentile: 'p90', position: 'top', symbolPx: 9, ink: 'muted' },
   { percentile: 'p99', position: 'right', symbolPx: 7, ink: 'muted' },
@@ -29,9 +29,9 @@ const ROW_PX = 46
 const STACK_PX = 40
 const STACK_TOP_PX = 20
 const ROWS_TOP_PX = 128
-/** Room for the names of the segments, and for a figure at the right. */
+/** Room for the segment names on the left and a value label on the right. */
 const NAMES_PX = 148
-const FIGURE_PX = 58
+const VALUE_LABEL_PX = 58
 
 /** A part of the stack that is narrower has no room for its number. */
 const NUMBERED_SHARE_MIN = 0.05
@@ -45,7 +45,7 @@ export function segmentsChart(record: Pick<RunRecord, 'rtt'>): Chart | undefined
   if (segments === null || sumS === null) return undefined
   const rowsPx = SEGMENT_NAMES.length * ROW_PX
   const grid = (top: number, height: number): Json => {
-    return { left: NAMES_PX, right: FIGURE_PX, top, height, outerBoundsMode: 'none' }
+    return { left: NAMES_PX, right: VALUE_LABEL_PX, top, height, outerBoundsMode: 'none' }
   }
   const names = (gridIndex: number, data: readonly string[]): Json => {
     return { type: 'category', gridIndex, data, inverse: true, ...axisLook(), splitLine: NONE }
@@ -125,7 +125,7 @@ function stackOf({ parts }: Segments, sumS: number): ChartOption[] {
   })
 }
 
-/** A line through p50, p90 and p99 of one segment, each with its figure. */
+/** A line through one segment's p50, p90 and p99, each labelled with its value. */
 function rowOf({ parts }: Segments) {
   return (name: SegmentName, row: number): ChartOption => ({
     name: SEGMENT_LABELS[name],
@@ -136,19 +136,19 @@ function rowOf({ parts }: Segments) {
     itemStyle: { color: color(HUES[SEGMENT_SIDES[name]]) },
     tooltip: NONE,
     data: pointsOf(parts[name]).map(({ valueS, position, symbolPx, ink }): Json => {
-      const figure = { formatter: formatDuration(valueS), color: color(ink), fontSize: 11 }
+      const valueLabel = { formatter: formatDuration(valueS), color: color(ink), fontSize: 11 }
       return {
         value: [log(valueS), row],
         symbol: 'circle',
         symbolSize: symbolPx,
-        label: { show: true, position, ...figure },
+        label: { show: true, position, ...valueLabel },
       }
     }),
   })
 }
 
 function pointsOf(part: Distribution) {
-  return FIGURES.flatMap(({ percentile, ...look }) => {
+  return VALUE_LABELS.flatMap(({ percentile, ...look }) => {
     const valueS = part[percentile]
     return valueS === null ? [] : [{ valueS, ...look }]
   })

@@ -1,12 +1,14 @@
-/** Addresses without what they all have in common, for places where there is little room. */
+/** Shortens addresses for labels by dropping the host or port that they all share. */
 
 /** `:9003` when all members share a host, `10.0.0.3` when they share a port, else the whole address. */
 export function shortNames(addresses: Iterable<string>): (address: string) => string {
   const all = [...addresses]
-  return ofOnePort(all) ?? ofOneHost(all)
+  return withoutSharedPort(all) ?? withoutSharedHost(all)
 }
 
-function ofOnePort(addresses: readonly string[]): ((address: string) => string) | undefined {
+function withoutSharedPort(
+  addresses: readonly string[],
+): ((address: string) => string) | undefined {
   const [port] = /:\d{1,5}$/.exec(addresses[0] ?? '') ?? []
   const isShared =
     port !== undefined &&
@@ -16,7 +18,7 @@ function ofOnePort(addresses: readonly string[]): ((address: string) => string) 
   return (address) => (address.endsWith(port) ? address.slice(0, -port.length) : address)
 }
 
-function ofOneHost(addresses: readonly string[]): (address: string) => string {
+function withoutSharedHost(addresses: readonly string[]): (address: string) => string {
   const hosts = new Set<string>()
   let allHavePorts = true
   for (const address of addresses) {

@@ -1,6 +1,6 @@
 /**
- * How fast, and how often wrong: the two things that a failure detector trades for each other, one point for each
- * implementation and setting. Up is logarithmic, because mistakes are from rare to constant.
+ * Detection time against false positives, the trade-off of a failure detector, with a point per implementation and
+ * setting. The y axis is logarithmic, because false positive rates span orders of magnitude.
  */
 
 import { formatDuration, formatNumber, plural } from '../formatting/format.ts'
@@ -10,29 +10,29 @@ import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
 import type { ColorName } from './palette.ts'
 
-/** One a side; nobody's is special. */
+/** One colour per side, assigned in order. No implementation gets special treatment. */
 export const HUES: readonly ColorName[] = ['first', 'second', 'third', 'suspect', 'dead', 'left']
 const SYMBOLS = ['circle', 'diamond', 'triangle', 'rect', 'roundRect', 'pin']
 
-type Place = {
+type PlotPoint = {
   readonly point: MeasuredPoint
-  readonly delay: Reach
-  readonly mistakes: Reach
+  readonly delay: ValueWithInterval
+  readonly falsePositives: ValueWithInterval
   readonly isUnseen: boolean
 }
-type Reach = { readonly at: number; readonly low: number; readonly high: number }
+type ValueWithInterval = { readonly at: number; readonly low: number; readonly high: number }
 
-/** Undefined where no point has both figures. */
+/** Returns undefined if no point has both metrics. */
 export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart | undefined {
-  const places = points.flatMap(placeOf)
-  if (places.length === 0) return undefined
-  const bySide = [...Map.groupBy(places, ({ point }) => point.side)]
-  const ends = places.flatMap(({ mistakes: { low, at, high } }) => [low || at / 4, high])
+  const plotted = points.flatMap(plotPointOf)
+  if (plotted.length === 0) return undefined
+  const bySide = [...Map.groupBy(plotted, ({ point }) => point.side)]
+  const ends = plotted.flatMap(({ falsePositives: { low, at, high } }) => [low || at / 4, high])
   const [least, most] = [Math.min(...ends), Math.max(...ends)].map(Math.log10) as [number, number]
   const min = 10 ** Math.floor(least)
   const series = bySide.flatMap(([side, ofSide], index) => seriesOf(side, ofSide, index, min))
-  const longestS = Math.max(...places.map(({ delay }) => delay.high))
-  const unseen = places.filter(({ isUnseen }) => isUnseen).length
+  const longestS = Math.max(...plotted.map(({ delay }) => delay.high))
+  const unseen = plotted.filter(({ isUnseen }) => isUnseen).length
   return {
     id: 'speed-and-mistakes',
     title: 'Detection time and false positives',
@@ -63,20 +63,20 @@ export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart |
     }),
     table: {
       columns: ['', 'crashes', 'missed', 'full detection', '95 %', 'healthy declared dead', '95 %'],
-      rows: places.map(({ point, delay, mistakes, isUnseen }) => [
+      rows: plotted.map(({ point, delay, falsePositives, isUnseen }) => [
         point.name,
         plural(point.crashes, 'crash', 'crashes'),
         String(point.missed),
         formatDuration(delay.at),
         `${formatDuration(delay.low)} … ${formatDuration(delay.high)}`,
-        isUnseen ? '0' : formatNumber(mistakes.at),
-        `${formatNumber(mistakes.low)} … ${formatNumber(mistakes.high)}`,
+        isUnseen ? '0' : formatNumber(falsePositives.at),
+        `${formatNumber(falsePositives.low)} … ${formatNumber(falsePositives.high)}`,
       ]),
     },
   }
 }
 
-function placeOf(point: MeasuredPoint): Place[] {
+function plotPointOf(point: MeasuredPoint): PlotPoint[] {
   const { lastVerdict, falseDeaths } = point.figures
   if (lastVerdict === undefined || falseDeaths?.interval === undefined) return []
   const [low, high] = falseDeaths.interval
@@ -86,20 +86,21 @@ function placeOf(point: MeasuredPoint): Place[] {
     {
       point,
       delay: { at: lastVerdict.mean, low: soonestS, high: latestS },
-      mistakes: { at: isUnseen ? high : falseDeaths.mean, low, high },
+      falsePositives: { at: isUnseen ? high : falseDeaths.mean, low, high },
       isUnseen,
     },
   ]
 }
 
-/** Its places as crosses, on a thin line from the soonest to the latest. */
-function seriesOf(side: string, places: readonly Place[], index: number, min: number) {
+/** Draws one side's points with their error bars, joined by a thin line in order of detection time. */
+function seriesOf(side: string, plotted: readonly PlotPoint[], index: number, min: number) {
   const hue = HUES[index % HUES.length] ?? 'first'
-  const inOrder = places.toSorted((one, other) => one.delay.at - other.delay.at)
-  // What was never seen stands at the bottom.
-  const heightOf = ({ mistakes, isUnseen }: Place) => (isUnseen ? min : round(mistakes.at))
-  const at = (place: Place): Json => [round(place.delay.at), heightOf(place)]
-  const hasDefaults = places.some(({ point }) => point.isAtDefaults)
+  const inOrder = plotted.toSorted((one, other) => one.delay.at - other.delay.at)
+  // A point without false positives is drawn at the bottom.
+  const heightOf = ({ falsePositives, isUnseen }: PlotPoint) =>
+    isUnseen ? min : round(falsePositives.at)
+  const at = (plotPoint: PlotPoint): Json => [round(plotPoint.delay.at), heightOf(plotPoint)]
+  const hasDefaults = plotted.some(({ point }) => point.isAtDefaults)
   const line: ChartOption = {
     type: 'line',
     symbol: 'none',
@@ -113,12 +114,12 @@ function seriesOf(side: string, places: readonly Place[], index: number, min: nu
     silent: true,
     renderItem: fn('cross'),
     itemStyle: { color: color(hue) },
-    data: places.map((place): Json => {
-      const { delay, mistakes, point } = place
+    data: plotted.map((plotPoint): Json => {
+      const { delay, falsePositives, point } = plotPoint
       const isMain = point.isAtDefaults || !hasDefaults
       return [
-        ...[round(delay.at), heightOf(place), round(delay.low), round(delay.high)],
-        ...[round(Math.max(min, mistakes.low)), round(mistakes.high)],
+        ...[round(delay.at), heightOf(plotPoint), round(delay.low), round(delay.high)],
+        ...[round(Math.max(min, falsePositives.low)), round(falsePositives.high)],
         Number(isMain),
       ]
     }),
@@ -129,24 +130,24 @@ function seriesOf(side: string, places: readonly Place[], index: number, min: nu
     symbol: SYMBOLS[index % SYMBOLS.length] ?? 'circle',
     labelLayout: { hideOverlap: true },
     itemStyle: { color: color(hue) },
-    data: places.map((place): Json => {
-      const { point } = place
+    data: plotted.map((plotPoint): Json => {
+      const { point } = plotPoint
       const isMain = point.isAtDefaults || !hasDefaults
-      const turned = Object.values(point.settings).join(', ')
+      const settingsLabel = Object.values(point.settings).join(', ')
       return {
-        value: at(place),
+        value: at(plotPoint),
         symbolSize: isMain ? 11 : 6,
         label: {
           show: !point.isAtDefaults,
           position: 'top',
-          formatter: turned,
+          formatter: settingsLabel,
           color: color('muted'),
           fontSize: 11,
         },
       }
     }),
   }
-  // Between points that differ in more than one thing a line says nothing.
-  const isTurned = Object.keys(inOrder[0]?.point.settings ?? {}).length === 1
-  return [...(isTurned ? [line] : []), crosses, dots]
+  // A line is meaningful only between points that differ in a single setting.
+  const variesOneSetting = Object.keys(inOrder[0]?.point.settings ?? {}).length === 1
+  return [...(variesOneSetting ? [line] : []), crosses, dots]
 }

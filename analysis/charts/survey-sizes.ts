@@ -1,4 +1,4 @@
-/** The cluster's size as its members see it, over all runs of a survey. */
+/** The cluster size that members report, over all runs of a sweep. */
 
 import { formatNumber, formatPercent, plural } from '../formatting/format.ts'
 import { changesOf } from '../metrics/views/cluster-sizes.ts'
@@ -10,37 +10,37 @@ import { type Chart, type ChartOption, fn, legend } from './chart.ts'
 import { axisStart, sizeAxis, sizeLine } from './cluster-size.ts'
 import { HUES } from './speed-and-mistakes.ts'
 
-/** More lines than this nobody can tell apart. */
+/** More lines than this could not be distinguished by colour. */
 const LINES_MAX = HUES.length
 
-type Told = {
+type PointSizes = {
   readonly point: MeasuredPoint
   readonly nodes: number
   readonly sizes: readonly SizesOverRuns[]
   readonly lowest: number
 }
 
-/** Undefined where all agreed all the time. */
+/** Returns undefined if every member always saw the full cluster. */
 export function surveySizesChart(points: readonly MeasuredPoint[]): Chart | undefined {
-  const told = points
-    .map((point): Told => {
+  const entries = points
+    .map((point): PointSizes => {
       const sizes = sizesOverRuns(point.records)
       const nodes = point.records[0]?.config.nodes ?? 0
       return { point, nodes, sizes, lowest: Math.min(nodes, ...sizes.map(({ lowest }) => lowest)) }
     })
     .filter(({ nodes, lowest }) => lowest < nodes)
-  const [first] = told
+  const [first] = entries
   if (first === undefined) return undefined
-  if (points.length === 1) return ofOne(first)
-  const shareOf = ({ lowest, nodes }: Told) => lowest / nodes
-  const worst = told.toSorted((one, other) => shareOf(one) - shareOf(other)).slice(0, LINES_MAX)
-  return ofSeveral(
-    told.filter((one) => worst.includes(one)),
+  if (points.length === 1) return singlePointChart(first)
+  const shareOf = ({ lowest, nodes }: PointSizes) => lowest / nodes
+  const worst = entries.toSorted((one, other) => shareOf(one) - shareOf(other)).slice(0, LINES_MAX)
+  return multiPointChart(
+    entries.filter((one) => worst.includes(one)),
     points.length,
   )
 }
 
-function ofOne({ point, nodes, sizes, lowest }: Told): Chart {
+function singlePointChart({ point, nodes, sizes, lowest }: PointSizes): Chart {
   const runs = plural(point.records.length, 'run')
   const series = [
     sizeLine('largest view', 'third', sizes, ({ most }) => most),
@@ -61,25 +61,25 @@ function ofOne({ point, nodes, sizes, lowest }: Told): Chart {
   })
 }
 
-/** A line for each, as a share, because the sizes of their clusters may differ. */
-function ofSeveral(told: readonly Told[], points: number): Chart {
+/** A line per configuration. Values are shares, because the configurations may differ in cluster size. */
+function multiPointChart(entries: readonly PointSizes[], points: number): Chart {
   const shareOf =
-    ({ nodes }: Told) =>
+    ({ nodes }: PointSizes) =>
     (size: SizesOverRuns) =>
       size.least / nodes
-  const series = told.map((one, index) => ({
+  const series = entries.map((one, index) => ({
     ...sizeLine(one.point.name, HUES[index] ?? 'first', one.sizes, shareOf(one)),
     tooltip: { valueFormatter: fn('percent') },
   }))
-  const lowest = Math.min(...told.flatMap((one) => one.sizes.map(shareOf(one))))
-  const others = points - told.length
-  const [longest] = told.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
+  const lowest = Math.min(...entries.flatMap((one) => one.sizes.map(shareOf(one))))
+  const others = points - entries.length
+  const [longest] = entries.toSorted((one, other) => endOf(other.sizes) - endOf(one.sizes))
   return chartOf(series, longest?.sizes ?? [], {
     summary: `Smallest cluster size that any member reports, averaged over runs.${others === 0 ? '' : ` Not shown: ${plural(others, 'configuration')} with less disagreement.`}`,
     yAxis: { ...linearAxis('percent'), min: round(axisStart(lowest, 1)), max: 1 },
     table: {
       columns: ['', 'smallest view, mean over runs', 'smallest view in any run'],
-      rows: told.map((one) => [
+      rows: entries.map((one) => [
         one.point.name,
         formatPercent(Math.min(...one.sizes.map(shareOf(one)))),
         `${one.lowest} of ${one.nodes}`,

@@ -1,4 +1,4 @@
-/** One figure over the values of a flag that were tried: a line for each implementation and each other setting. */
+/** One metric over the values of a swept flag, with a line per implementation and combination of other settings. */
 
 import type { RunsFigure, RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
@@ -10,18 +10,18 @@ import { HUES } from './speed-and-mistakes.ts'
 
 const AXES = { seconds: 'duration-short', count: 'number', bytes: 'bytes-short' } as const
 
-/** Undefined where fewer than two values have the figure. */
+/** Returns undefined if the metric was measured at fewer than two values. */
 export function sweptFigureChart(
   points: readonly MeasuredPoint[],
   flag: string,
   figureName: RunsFigureName,
 ): Chart | undefined {
-  const told = points.flatMap((point) => {
+  const measured = points.flatMap((point) => {
     const figure = point.figures[figureName]
     return figure === undefined ? [] : [{ point, figure }]
   })
-  const values = [...new Set(told.map(({ point }) => point.settings[flag] ?? ''))]
-  const [first] = told
+  const values = [...new Set(measured.map(({ point }) => point.settings[flag] ?? ''))]
+  const [first] = measured
   if (first === undefined || values.length < 2) return undefined
   const { name, short, unit } = first.figure
   const lineOf = ({ side, settings }: MeasuredPoint) =>
@@ -31,7 +31,7 @@ export function sweptFigureChart(
         key === flag ? [] : `${key} ${value}`,
       ),
     ].join(', ')
-  const lines = [...Map.groupBy(told, ({ point }) => lineOf(point))]
+  const lines = [...Map.groupBy(measured, ({ point }) => lineOf(point))]
   const placed = (point: MeasuredPoint) => values.indexOf(point.settings[flag] ?? '')
   const series = lines.flatMap(([line, ofLine], index): ChartOption[] => {
     const itemStyle = { color: color(HUES[index % HUES.length] ?? 'first') }
@@ -56,7 +56,7 @@ export function sweptFigureChart(
       },
     ]
   })
-  const most = Math.max(...told.map(({ figure }) => figure.interval?.[1] ?? figure.mean))
+  const most = Math.max(...measured.map(({ figure }) => figure.interval?.[1] ?? figure.mean))
   return {
     id: `swept-${flag}-${figureName.toLowerCase()}`,
     title: `${name.charAt(0).toUpperCase()}${name.slice(1)}, by ${flag}`,
@@ -73,7 +73,7 @@ export function sweptFigureChart(
     ),
     table: {
       columns: [flag, '', 'mean', '95 %'],
-      rows: told.map(({ point, figure }) => {
+      rows: measured.map(({ point, figure }) => {
         const { mean, interval } = figureText(figure)
         return [point.settings[flag] ?? '', lineOf(point), mean, interval]
       }),

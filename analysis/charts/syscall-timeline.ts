@@ -1,4 +1,4 @@
-/** The busiest moment of a capture: the calls of each thread as bars over time, waits as thin ones. */
+/** The busiest interval of a capture: each thread's system calls as bars over time, with thin bars for waits. */
 import { formatDuration, plural } from '../formatting/format.ts'
 import { printableStrings } from '../formatting/printable.ts'
 import type { CallKind } from '../records/call-kinds.ts'
@@ -10,14 +10,14 @@ import type { ColorName } from './palette.ts'
 
 const ROW_PX = 44
 
-/** A poll that returned at once is no wait, and neither is a futex call that short. */
+/** `ready` is a poll or futex call that returned too quickly to count as a wait. */
 type BarKind = CallKind | 'ready'
 
 type Look = {
   readonly kind: BarKind
   readonly label: string
   readonly color: ColorName
-  /** Its place among the colours of the strip renderer. */
+  /** The colour index for the strip renderer. */
   readonly status: number
 }
 
@@ -29,7 +29,7 @@ const LOOKS: readonly Look[] = [
   { kind: 'wait', label: 'waits', color: 'left', status: 3 },
 ]
 
-/** A wait is no work: its bar is thin, whatever waits. */
+/** Waits get thin bars, because they are not work. */
 const THIN = [0.4, 0.6] as const
 const THICK = [0.1, 0.9] as const
 

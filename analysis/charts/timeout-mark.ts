@@ -2,14 +2,14 @@
 import { type LogRange, log, logRange } from './axes.ts'
 import { type ChartOption, color } from './chart.ts'
 
-/** An axis is stretched by at most this many decades to show the timeout; beyond, its edge says where it is. */
+/** The axis is extended by at most this many decades to include the timeout. */
 const STRETCH_DECADES = 1.2
 
 export type TimeoutMark = { readonly range: LogRange; readonly markLine: ChartOption | undefined }
 
 /**
- * `axis` is the one that has the durations. A timeout near the data is drawn where it is; a distant
- * one would squeeze the data into a corner, so the mark at the axis' end says that it is further out.
+ * `axis` is the duration axis. A timeout near the data is drawn at its value. A distant one would squeeze the data into
+ * a corner, so a label with an arrow at the end of the axis replaces the line.
  */
 export function timeoutMark(
   samplesS: readonly number[],
@@ -30,7 +30,7 @@ export function timeoutMark(
       lineStyle: { color: color('second'), type: 'dashed', width: beyond ? 0 : 1 },
       label: {
         formatter: beyond ? (axis === 'xAxis' ? `${text} →` : `${text} ↑`) : text,
-        // Below a line across: above it hangs what timed out.
+        // Below a horizontal line, because timed-out probes are drawn above it.
         position: axis === 'xAxis' ? 'insideEndTop' : 'insideEndBottom',
         color: color('second'),
         backgroundColor: color('background'),

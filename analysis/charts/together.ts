@@ -1,4 +1,4 @@
-/** Several measurements in one chart and on one scale: how their round trips are distributed, and their medians over time. */
+/** Overlays several measurements on one scale: their RTT distributions, and their medians over time. */
 
 import { formatCount, formatDuration, plural } from '../formatting/format.ts'
 import { type Ranked, rank } from '../metrics/latency/ranked.ts'
@@ -17,11 +17,11 @@ export type Measured = {
 }
 
 const HUES = ['first', 'second', 'third', 'suspect', 'dead', 'left'] as const
-/** For measurements that have the colour of another. */
+/** Line styles distinguish measurements once the colours repeat. */
 const DASHES = ['solid', 'dashed', 'dotted'] as const
 const CURVE_POINTS = 200
 const BUCKETS = 60
-/** More names than these stand on pages that the reader turns. */
+/** A legend with more names than this is paginated. */
 const NAMES_MAX = 8
 
 /** Overlays several measurements, omitting those without RTTs. Empty for a single measurement. */
@@ -110,15 +110,15 @@ function namesOf(series: readonly ChartOption[]): ChartOption {
   return { ...legend(series), ...(series.length > NAMES_MAX && { type: 'scroll' }) }
 }
 
-/** Names may need a line each. */
+/** The height allows a legend line for each name. */
 function frame(measured: readonly Sorted[], series: readonly ChartOption[]) {
   return {
     heightPx: 300 + 14 * Math.min(series.length, NAMES_MAX),
-    table: figuresTogether(measured),
+    table: summaryTable(measured),
   }
 }
 
-function figuresTogether(measured: readonly Sorted[]): Chart['table'] {
+function summaryTable(measured: readonly Sorted[]): Chart['table'] {
   return {
     columns: ['', 'RTTs', 'p50', 'p90', 'p99', 'max', 'jitter'],
     rows: measured.map(({ name, samples }) => {

@@ -1,4 +1,4 @@
-/** What faster detection costs: false deaths and traffic of the settings that `--advise` tried, against the goal. */
+/** The cost of faster detection: false deaths and traffic for the settings that `--advise` tried, against the goal. */
 
 import {
   formatBytes,
@@ -60,13 +60,13 @@ const COSTS: readonly Cost[] = [
 ]
 
 /** Leaves out settings that missed over 5 % of crashes altogether, because they have no detection time to show. */
-export function tradeOffCharts(advice: LibraryAdvice, wish: Wish): Chart[] {
+export function tradeOffCharts(advice: LibraryAdvice, target: Wish): Chart[] {
   return COSTS.flatMap((cost) => {
     const dots = advice.tried.flatMap((tried) => {
       const [seconds, value] = [tried.metrics.detectionP95S, cost.of(tried)]
       return seconds === null || value === undefined ? [] : { tried, seconds, ...value }
     })
-    return dots.length === 0 ? [] : chartOf(cost, dots, advice, wish)
+    return dots.length === 0 ? [] : chartOf(cost, dots, advice, target)
   })
 }
 

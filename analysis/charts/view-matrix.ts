@@ -1,4 +1,7 @@
-/** Who thinks what of whom at a moment: a row for who thinks, a column for of whom. Only doubts are drawn; where nothing is, it is alive. */
+/**
+ * The membership views at one moment, with a row per observer and a column per peer. The background means alive, so
+ * only the other states are drawn.
+ */
 
 import { formatCount } from '../formatting/format.ts'
 import type { MemberStatus } from '../records/run-record.ts'
@@ -18,9 +21,9 @@ export type Standing = {
 const ROWS_PX = 560
 const [ROW_PX_MIN, ROW_PX_MAX] = [3, 34]
 const HEAD_PX = 86
-/** So many who think the same are named. */
+/** The table names at most this many observers per row, and otherwise counts them. */
 const NAMED_MAX = 12
-/** Lines between cells would hide smaller ones. */
+/** Above this many members, grid lines would hide the cells. */
 const LINED_MAX = 60
 /** More column labels than this fit only at an angle. */
 const LEVEL_LABELS_MAX = 8
@@ -38,7 +41,7 @@ const SHOWN: Readonly<Record<Exclude<MemberStatus, 'alive'>, Shown>> = {
 export function viewMatrix({ members, views }: Standing): Chart {
   const short = shortNames(members.map(({ address }) => address))
   const names = members.map(({ address }) => short(address))
-  const doubts = members.flatMap(({ isRunning }, by) => {
+  const notAlive = members.flatMap(({ isRunning }, by) => {
     if (!isRunning) return []
     return members.flatMap((_, of) => {
       const state = views[by]?.[of]
@@ -46,7 +49,7 @@ export function viewMatrix({ members, views }: Standing): Chart {
       return [{ by, of, shown: state ? SHOWN[state] : UNKNOWN }]
     })
   })
-  // Nobody asks what a member thinks of itself, or one that is gone of others.
+  // Blank out each member's view of itself, and the rows of members that are not running.
   const empty = members.flatMap(({ isRunning }, by): Json[] =>
     isRunning ? [[by, by, 0]] : members.map((_, of) => [of, by, 0]),
   )
@@ -60,7 +63,7 @@ export function viewMatrix({ members, views }: Standing): Chart {
   })
   const series = [
     { type: 'custom', name: 'alive', itemStyle: { color: color('alive') }, data: [] },
-    ...[...Map.groupBy(doubts, ({ shown }) => shown)].map(([{ name, hue, mark }, own]) =>
+    ...[...Map.groupBy(notAlive, ({ shown }) => shown)].map(([{ name, hue, mark }, own]) =>
       cells(
         name,
         hue,
@@ -116,15 +119,15 @@ export function viewMatrix({ members, views }: Standing): Chart {
     ),
     table: {
       columns: ['member', 'state', 'observers'],
-      rows: [...Map.groupBy(doubts, ({ of, shown }) => `${names[of]} ${shown.name}`).values()].map(
-        (own) => [
-          names[own[0]?.of ?? 0] ?? '',
-          own[0]?.shown.name ?? '',
-          own.length > NAMED_MAX
-            ? formatCount(own.length)
-            : own.map(({ by }) => names[by]).join(', '),
-        ],
-      ),
+      rows: [
+        ...Map.groupBy(notAlive, ({ of, shown }) => `${names[of]} ${shown.name}`).values(),
+      ].map((own) => [
+        names[own[0]?.of ?? 0] ?? '',
+        own[0]?.shown.name ?? '',
+        own.length > NAMED_MAX
+          ? formatCount(own.length)
+          : own.map(({ by }) => names[by]).join(', '),
+      ]),
     },
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What the graph shows of a view: one thread or all of them together, with or without waiting, and
- * what each node weighs then. All that the page draws and tells follows from it.
+ * Selects the part of a view to display (one thread or all, with or without waiting time) and computes the node
+ * weights. Everything that the page draws or reports is derived from this arrangement.
  */
 import type { DiffTree } from '../../metrics/profiles/diff-profiles.ts'
 import {
@@ -14,39 +14,39 @@ import { threadLabel } from '../../reports/flamegraph/wording.ts'
 import { type Layout, layoutTree, togetherTree } from './layout.ts'
 
 export type Choice = {
-  /** By its place in the view; the place after the last one stands for all together. */
+  /** An index into the view's threads. The index after the last one means all threads. */
   readonly thread: number
   readonly showsWaiting: boolean
-  /** Which side of a difference boxes are as wide as. */
+  /** The side of a diff that determines the box widths. */
   readonly widths: 'before' | 'after'
 }
 
 export type Arrangement = {
   readonly view: GraphSheet
   readonly threadLabel: string
-  /** All threads at once, each a box of its own in the first row. */
+  /** All threads are shown, each as a box in the first row. */
   readonly isTogether: boolean
   readonly frames: readonly Frame[]
   readonly tree: Pick<StackTree, 'frames' | 'parents'>
   readonly isWaiting: readonly boolean[]
-  /** There was nothing else; it shows then although nobody asked for it. */
+  /** The thread only waited, so waiting time is shown regardless of the user's choice. */
   readonly isAllWaiting: boolean
   readonly hidesWaiting: boolean
-  /** Weight of each node alone; `layout` has it with what it called. */
+  /** The self weight of each node. `layout` has the weights including callees. */
   readonly self: readonly number[]
   readonly layout: Layout
-  /** Samples of each node with what it called; undefined for a difference. */
+  /** The sample count of each node, including callees. Undefined for a diff. */
   readonly samples: readonly number[] | undefined
   readonly difference: Difference | undefined
 }
 
-/** Both sides of each node with what it called. */
+/** The weight of each node on both sides of a diff, including callees. */
 export type Difference = {
   readonly before: readonly number[]
   readonly after: readonly number[]
-  /** Null where samples cannot tell. */
+  /** Null if the samples do not allow a significance test. */
   readonly isBeyondChance: readonly (boolean | null | undefined)[]
-  /** The largest of a single node. */
+  /** The largest absolute change of any node. */
   readonly changeMax: number
 }
 
@@ -104,7 +104,7 @@ function differenceOf(
   return { before, after, isBeyondChance, changeMax }
 }
 
-/** Where a node was called from, outermost first; it is the last one itself. */
+/** The call path from the root to `node`, inclusive. */
 export function pathTo({ tree }: Pick<Arrangement, 'tree'>, node: number): number[] {
   const path = [node]
   for (let at = node; at > 0; ) {

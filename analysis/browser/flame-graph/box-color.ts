@@ -1,4 +1,4 @@
-/** What a box is filled with: the colour of its layer, or how much it changed. */
+/** The fill colour of a box: its layer's colour or, in a diff, the size of its change. */
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { GREW, NEUTRAL, SHRANK } from '../../reports/flamegraph/graph-colors.ts'
 import type { Arrangement, Difference } from './arrangement.ts'
@@ -15,7 +15,7 @@ export function boxColor(arrangement: Arrangement, node: number, scheme: Scheme)
     : changeColor(difference, node, NEUTRAL[scheme])
 }
 
-/** Pale where chance would do as much. */
+/** Changes that are not statistically significant are pale. */
 function changeColor(difference: Difference, node: number, neutral: string): string {
   const { before, after, isBeyondChance, changeMax } = difference
   const change = (after[node] ?? 0) - (before[node] ?? 0)
@@ -25,7 +25,7 @@ function changeColor(difference: Difference, node: number, neutral: string): str
   return mixed(neutral, change > 0 ? GREW : SHRANK, share)
 }
 
-/** Two colours as `#rrggbb`; `share` is how much there is of the second. */
+/** Blends two `#rrggbb` colours. `share` is the weight of the second. */
 function mixed(from: string, to: string, share: number): string {
   const part = (color: string, at: number) => Number.parseInt(color.slice(at, at + 2), 16)
   const mix = [1, 3, 5].map((at) => Math.round(part(from, at) * (1 - share) + part(to, at) * share))

@@ -1,4 +1,4 @@
-/** Draws the boxes that can be seen onto a canvas. */
+/** Draws the visible boxes onto a canvas. */
 import { DARK, LIGHT } from '../../charts/palette.ts'
 import { LABEL_INK } from '../../reports/flamegraph/graph-colors.ts'
 import type { Arrangement } from './arrangement.ts'
@@ -8,18 +8,18 @@ import { labelFor, nameAt } from './node-text.ts'
 import { ROW_PX, shownBoxes, WIDTH_MIN_PX } from './shown-boxes.ts'
 
 const FONT = '12px ui-monospace,SFMono-Regular,Menlo,Consolas,"DejaVu Sans Mono",monospace'
-/** Left and right of a name. */
+/** The total padding to the left and right of a label. */
 const MARGINS_PX = 7
 
 export type Picture = {
   readonly arrangement: Arrangement
   readonly zoom: number
   readonly selected: number
-  /** −1 when the pointer is on none. */
+  /** −1 if the pointer is not over a node. */
   readonly hovered: number
-  /** What is looked for; undefined when nothing is. */
+  /** The search results, or undefined if there is no search. */
   readonly matches: Matches | undefined
-  /** Where a row begins on the canvas. */
+  /** The y coordinate of a row on the canvas. */
   readonly topOf: (depth: number) => number
   readonly scheme: Scheme
 }
@@ -59,7 +59,7 @@ export function drawGraph(canvas: HTMLCanvasElement, picture: Picture): void {
   }
 }
 
-/** As many pixels as the screen has, and nothing on them. */
+/** Sizes the canvas for the screen's pixel density and clears it. */
 function clearedContext(canvas: HTMLCanvasElement): CanvasRenderingContext2D | null {
   const { clientWidth, clientHeight } = canvas
   const pixels = devicePixelRatio || 1

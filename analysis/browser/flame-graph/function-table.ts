@@ -1,4 +1,4 @@
-/** The hottest functions of what is shown. A difference has none: its tables stand in the page. */
+/** The table of the hottest functions in the current view. A diff has static tables in the page instead. */
 import { formatCount } from '../../formatting/format.ts'
 import { summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'

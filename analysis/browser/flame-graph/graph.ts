@@ -1,4 +1,4 @@
-/** The graph in its pane: draws as much as has been scrolled to, and moves to other nodes. */
+/** Manages the graph's scrolling pane: draws the visible part, and selects and zooms to nodes. */
 import { elementOf } from '../page-element.ts'
 import { pathTo } from './arrangement.ts'
 import { drawGraph } from './draw-graph.ts'
@@ -7,10 +7,10 @@ import { showPlace } from './place.ts'
 import { ROW_PX, shownRows } from './shown-boxes.ts'
 import { state } from './state.ts'
 
-/** The page around the graph has to stay in reach. */
+/** The graph takes at most this share of the window, so that the rest of the page stays reachable. */
 const HEIGHT_MAX_SHARE = 0.72
 const HEIGHT_MIN_PX = 160
-/** What somebody is led to is zoomed into when it would be narrower. */
+/** `reveal` zooms into a node that is narrower than this. */
 const REVEALED_MIN_PX = 30
 
 export const canvas = elementOf('graph', HTMLCanvasElement)
@@ -20,12 +20,12 @@ let rows = 1
 let isDrawing = false
 let isPrinting = false
 
-/** The row of a depth, and the depth of a row. */
+/** Converts a depth to a row. The mapping is its own inverse. */
 function rowOf(depth: number): number {
   return state.isFlame ? rows - 1 - depth : depth
 }
 
-/** In the next frame, however often it is asked for until then. */
+/** Schedules a redraw. Calls before the next animation frame are coalesced. */
 export function draw(): void {
   if (isDrawing) return
   isDrawing = true
@@ -41,7 +41,7 @@ function drawNow(): void {
   drawGraph(canvas, { ...state, scheme, topOf: (depth) => rowOf(depth) * ROW_PX - scrollTop })
 }
 
-/** As high as the rows that show. */
+/** Sets the pane's height to fit the visible rows. */
 function fit(): void {
   rows = shownRows(state.arrangement.layout, state.zoom, pane.clientWidth)
   const heightPx = rows * ROW_PX
@@ -51,7 +51,7 @@ function fit(): void {
   canvas.style.height = pane.style.height
 }
 
-/** After something else was arranged: who was in it stays there, if there still is such a place. */
+/** Displays a new arrangement, keeping the zoom and the selection if their nodes still have boxes. */
 export function showArranged(): void {
   const { boxes } = state.arrangement.layout
   const isThere = (node: number) => (boxes[node] ?? -1) >= 0
@@ -81,7 +81,7 @@ export function zoomTo(node: number): void {
   select(node)
 }
 
-/** Selects a node that may be too narrow to be seen, or outside of what is zoomed into. */
+/** Selects a node, and zooms to it if it is too narrow to see or outside the current zoom. */
 export function reveal(node: number): void {
   const { totals } = state.arrangement.layout
   const widthPx = ((totals[node] ?? 0) / (totals[state.zoom] ?? 0)) * canvas.clientWidth

@@ -1,4 +1,4 @@
-/** The graph by keyboard: arrows walk over its boxes, Enter zooms in, Escape out, Home resets. */
+/** Keyboard navigation: the arrow keys move between boxes, Enter zooms in, Escape zooms out and Home resets. */
 import { canvas, select, zoomTo } from './graph.ts'
 import { type Direction, neighbourOf } from './neighbours.ts'
 import { state } from './state.ts'

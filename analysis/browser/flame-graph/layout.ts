@@ -1,25 +1,25 @@
-/** Where the boxes of a flame graph lie, in weights and rows; how that shows in pixels is not known here. */
+/** Positions the boxes of a flame graph in weights and rows, independently of pixels. */
 import { type Frame, totalsOf } from '../../readers/profiles/profile.ts'
 import type { SheetThread } from '../../reports/flamegraph/graph-sheet.ts'
 import { threadLabel } from '../../reports/flamegraph/wording.ts'
 
 /**
- * The nodes of a tree that weigh anything, each before those it called, the heaviest of them first:
- * box i is node `nodes[i]`, lies in row `depths[i]` and begins at weight `lefts[i]`; `ends[i]` is the
- * first box that is not above it, so that what is too narrow to be seen is skipped with all it called.
+ * The nodes with non-zero weight in depth-first order, heaviest callee first. Box i is node `nodes[i]`, is in row
+ * `depths[i]` and starts at weight `lefts[i]`. `ends[i]` is the first box after its subtree, so that a box that is too
+ * narrow to see can be skipped with all its callees.
  */
 export type Layout = {
   readonly nodes: readonly number[]
   readonly depths: readonly number[]
   readonly lefts: readonly number[]
   readonly ends: readonly number[]
-  /** Weight of each node with what it called. */
+  /** The weight of each node, including callees. */
   readonly totals: readonly number[]
   /** The box of each node; −1 where it has none. */
   readonly boxes: readonly number[]
 }
 
-/** `self` may leave out weights of the tree's, such as those of waiting. */
+/** `self` may omit some of the tree's weights, such as waiting time. */
 export function layoutTree(parents: readonly number[], self: readonly number[]): Layout {
   const totals = totalsOf({ parents }, self)
   const children: number[][] = parents.map(() => [])
@@ -31,7 +31,7 @@ export function layoutTree(parents: readonly number[], self: readonly number[]):
   const lefts: number[] = []
   const ends: number[] = []
   const boxes = parents.map(() => -1)
-  // What is still to be placed; ~box stands for the end of that box.
+  // A stack of nodes still to be placed. `~box` marks the end of that box's subtree.
   const next: { item: number; depth: number; left: number }[] = [{ item: 0, depth: 0, left: 0 }]
   for (let at = next.pop(); at !== undefined; at = next.pop()) {
     const { item: node, depth, left } = at
@@ -56,7 +56,7 @@ export function layoutTree(parents: readonly number[], self: readonly number[]):
   return { nodes, depths, lefts, ends, totals, boxes }
 }
 
-/** Weight of the boxes that match, none counted twice for lying on another one. */
+/** The total weight of the matching boxes. A match nested in another is not counted again. */
 export function matchedWeight(layout: Layout, isMatch: (node: number) => boolean): number {
   let weight = 0
   for (let box = 0; box < layout.nodes.length; ) {
@@ -80,7 +80,7 @@ export function boxAt(layout: Layout, depth: number, weight: number): number {
   return -1
 }
 
-/** All threads as one, each a box of its own at the bottom; any array of a tree is carried along. */
+/** Merges the threads into one tree, with a box per thread under the root. Every per-node array is carried over. */
 export function togetherTree<T extends { frames: readonly number[]; parents: readonly number[] }>(
   threads: readonly Omit<SheetThread<T>, 'busy'>[],
   frames: readonly Frame[],

@@ -1,4 +1,4 @@
-/** The layers with their share of time; each can be picked out. */
+/** The legend lists each layer with its share of the time. Clicking a layer highlights it. */
 import { formatPercent } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
@@ -9,7 +9,7 @@ import { state } from './state.ts'
 const list = elementOf('legend', HTMLElement)
 const dark = matchMedia('(prefers-color-scheme: dark)')
 
-/** A difference has a legend of its own in the page. */
+/** Does nothing for a diff, which has a static legend in the page. */
 export function showLegend(): void {
   if (state.view.isDiff) return
   const focused = [...list.children].findIndex((item) => item.contains(document.activeElement))

@@ -1,4 +1,4 @@
-/** Which nodes somebody looks for, by name, file or layer. */
+/** Finds the nodes that match a search by name, file or layer. */
 import { plural } from '../../formatting/format.ts'
 import type { Layer } from '../../records/layer-names.ts'
 import { placeOf } from '../../reports/flamegraph/wording.ts'
@@ -12,11 +12,11 @@ export type Matches = {
   readonly has: (node: number) => boolean
   /** The heaviest first. */
   readonly nodes: readonly number[]
-  /** How much of the time that is. */
+  /** The matches' share of the time, as text. */
   readonly summary: string
 }
 
-/** Undefined when nothing is looked for. */
+/** Returns undefined for an empty search. */
 export function findMatches(
   arrangement: Arrangement,
   { text, layer }: Search,

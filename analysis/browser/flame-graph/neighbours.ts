@@ -1,9 +1,9 @@
-/** How the keyboard walks over boxes. */
+/** Finds the box that an arrow key moves to. */
 import type { Arrangement } from './arrangement.ts'
 
 export type Direction = 'left' | 'right' | 'caller' | 'called'
 
-/** The box next to a node's, among those of the same caller, or its caller, or the heaviest it called; −1 for none. */
+/** Returns the node's adjacent sibling, its caller or its heaviest callee, or −1 if there is none. */
 export function neighbourOf(
   { layout, tree }: Pick<Arrangement, 'layout' | 'tree'>,
   node: number,

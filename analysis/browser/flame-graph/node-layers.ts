@@ -1,8 +1,8 @@
-/** Which layers the time of a graph belongs to. */
+/** Attributes a graph's time to layers. */
 import { LAYER_NAMES, type Layer } from '../../records/layer-names.ts'
 import type { Arrangement } from './arrangement.ts'
 
-/** What a node's own time counts for; the whole and the boxes of threads are of no layer. */
+/** The layer of a node's self time. The root and the thread boxes have no layer. */
 export function layerAt(arrangement: Arrangement, node: number): Layer | undefined {
   const { tree, frames, isWaiting, isTogether } = arrangement
   if (isWaiting[node]) return 'waiting'
@@ -10,7 +10,7 @@ export function layerAt(arrangement: Arrangement, node: number): Layer | undefin
   return frames[tree.frames[node] ?? -1]?.layer
 }
 
-/** Layers that have any of the time, with their share of it. */
+/** The layers with non-zero time, and their shares. */
 export function layerShares(arrangement: Arrangement): { layer: Layer; share: number }[] {
   const weights = new Map<Layer, number>()
   arrangement.self.forEach((weight, node) => {

@@ -1,4 +1,4 @@
-/** What the page says of a node: its name, where it is, and how much of the time it has. */
+/** Describes a node: its name, its source location and its share of the time. */
 import { formatPercent, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Frame } from '../../readers/profiles/profile.ts'
@@ -16,7 +16,7 @@ export function nameAt({ tree, frames, threadLabel }: Arrangement, node: number)
   const frame = frames[tree.frames[node] ?? -1]
   if (frame === undefined) return threadLabel
   const { name, file } = frame
-  // A function without a name is told apart by where it stands.
+  // Anonymous functions are distinguished by their source location.
   if (name !== '(anonymous)' || file === '') return name
   return `${name} ${placeOf(frame).slice(file.lastIndexOf('/') + 1)}`
 }
@@ -46,7 +46,7 @@ function withoutBrackets(name: string): string {
   })
 }
 
-/** Lines about a node. */
+/** The lines of a node's tooltip. */
 export function factsAt(arrangement: Arrangement, node: number): string[] {
   const { tree, frames, difference } = arrangement
   const frame = frames[tree.frames[node] ?? -1]
@@ -76,14 +76,16 @@ function changeFacts({ view }: Arrangement, difference: Difference, node: number
   const before = difference.before[node] ?? 0
   const after = difference.after[node] ?? 0
   const change = changeText(measure, { before, after })
-  const doubt = certainty({ isBeyondChance: difference.isBeyondChance[node] ?? undefined })
+  const significance = certainty({ isBeyondChance: difference.isBeyondChance[node] ?? undefined })
   return [
     `before ${measured(measure, before)}, after ${measured(measure, after)}`,
-    before === after ? 'unchanged' : [change, doubt].filter((text) => text !== '').join(', '),
+    before === after
+      ? 'unchanged'
+      : [change, significance].filter((text) => text !== '').join(', '),
   ]
 }
 
-/** Of nothing there is no share. */
+/** Returns 0 % if the total is zero or unknown. */
 export function shareText(part: number, whole: number | undefined): string {
   return formatPercent(whole ? part / whole : 0)
 }

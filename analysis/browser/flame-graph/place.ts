@@ -1,10 +1,10 @@
-/** Where somebody is in the graph, in words: what it is zoomed into, and the selected node. */
+/** Shows the current position in the graph: the zoom breadcrumbs and the selected node. */
 import { elementOf, newButton, newElement } from '../page-element.ts'
 import { pathTo } from './arrangement.ts'
 import { factsAt, nameAt } from './node-text.ts'
 import { state } from './state.ts'
 
-/** Beside the outermost. */
+/** The number of breadcrumbs shown in addition to the root. */
 const CRUMBS_MAX = 5
 
 export function showPlace(zoomTo: (node: number) => void): void {

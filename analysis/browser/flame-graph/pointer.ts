@@ -1,4 +1,4 @@
-/** The pointer on the graph: tells what is under it, and zooms. */
+/** Pointer handling for the graph: a tooltip on hover, and zoom on click. */
 import { elementOf, newElement } from '../page-element.ts'
 import { canvas, draw, nodeAt, zoomTo } from './graph.ts'
 import { factsAt, nameAt } from './node-text.ts'

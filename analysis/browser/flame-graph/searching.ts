@@ -1,4 +1,4 @@
-/** Searching: marks what matches, says how much it is, and leads from one match to the next. */
+/** The search field: highlights matches, shows their share of the time, and steps through them. */
 import { elementOf } from '../page-element.ts'
 import { draw, reveal } from './graph.ts'
 import { findMatches, type Search } from './matches.ts'
@@ -6,7 +6,7 @@ import { state } from './state.ts'
 
 const field = elementOf('search', HTMLInputElement)
 
-/** Changes what is looked for, or looks for it again in something else. */
+/** Updates the search, or repeats it on the current arrangement. */
 export function search(changed: Partial<Search> = {}): void {
   state.search = { ...state.search, ...changed }
   state.matches = findMatches(state.arrangement, state.search)
@@ -14,7 +14,7 @@ export function search(changed: Partial<Search> = {}): void {
   draw()
 }
 
-/** As if somebody had typed it; goes to the heaviest match. */
+/** Searches as if the user had typed `text`, and goes to the heaviest match. */
 export function find(text: string): void {
   field.value = text
   search({ text })

@@ -1,4 +1,4 @@
-/** Which boxes can be seen, and where, in pixels: those that share the zoomed node's time and are wide enough. */
+/** Computes the pixel positions of the visible boxes: those that overlap the zoomed node and are wide enough. */
 import type { Layout } from './layout.ts'
 
 export const ROW_PX = 19
@@ -7,12 +7,12 @@ export const WIDTH_MIN_PX = 0.4
 export type ShownBox = {
   readonly node: number
   readonly depth: number
-  /** Below zero where it begins before what is zoomed into. */
+  /** Negative if the box starts to the left of the zoomed node. */
   readonly leftPx: number
   readonly widthPx: number
 }
 
-/** What is too narrow is skipped with all that it called. */
+/** A box that is too narrow is skipped with all its callees. */
 export function* shownBoxes(layout: Layout, zoom: number, roomPx: number): Generator<ShownBox> {
   const { nodes, depths, lefts, ends, totals, boxes } = layout
   const from = lefts[boxes[zoom] ?? 0] ?? 0
@@ -28,7 +28,7 @@ export function* shownBoxes(layout: Layout, zoom: number, roomPx: number): Gener
   }
 }
 
-/** How many rows those need. */
+/** The number of rows that the visible boxes need. */
 export function shownRows(layout: Layout, zoom: number, roomPx: number): number {
   let rows = 1
   for (const { depth } of shownBoxes(layout, zoom, roomPx)) rows = Math.max(rows, depth + 1)

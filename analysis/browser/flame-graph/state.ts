@@ -1,4 +1,4 @@
-/** What the page shows, and where somebody is in it. A page has one graph: this is all of it that changes. */
+/** All mutable state of the page's single graph: the view, the search, the zoom and the selection. */
 import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
 import { dataOf } from '../page-element.ts'
 import { type Arrangement, arrange, type Choice } from './arrangement.ts'
@@ -7,7 +7,7 @@ import type { Matches, Search } from './matches.ts'
 type State = {
   view: GraphSheet
   choice: Choice
-  /** Follows from the two. */
+  /** Derived from `view` and `choice`. */
   arrangement: Arrangement
   search: Search
   matches: Matches | undefined
@@ -16,7 +16,7 @@ type State = {
   /** The node that is as wide as the graph. */
   zoom: number
   selected: number
-  /** −1 when the pointer is on none. */
+  /** −1 if the pointer is not over a node. */
   hovered: number
 }
 

@@ -1,10 +1,10 @@
-/** Tabs among which arrow keys move, as screen readers expect. */
+/** A tab list with arrow-key navigation, as screen readers expect. */
 import { newButton, newElement } from '../page-element.ts'
 
 export type Tab = {
   readonly text: string
   readonly note?: string
-  /** There is little to see. */
+  /** Dims a tab that has little to show. */
   readonly isQuiet?: boolean
 }
 

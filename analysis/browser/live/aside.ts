@@ -1,14 +1,14 @@
-/** What is told of one member beside the page, for as long as somebody wants to know. */
+/** The side panel with details about one member. It is refreshed for as long as it is open. */
 import { choose } from './hands.ts'
 import { isPressed } from './press.ts'
 import { replaceChanged } from './replace-changed.ts'
 
-/** Links that a page opens beside itself. */
+/** Links that open in the side panel. */
 const LINKS = 'a[href^="./about-"], a[href^="./evidence-"]'
 
 export class LiveAside {
   readonly #aside: HTMLElement
-  /** Who had the keyboard before. */
+  /** The element that had the focus before the panel opened. */
   #opener: Element | null = null
   #path = ''
 
@@ -20,14 +20,14 @@ export class LiveAside {
     })
     document.addEventListener('click', (event) => {
       const link = (event.target as Element).closest(LINKS)
-      // With such a key somebody wants it in a window of its own.
+      // With a modifier key, the browser opens the link in a new tab or window.
       if (link === null || event.ctrlKey || event.metaKey || event.shiftKey) return
       event.preventDefault()
       this.open(decodeURIComponent(link.getAttribute('href')?.slice(2) ?? ''))
     })
   }
 
-  /** `about-` or `evidence-`, and a member. */
+  /** `path` is `about-` or `evidence-` followed by a member's address. */
   open(path: string): void {
     if (this.#aside.hidden) this.#opener = document.activeElement
     this.#path = path
@@ -46,14 +46,14 @@ export class LiveAside {
     if (answer?.ok !== true) return
     const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
     const content = this.#aside.querySelector('div')
-    // Somebody may have asked for another one meanwhile, or be clicking: then it is asked for again.
+    // Drop the response if the user has opened another member or is clicking. The next update fetches it again.
     if (content === null || path !== this.#path || isPressed()) return
     replaceChanged(content, page.querySelector('.page')?.innerHTML ?? '')
   }
 
   #close(): void {
     this.#aside.hidden = true
-    // What somebody is about to click stays where it is.
+    // Scrolling would move an element that the user is about to click.
     if (this.#opener instanceof HTMLElement) this.#opener.focus({ preventScroll: true })
   }
 }

@@ -1,33 +1,33 @@
-/** What somebody does to a cluster on its page; nothing where that has no buttons for it. */
+/** The fault injection controls of the live page. Does nothing on a page without them. */
 import type { LiveUpdate } from '../../reports/live/live-update.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
 
-const hasHands = document.getElementById('hands') !== null
-/** Fields for what happens to all packets, and how many of their units make one of ours. */
-const WEATHER = [
+const hasControls = document.getElementById('hands') !== null
+/** The inputs for network conditions, each with its scale from the server's unit to the displayed unit. */
+const CONDITIONS = [
   ['loss', 100],
   ['delay', 1],
 ] as const
 
 export function showHands({ members, underWay }: LiveUpdate): void {
-  if (!hasHands) return
+  if (!hasControls) return
   const names = members.filter(({ isRunning }) => isRunning).map(({ address }) => address)
   const choice = elementOf('member', HTMLSelectElement)
   if (names.join() !== [...choice.options].map(({ value }) => value).join()) {
     const [chosen, isFirst] = [choice.value, choice.options.length === 0]
     choice.replaceChildren(...names.map((name) => new Option(name)))
-    // A browser would choose the first: whoever clicks twice would kill one that nobody chose.
+    // The browser would select the first option, so a double click would kill a member that the user never chose.
     if (!isFirst) choice.selectedIndex = names.indexOf(chosen)
   }
-  for (const [what, units] of WEATHER) {
+  for (const [what, units] of CONDITIONS) {
     const input = elementOf(what, HTMLInputElement)
     const amount = underWay.find((one) => one.what === what)?.amount ?? 0
-    // Whoever is writing there is left alone.
+    // Do not overwrite a field that the user is editing.
     if (input !== document.activeElement) input.value = String(+(amount * units).toFixed(3))
   }
   const list = elementOf('under-way', HTMLUListElement)
   const key = JSON.stringify(underWay)
-  // Whoever is about to click finds the button where it was.
+  // Rebuild the list only if it changed, so that a button is not replaced just before a click.
   if (list.dataset['shown'] === key) return
   list.dataset['shown'] = key
   list.replaceChildren(
@@ -39,17 +39,17 @@ export function showHands({ members, underWay }: LiveUpdate): void {
   )
 }
 
-/** The member that is being looked at is the one that something is done to. */
+/** Makes the member shown in the side panel the target of the controls. */
 export function choose(member: string): void {
-  if (!hasHands) return
+  if (!hasControls) return
   const choice = elementOf('member', HTMLSelectElement)
   if ([...choice.options].some(({ value }) => value === member)) choice.value = member
 }
 
-async function send(deed: Readonly<Record<string, unknown>>): Promise<void> {
+async function send(action: Readonly<Record<string, unknown>>): Promise<void> {
   const problem = elementOf('problem', HTMLParagraphElement)
   try {
-    const answer = await fetch('deed', { method: 'POST', body: JSON.stringify(deed) })
+    const answer = await fetch('deed', { method: 'POST', body: JSON.stringify(action) })
     problem.textContent = answer.ok ? '' : await answer.text()
   } catch {
     problem.textContent = 'swimbench is no longer responding'
@@ -63,7 +63,7 @@ function listen(): void {
       void send({ kind, member: elementOf('member', HTMLSelectElement).value })
     })
   }
-  for (const [kind, units] of WEATHER) {
+  for (const [kind, units] of CONDITIONS) {
     const input = elementOf(kind, HTMLInputElement)
     input.addEventListener('change', () => void send({ kind, amount: input.valueAsNumber / units }))
   }
@@ -71,4 +71,4 @@ function listen(): void {
   form.addEventListener('submit', (event) => event.preventDefault())
 }
 
-if (hasHands) listen()
+if (hasControls) listen()

@@ -1,4 +1,4 @@
-/** The pictures of a page that lives: drawn anew with each update, and clicked to know more. */
+/** The charts of the live page. They are redrawn on each update, and a click opens details about a member. */
 import type * as Echarts from 'echarts'
 import type { ChartOption } from '../../charts/chart.ts'
 import { gridFor } from '../../charts/fit-width.ts'
@@ -6,7 +6,7 @@ import { DARK, LIGHT } from '../../charts/palette.ts'
 import { reviveOption } from '../../charts/revive.ts'
 import type { LiveUpdate } from '../../reports/live/live-update.ts'
 
-/** The library stands in the page as a script of its own. */
+/** The page loads echarts as a separate script. */
 declare const echarts: typeof Echarts
 
 type Open = (member: string, why: 'about' | 'evidence') => void
@@ -49,15 +49,15 @@ export class LivePlots {
       const isCell = componentType === 'series'
       const place = isCell
         ? (value as readonly number[])[0]
-        : this.#placeOf(chart, String(value ?? name))
+        : this.#indexOf(chart, String(value ?? name))
       const member = this.#members[place ?? -1]
       if (member !== undefined) this.#open(member.address, isCell ? 'evidence' : 'about')
     })
     return chart
   }
 
-  /** Of a name along an axis. */
-  #placeOf(chart: Echarts.ECharts, name: string): number {
+  /** The index of an axis label. */
+  #indexOf(chart: Echarts.ECharts, name: string): number {
     const { xAxis } = chart.getOption() as {
       readonly xAxis: readonly { readonly data: string[] }[]
     }

@@ -1,13 +1,13 @@
-/** Whether somebody holds a button or a finger down: an element that is replaced meanwhile never hears of the click. */
+/** Tracks whether a mouse button or finger is down. An element that is replaced during a press never gets the click. */
 const KINDS = ['pointerdown', 'pointermove', 'pointerup', 'pointercancel'] as const
 let isDown = false
 
 export const isPressed = () => isDown
 
-/** `then` comes after the click. */
+/** Calls `then` after each release, once the click has been dispatched. */
 export function whenReleased(then: () => void): void {
   for (const kind of KINDS) {
-    // Not every release is told of: of one outside the page, the next move tells.
+    // A release outside the page fires no event, so it is detected on the next move.
     addEventListener(kind, ({ buttons }) => {
       const wasDown = isDown
       isDown = buttons !== 0

@@ -1,9 +1,9 @@
 /**
- * Puts new HTML where older stands, and leaves what is the same alone: whoever has unfolded, scrolled or chosen something
- * there finds it as it was. Pictures stay, for they are drawn anew.
+ * Updates the page's HTML by replacing only the parts that changed, and preserves expanded sections, scroll positions
+ * and the focus. Chart elements are kept, because they are redrawn separately.
  */
 
-/** Parts that are compared by themselves. */
+/** The elements that are compared and replaced individually. */
 const PARTS = 'header, section'
 const written = new WeakMap<Element, string>()
 
@@ -41,7 +41,7 @@ function keepState(old: Element, part: Element): void {
     fold.open = folds[at]?.open ?? false
   }
   const scrolls = [...old.querySelectorAll('.scroll')]
-  // Only what is in the page can be scrolled.
+  // An element can be scrolled only once it is in the document.
   requestAnimationFrame(() => {
     for (const [at, scroll] of part.querySelectorAll('.scroll').entries()) {
       scroll.scrollTo(scrolls[at]?.scrollLeft ?? 0, scrolls[at]?.scrollTop ?? 0)
@@ -49,7 +49,7 @@ function keepState(old: Element, part: Element): void {
   })
 }
 
-/** What finds the link again that has the keyboard. */
+/** A selector that finds the focused link again after the update. */
 function focusOf(live: HTMLElement): string | undefined {
   const { activeElement } = document
   const href = activeElement?.getAttribute('href')

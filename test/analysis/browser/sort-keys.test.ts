@@ -5,7 +5,7 @@ import { compareKeys, type SortKey } from '../../../analysis/browser/sort-keys.t
 const sorted = (keys: readonly SortKey[], isDescending: boolean) =>
   keys.toSorted((a, b) => compareKeys(a, b, isDescending))
 
-test('cells sort by their value, and what was not measured stays at the end', () => {
+test('cells sort by value, and cells without a measurement stay at the end', () => {
   const keys = [9, '–', 100, -1]
   assert.deepEqual(sorted(keys, true), [100, 9, -1, '–'])
   assert.deepEqual(sorted(keys, false), [-1, 9, 100, '–'])

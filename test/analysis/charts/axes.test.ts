@@ -11,7 +11,7 @@ describe('a logarithmic range', () => {
     assert.deepEqual(ticks, [100e-6, 200e-6, 500e-6, 1e-3, 2e-3, 5e-3].map(log))
   })
 
-  test('holds whatever it is given, with ticks enough to read it', () => {
+  test('contains all values and has enough ticks', () => {
     const sample = fc.double({ min: 1e-8, max: 100, noNaN: true })
     fc.assert(
       fc.property(fc.array(sample, { minLength: 1 }), (samples) => {
@@ -22,13 +22,13 @@ describe('a logarithmic range', () => {
     )
   })
 
-  test('of nothing is some range all the same', () => {
+  test('has a default range without values', () => {
     const { min, max } = logRange([Number.NaN])
     assert.ok(min < max)
   })
 })
 
-test('a time axis has ticks where people count, none beyond its ends', () => {
+test('a time axis has ticks at round intervals, and none beyond its ends', () => {
   const ticks = (toS: number) =>
     (timeAxis(0, toS)['axisLabel'] as { customValues: number[] }).customValues
   assert.deepEqual(ticks(30), [0, 5, 10, 15, 20, 25, 30])

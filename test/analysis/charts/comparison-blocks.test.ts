@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { blocksChart } from '../../../analysis/charts/comparison-blocks.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 
-test('blocks are drawn each by itself, and only where runs are paired', () => {
+test('blocks are drawn individually, and only for paired runs', () => {
   const [metric] = sampleView({ change: 0.2 }).comparison.metrics
   assert.ok(metric !== undefined)
   const chart = blocksChart(metric)

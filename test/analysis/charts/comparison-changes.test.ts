@@ -13,13 +13,13 @@ describe('the chart of all changes', () => {
     assert.deepEqual(JSON.parse(JSON.stringify(chart?.option)), chart?.option)
   })
 
-  test('says so where something does not fit on it', () => {
+  test('says when a bar is truncated', () => {
     const wild = comparison.metrics.map((metric) => ({ ...metric, interval: [-0.9, 30] as const }))
     const chart = changesChart({ ...comparison, metrics: wild })
     assert.match(chart?.summary ?? '', /truncated\./)
   })
 
-  test('is not there when nothing has a relative change', () => {
+  test('is omitted when no metric has a relative change', () => {
     const none = comparison.metrics.map((metric) => ({ ...metric, change: null, interval: null }))
     assert.equal(changesChart({ ...comparison, metrics: none }), undefined)
   })

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { distributionCharts } from '../../../analysis/charts/comparison-distribution.ts'
 import { sampleView } from '../../support/sample-comparison.ts'
 
-test('round trips of both sides are drawn over each other, where both have some', () => {
+test('the RTTs of both sides are overlaid if both have samples', () => {
   const { rtts } = sampleView({ change: 0.2 })
   assert.ok(rtts !== undefined)
   const charts = distributionCharts(rtts)

@@ -19,7 +19,7 @@ describe('the chart of runs', () => {
     )
   })
 
-  test('stands in the order of time where all runs have one', () => {
+  test('is in chronological order if all runs have a start time', () => {
     const at = (side: Side, hour: number): Side => ({
       ...side,
       runs: side.runs.map((run, index) => ({
@@ -36,7 +36,7 @@ describe('the chart of runs', () => {
     assert.deepEqual(order, [...Array(10).fill('candidate'), ...Array(10).fill('base')])
   })
 
-  test('shows values as they were compared: divided by the bare round trip when that was asked', () => {
+  test('shows values as they were compared, divided by the baseline RTT if requested', () => {
     const onBareRtt = ({ label, runs }: Side): Side => ({
       label,
       runs: runs.map((run) => ({ ...run, bareRttP50S: 100e-6 })),
@@ -48,7 +48,7 @@ describe('the chart of runs', () => {
     assert.match(chart?.table.rows[0]?.at(-1) ?? '', /^1\.\d\d ×$/)
   })
 
-  test('is not there without a value', () => {
+  test('is omitted without values', () => {
     const nothing = { label: 'x', runs: [] }
     assert.equal(
       runsChart(metric, { base: nothing, candidate: nothing }, comparison.options),
@@ -56,7 +56,7 @@ describe('the chart of runs', () => {
     )
   })
 
-  test('has an id that is one, whatever the metric is called', () => {
+  test('has a valid id for any metric name', () => {
     assert.equal(idOf('rtt.p99.9'), 'rtt-p99-9')
     assert.match(idOf('"><img src=x>'), /^[a-z0-9-]+$/)
   })

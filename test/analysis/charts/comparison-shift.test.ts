@@ -25,7 +25,7 @@ describe('the chart of quantile differences', () => {
     assert.ok(Array.isArray(series) && series.length === 1)
   })
 
-  test('is not there without samples', () => {
+  test('is omitted without samples', () => {
     const { shift } = sampleView({ change: 0 })
     assert.ok(shift !== undefined)
     assert.deepEqual(shiftCharts({ ...shift, points: [] }), [])

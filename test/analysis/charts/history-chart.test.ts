@@ -34,7 +34,7 @@ describe('the chart of a history', () => {
     assert.match(String(data[0]?.label['formatter']), /^\+(?:9|10)\.\d %$/)
   })
 
-  test('shows a value that stands apart at the edge of the others, with its figure', () => {
+  test('shows an outlier at the edge, labelled with its value', () => {
     const runs = sampleCommits(40).map(({ sha }, index) => {
       return sampleHistoryRun({ sha, rttP50S: index === 7 ? 0.01 : 0.0001 + 1e-6 * (index % 3) })
     })
@@ -60,7 +60,7 @@ describe('the chart of a history', () => {
     assert.match(table.rows[25]?.at(-1) ?? '', /^\+/)
   })
 
-  test('of bytes has its ticks at round numbers of binary units', () => {
+  test('has ticks at round binary units for a metric in bytes', () => {
     const memory = { ...metricNamed('memory.perAgent'), id: 'rtt.p50' }
     const runs = [70e6, 75e6].map((value, index) => ({
       ...sampleHistoryRun({ sha: String(index), run: index }),
@@ -72,7 +72,7 @@ describe('the chart of a history', () => {
     assert.ok(min % interval === 0 && min < 70e6 && 75e6 < max)
   })
 
-  test('of a metric that no run has says so', () => {
+  test('says when no run has the metric', () => {
     const history = historyOf({ runs: [sampleHistoryRun({ sha: 'a', rttP50S: null })] })
     assert.equal(chartOf(history).summary, 'No run has this metric.')
   })
@@ -84,7 +84,7 @@ describe('the chart of a history', () => {
     )
   })
 
-  test('has an id that is fit for a page', () => {
+  test('has a valid element id', () => {
     assert.equal(chartIdOf({ id: 'p99.9 "><x' } as HistorySeries), 'history-p99-9-x')
   })
 })

@@ -28,7 +28,7 @@ describe('members’ views over time', () => {
     assert.match(chart.summary, /all 4 members alive throughout/)
   })
 
-  test('put the undoubted members of a large cluster together', () => {
+  test('combine the members of a large cluster that were always seen alive', () => {
     const chart = chartOf({ agents: 200, durationS: 60, crashes: 3 })
     const rows = rowsOf(chart)
     assert.ok(rows.length <= 4)
@@ -37,7 +37,7 @@ describe('members’ views over time', () => {
     assert.ok(JSON.stringify(chart.option).length < 100_000)
   })
 
-  test('show who was really down beside who was thought to be', () => {
+  test('show actual outages next to the reported states', () => {
     const chart = chartOf({ agents: 4, durationS: 30, crashes: 1 })
     assert.equal(stripsOf(chart, 'actually down').length, 1)
     assert.ok(stripsOf(chart, 'suspect').length > 0)

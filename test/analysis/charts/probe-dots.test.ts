@@ -6,14 +6,14 @@ import { sampleRun } from '../../support/sample-run.ts'
 const { record, probes } = sampleRun({ agents: 5, durationS: 30, crashes: 2 })
 
 describe('the dots of single probe cycles', () => {
-  test('say who probed whom', () => {
+  test('are labelled with prober and target', () => {
     const [agent, target] = [probes.agent[0], probes.target[0]].map(
       (id) => probes.addresses[id as number]?.split(':')[1],
     )
     assert.equal(dotsOf(probes, 0)(0)['name'], `:${agent} → :${target}`)
   })
 
-  test('have rings where the page tells more, also where no answer came', () => {
+  test('have rings for the slowest cycles, including unanswered ones', () => {
     const rings = ringsOf(probes, record.slowest, dotsOf(probes, 0))['data'] as readonly {
       name: string
       leadsTo: string

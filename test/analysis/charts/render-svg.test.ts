@@ -21,13 +21,13 @@ describe('a chart as SVG', () => {
     })
   }
 
-  test('stays XML whatever its labels hold', async () => {
+  test('is valid XML for any label text', async () => {
     const [chart = assert.fail('no chart')] = charts
     const svg = await renderSvg({ ...chart, title: 'evil\u001b[2J\u0007\uffff' }, picture)
     assert.ok(svg.includes('>evil\ufffd[2J\ufffd\ufffd</text>'))
   })
 
-  test('is the same text every time', async () => {
+  test('is deterministic', async () => {
     for (const chart of charts) {
       assert.equal(await renderSvg(chart, picture), await renderSvg(chart, picture), chart.id)
     }

@@ -79,7 +79,7 @@ describe('RTT over time', () => {
     assert.match(chart.summary, /120 answered probes/)
   })
 
-  test('of a large run stays small and loses neither maximum nor time-outs', () => {
+  test('stays small for a large run, and keeps the maximum and the timeouts', () => {
     const { record, probes } = sampleRun({
       agents: 20,
       durationS: 20,
@@ -127,7 +127,7 @@ describe('the cumulative distribution', () => {
   })
 })
 
-describe('answers through relays', () => {
+describe('indirect acks', () => {
   const builder = new ProbeTableBuilder()
   const ends = ['acked', 'acked', 'acked-indirect', 'timed-out'] as const
   ends.forEach((outcome, sentAtS) => {
@@ -141,7 +141,7 @@ describe('answers through relays', () => {
     faults: [],
   })
 
-  test('are drawn by themselves, and are no round trips', () => {
+  test('are drawn separately and do not count as RTTs', () => {
     const overTime = chartOf(charts, 'rtt-over-time')
     assert.equal(pointsOf(overTime, 'indirect ack').length, 1)
     assert.equal(pointsOf(overTime, 'one probe').length, 2)

@@ -9,7 +9,7 @@ const { record } = sampleRun({ agents: 4, durationS: 600 })
 const seriesOf = (of: Pick<typeof record, 'rtt' | 'bareRtt'>) =>
   (segmentsChart(of)?.option['series'] ?? []) as readonly ChartOption[]
 
-describe('the picture of the segments', () => {
+describe('the segments chart', () => {
   test('has their medians end to end, in the order of the round trip', () => {
     const stack = seriesOf(record).filter(({ type }) => type === 'bar')
     const medians = SEGMENT_NAMES.map((name) => record.rtt.segments?.parts[name].p50 ?? 0)

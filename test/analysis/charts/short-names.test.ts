@@ -16,7 +16,7 @@ describe('short names', () => {
     assert.equal(short('10.1.0.1:9001'), '10.1.0.1:9001')
   })
 
-  test('are whole where hosts and ports differ or names are no addresses', () => {
+  test('are unchanged if hosts and ports differ or the names are not addresses', () => {
     assert.equal(shortNames(['10.0.0.1:1', '10.0.0.2:2'])('10.0.0.1:1'), '10.0.0.1:1')
     assert.equal(shortNames(['node-a', 'node-b'])('node-a'), 'node-a')
   })

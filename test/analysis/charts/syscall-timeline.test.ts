@@ -11,8 +11,8 @@ const chart = syscallTimeline(busiest)
 assert.ok(chart !== undefined && busiest !== null)
 const series = chart.option['series'] as readonly ChartOption[]
 
-describe('the picture of the busiest moment', () => {
-  test('has every call as a bar in the row of its thread, named by what it carried', () => {
+describe('the chart of the busiest interval', () => {
+  test("has a bar for every call in its thread's row, labelled with its message", () => {
     const bars = series.flatMap(({ data }) => data as readonly { name: string; value: number[] }[])
     assert.equal(bars.length, busiest.bars.length)
     assert.ok(bars.some(({ name }) => /^sendto: ping #\d+ to 127\.0\.0\.1:900[12]$/.test(name)))

@@ -9,7 +9,7 @@ const mark = (samplesS: number[], timeoutS: number | undefined) =>
 type Line = { label: { formatter: string }; data: [{ xAxis: number }] }
 
 describe('the mark of the probe timeout', () => {
-  test('stands at the timeout when that is near the data', () => {
+  test('is drawn at the timeout when that is near the data', () => {
     const { range, markLine } = mark([1e-3, 0.1], 0.5)
     assert.ok(range.max >= log(0.5))
     assert.deepEqual((markLine as Line).data, [{ xAxis: log(0.5) }])
@@ -23,7 +23,7 @@ describe('the mark of the probe timeout', () => {
     assert.equal((markLine as Line).label.formatter, 'probe timeout →')
   })
 
-  test('is none where no timeout is known', () => {
+  test('is omitted if the timeout is unknown', () => {
     assert.equal(mark([1e-4], undefined).markLine, undefined)
   })
 })

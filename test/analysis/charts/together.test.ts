@@ -9,7 +9,7 @@ const measured = (name: string, seed: number, durationS = 30) => {
 }
 
 describe('several measurements in one chart', () => {
-  test('are a curve each, with their figures as a table', () => {
+  test('have a curve each and a table of their statistics', () => {
     const charts = chartsTogether([measured('one', 1), measured('two', 2, 60)])
     assert.deepEqual(
       charts.map(({ id }) => id),
@@ -32,12 +32,12 @@ describe('several measurements in one chart', () => {
     assert.match(JSON.stringify(charts[1]?.option['xAxis']), /"max":60,/)
   })
 
-  test('need two that have round trips', () => {
+  test('need at least two with RTTs', () => {
     assert.deepEqual(chartsTogether([measured('one', 1)]), [])
     assert.deepEqual(chartsTogether([measured('one', 1), measured('nothing', 1, 0)]), [])
   })
 
-  test('stay apart where there are more of them than colours', () => {
+  test('stay distinguishable when they outnumber the colours', () => {
     const many = Array.from({ length: 10 }, (_, index) => measured(`run ${index}`, index + 1))
     const series = chartsTogether(many)[0]?.option['series'] as readonly object[]
     const looks = series.map((one) => {

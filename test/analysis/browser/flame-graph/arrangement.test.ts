@@ -9,20 +9,20 @@ import { diffView, graphView } from '../../../support/graph-view.ts'
 
 const choice: Choice = { thread: 0, showsWaiting: false, widths: 'after' }
 
-describe('what is shown of a view', () => {
+describe('the arrangement of a view', () => {
   const view = graphView({ 'main;run;f': 3, 'main;run;(idle)': 90, 'other;(idle)': 5 })
 
-  test('leaves waiting out until it is asked for', () => {
+  test('omits waiting time unless it is requested', () => {
     assert.equal(arrange(view, choice).layout.totals[0], 3)
     assert.equal(arrange(view, { ...choice, showsWaiting: true }).layout.totals[0], 93)
   })
 
-  test('has waiting where there is nothing else', () => {
+  test('shows waiting time if the thread only waited', () => {
     const { layout, isAllWaiting, hidesWaiting } = arrange(view, { ...choice, thread: 1 })
     assert.deepEqual([layout.totals[0], isAllWaiting, hidesWaiting], [5, true, false])
   })
 
-  test('is all threads together after the last of them', () => {
+  test('merges all threads for the index after the last thread', () => {
     const together = arrange(view, { ...choice, thread: 2, showsWaiting: true })
     assert.equal(together.threadLabel, 'all threads')
     assert.equal(together.layout.totals[0], 98)
@@ -32,7 +32,7 @@ describe('what is shown of a view', () => {
     )
   })
 
-  test('is as wide as either side of a difference', () => {
+  test('takes its widths from the chosen side of a diff', () => {
     const diff = diffView({ 'main;f': 1, 'main;g': 3 }, { 'main;f': 2, 'main;g': 2 })
     const widthsOf = (widths: Choice['widths']) =>
       arrange(diff, { ...choice, widths }).self.slice(1)

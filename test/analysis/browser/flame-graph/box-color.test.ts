@@ -14,7 +14,7 @@ const colorsOf = (view: GraphSheet, scheme: Scheme, thread = 0) => {
 const rgb = (color: string) =>
   `rgb(${[1, 3, 5].map((at) => Number.parseInt(color.slice(at, at + 2), 16)).join(',')})`
 
-test('boxes have the colour of their layer, those of threads and of all have none', () => {
+test('boxes have the colour of their layer, and the root and thread boxes are neutral', () => {
   const view = graphView({
     'main;f@agent/wire/codec.ts': 2,
     'main;(idle);f@agent/wire/codec.ts': 1,
@@ -28,7 +28,7 @@ test('boxes have the colour of their layer, those of threads and of all have non
   ])
 })
 
-test('of a difference what grew most is red, what shrank as much is blue', () => {
+test('in a diff, the largest increase is red and an equal decrease is blue', () => {
   const view = diffView({ 'main;f': 100, 'main;g': 900 }, { 'main;f': 900, 'main;g': 100 })
   assert.deepEqual(colorsOf(view, 'light'), [NEUTRAL.light, rgb(GREW), rgb(SHRANK)])
   const unsure = diffView({ 'main;f': 1, 'main;g': 2 }, { 'main;f': 2, 'main;g': 1 })

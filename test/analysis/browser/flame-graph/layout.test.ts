@@ -19,7 +19,7 @@ const layoutOf = (stacks: Record<string, number>) => {
 }
 
 describe('boxes', () => {
-  test('stand above their callers, the heaviest first', () => {
+  test('are placed above their callers, heaviest first', () => {
     const { layout, name } = layoutOf({
       'main;f;light': 1,
       'main;f;heavy': 5,
@@ -44,7 +44,7 @@ describe('boxes', () => {
     )
   })
 
-  test('lie within their callers and not upon their neighbours', () => {
+  test('stay within their callers and do not overlap', () => {
     fc.assert(
       fc.property(arbitraryProfile(), ({ threads }) => {
         for (const { tree } of threads) {
@@ -69,7 +69,7 @@ describe('boxes', () => {
     )
   })
 
-  test('of weight that is left out are not there', () => {
+  test('are omitted for excluded weight', () => {
     const { tree, name } = layoutOf({ 'main;f': 1, 'main;g;h': 1 })
     const self = tree.self.map((weight, node) => (name(node) === 'h' ? 0 : weight))
     const { nodes, boxes } = layoutTree(tree.parents, self)
@@ -77,7 +77,7 @@ describe('boxes', () => {
     assert.equal(boxes.filter((box) => box < 0).length, 2)
   })
 
-  test('are found where they lie', () => {
+  test('are found by their position', () => {
     const { layout, name } = layoutOf({ 'main;f;heavy': 5, 'main;f': 2, 'main;g': 20 })
     const at = (depth: number, weight: number) =>
       name(layout.nodes[boxAt(layout, depth, weight)] ?? -1)
@@ -101,7 +101,7 @@ describe('boxes', () => {
   })
 })
 
-test('threads together are one tree with a box for each', () => {
+test('merged threads form one tree with a box per thread', () => {
   const { threads, frames } = profileFrom({ 'a;f;g': 1, 'b;f': 2, 'a;f': 4 }, { unit: 'samples' })
   const together = togetherTree(threads, frames)
   const { tree } = together

@@ -36,7 +36,7 @@ describe('a search', () => {
     assert.deepEqual(found({ text: 'send', layer: 'protocol' }), ['nothing matches'])
   })
 
-  test('for nothing finds nothing, not even that', () => {
+  test('returns undefined when it is empty', () => {
     assert.equal(found({ text: ' ' }), undefined)
   })
 })

@@ -5,7 +5,7 @@ import { type Direction, neighbourOf } from '../../../../analysis/browser/flame-
 import { nameAt } from '../../../../analysis/browser/flame-graph/node-text.ts'
 import { graphView } from '../../../support/graph-view.ts'
 
-test('the keyboard walks to callers, to the heaviest they called, and along it', () => {
+test('the arrow keys move to the caller, the heaviest callee and siblings', () => {
   const view = graphView({ 'main;a;b': 3, 'main;a;c': 2, 'main;a;d': 1, 'main;e': 1 })
   const arrangement = arrange(view, { thread: 0, showsWaiting: false, widths: 'after' })
   const walk = (...directions: Direction[]) => {

@@ -12,8 +12,8 @@ const textsOf = (view: GraphSheet, thread = 0) => {
   )
 }
 
-describe('a node is told', () => {
-  test('with its place, its layer and its time', () => {
+describe('a node is described', () => {
+  test('with its source location, layer and time', () => {
     const view = graphView({
       'main;(anonymous)@agent/protocol/swim.ts': 1,
       'main;(anonymous)@agent/protocol/swim.ts;(idle)': 3,
@@ -26,7 +26,7 @@ describe('a node is told', () => {
     assert.equal(textsOf(view, 1)[1], 'main | total 4 samples, 100 % | self 0 samples, 0 %')
   })
 
-  test('with how V8 ran it, where that is known', () => {
+  test('with its JIT tier, if known', () => {
     const view = graphView({ 'main;f': 4 })
     const frames = view.frames.map((frame) => ({
       ...frame,
@@ -38,7 +38,7 @@ describe('a node is told', () => {
     )
   })
 
-  test('with both sides of a difference, and how sure that is', () => {
+  test('with both sides of a diff and the significance of the change', () => {
     const view = diffView({ 'main;f': 500, 'main;g': 500 }, { 'main;f': 900, 'main;g': 100 })
     assert.deepEqual(textsOf(view), [
       'main | before 100 %, after 100 % | unchanged',

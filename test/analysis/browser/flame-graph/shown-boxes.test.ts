@@ -9,7 +9,7 @@ import {
 } from '../../../../analysis/browser/flame-graph/shown-boxes.ts'
 import { arbitraryProfile } from '../../../support/arbitrary-profile.ts'
 
-test('every box that can be seen is shown, and the zoomed one fills the room', () => {
+test('every visible box is shown, and the zoomed box fills the width', () => {
   fc.assert(
     fc.property(arbitraryProfile(), fc.nat(), fc.integer({ min: 1, max: 900 }), (...given) => {
       const [{ threads }, chance, roomPx] = given
