@@ -57,30 +57,30 @@ type Caveat = { readonly text: string; readonly command?: string }
 
 export function libraryAdviceReport(
   advice: LibraryAdvice,
-  wish: Wish,
+  userGoal: Wish,
   search: { readonly id: string; readonly isOver: boolean },
 ): AdviceReport {
   const { advised, defaults, tried } = advice
   const resume = `swimbench simulate --resume ${search.id}`
   const caveats = advised
-    ? [shortSuspicion(advised), renewals(advised), unboundedRate(advised, wish, resume)]
+    ? [shortSuspicion(advised), renewals(advised), unboundedRate(advised, userGoal, resume)]
     : [
         search.isOver
-          ? nextStep(tried, wish, resume)
+          ? nextStep(tried, userGoal, resume)
           : { text: 'No settings are confirmed yet. To continue:', command: resume },
       ]
   return {
-    verdict: verdictOf(advice, wish, search.isOver),
+    verdict: verdictOf(advice, userGoal, search.isOver),
     blocks: [
-      advised && comparisonTable(advised, defaults, wish),
-      advised && textOf(aboutDefaults(advised, defaults, wish)),
+      advised && comparisonTable(advised, defaults, userGoal),
+      advised && textOf(aboutDefaults(advised, defaults, userGoal)),
       ...Object.entries(advised?.inOtherWords ?? {}).map(([program, lines]) => {
         const { title, note = '' } = PROGRAMS[program] ?? { title: program }
         return part('answer', `for-${program}`, title, [{ kind: 'code', lines }, asideOf(note)])
       }),
       part('answer', 'tried', 'Settings tried', [
-        triedTable(advice, wish),
-        chartsOf(tradeOffCharts(advice, wish), []),
+        triedTable(advice, userGoal),
+        chartsOf(tradeOffCharts(advice, userGoal), []),
       ]),
       caveatsPart(presentOf(caveats)),
       part('reference', 'method', 'Search method', [textOf(SEARCH_METHOD)]),
@@ -100,20 +100,20 @@ export function caveatsPart(caveats: readonly Caveat[]): Block | undefined {
   return part('answer', 'limits', 'Limits of this result', blocks)
 }
 
-function verdictOf({ advised, tried }: LibraryAdvice, wish: Wish, isOver: boolean): Verdict {
-  const inTime = `${100 * (1 - LATE_MAX)} % of crashes within ${formatDurationShort(wish.withinS)}`
-  const seldom = `fewer than ${plural(wish.deathsPerDay, 'false death')} per day`
+function verdictOf({ advised, tried }: LibraryAdvice, userGoal: Wish, isOver: boolean): Verdict {
+  const inTime = `${100 * (1 - LATE_MAX)} % of crashes within ${formatDurationShort(userGoal.withinS)}`
+  const deathRate = `fewer than ${plural(userGoal.deathsPerDay, 'false death')} per day`
   if (advised === undefined) {
     const count = plural(tried.length, 'configuration')
     if (!isOver) return { tone: 'attention', text: `The search was interrupted after ${count}` }
-    const goal = `full detection of ${inTime}, with ${seldom}`
-    return tried.some((one) => isUndecided(one, wish))
+    const goal = `full detection of ${inTime}, with ${deathRate}`
+    return tried.some((one) => isUndecided(one, userGoal))
       ? { tone: 'attention', word: 'Inconclusive', text: `The runs are too few to confirm ${goal}` }
       : { tone: 'bad', text: `No setting meets the goal, of ${count} tried: ${goal}` }
   }
   const { simulatedS, falseDeathsPerDayMax } = advised.metrics
   const detects = `With ${advised.isDefault ? 'the defaults' : advised.label}, all members detect ${inTime}`
-  if (advised.standing === 'good') return { tone: 'good', text: `${detects}, with ${seldom}` }
+  if (advised.standing === 'good') return { tone: 'good', text: `${detects}, with ${deathRate}` }
   const unseen = `no false death in ${formatDurationShort(simulatedS)} of simulated time (at most ${formatNumber(falseDeathsPerDayMax)} per day)`
   return { tone: 'attention', text: `${detects}. There was ${unseen}` }
 }
@@ -147,20 +147,20 @@ function comparisonTable(
 function aboutDefaults(
   advised: TriedSettings,
   defaults: TriedSettings | undefined,
-  wish: Wish,
+  userGoal: Wish,
 ): string | undefined {
   const confirmed = `Confirmed in ${plural(advised.records.length, 'run')} with fresh seeds`
   if (advised.isDefault)
     return `${confirmed}. Nothing needs to change: the lines below restate the defaults`
-  return defaults && faultOf(defaults.records, wish) === undefined
+  return defaults && faultOf(defaults.records, userGoal) === undefined
     ? `${confirmed}. The defaults also passed ${plural(defaults.records.length, 'run')}, but were not confirmed`
     : confirmed
 }
 
-function triedTable({ tried, advised }: LibraryAdvice, wish: Wish): Table | undefined {
+function triedTable({ tried, advised }: LibraryAdvice, userGoal: Wish): Table | undefined {
   const rows = tried.map((one): Cell[] => [
     one.label,
-    one === advised ? { text: 'recommended', tone: 'good' } : resultCell(one, wish),
+    one === advised ? { text: 'recommended', tone: 'good' } : resultCell(one, userGoal),
     detectionText(one.metrics.detectionP95S),
     lateText(one),
     countText(one),
@@ -170,22 +170,22 @@ function triedTable({ tried, advised }: LibraryAdvice, wish: Wish): Table | unde
   return tableOf('Settings tried', { columns, rows }, { texts: [0, 1], ranks: [0, 0, 0, 3, 1, 2] })
 }
 
-function resultCell({ records, stage }: TriedSettings, wish: Wish): Cell {
-  const fault = faultOf(records, wish)
+function resultCell({ records, stage }: TriedSettings, userGoal: Wish): Cell {
+  const fault = faultOf(records, userGoal)
   if (fault) return { text: fault === 'slow' ? 'too slow' : 'false deaths', tone: 'bad' }
   return stage === 'search' ? 'screened only' : { text: 'not confirmed', tone: 'attention' }
 }
 
-function isUndecided({ stage, judged }: TriedSettings, wish: Wish): boolean {
-  return stage === 'confirmation' && isLikely(judged, wish)
+function isUndecided({ stage, judged }: TriedSettings, userGoal: Wish): boolean {
+  return stage === 'confirmation' && isLikely(judged, userGoal)
 }
 
-function unboundedRate(advised: TriedSettings, wish: Wish, resume: string): Caveat | undefined {
+function unboundedRate(advised: TriedSettings, userGoal: Wish, resume: string): Caveat | undefined {
   if (advised.standing !== 'unseen') return undefined
   const hoursEach = advised.metrics.simulatedS / 3600 / advised.records.length
-  const runs = runsToTell(wish, hoursEach)
+  const runs = runsToTell(userGoal, hoursEach)
   return {
-    text: `Showing fewer than ${plural(wish.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation:`,
+    text: `Showing fewer than ${plural(userGoal.deathsPerDay, 'false death')} per day takes ${formatDurationShort(Math.ceil(runs * hoursEach) * 3600)} of simulated time, ${formatCount(runs / advised.records.length)} times this confirmation:`,
     command: `${resume} --runs ${runs}`,
   }
 }
@@ -206,8 +206,12 @@ function renewals({ inOtherWords, metrics }: TriedSettings): Caveat | undefined 
 }
 
 /** Names the nearest miss, so that the user knows which part of the goal to relax. */
-function nextStep(tried: readonly TriedSettings[], wish: Wish, resume: string): Caveat | undefined {
-  const undecided = tried.find((one) => isUndecided(one, wish))
+function nextStep(
+  tried: readonly TriedSettings[],
+  userGoal: Wish,
+  resume: string,
+): Caveat | undefined {
+  const undecided = tried.find((one) => isUndecided(one, userGoal))
   if (undecided !== undefined) {
     return {
       text: `With ${undecided.label}, the goal was met on average over ${plural(undecided.records.length, 'run')}, but not significantly. To add runs:`,

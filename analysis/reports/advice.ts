@@ -46,12 +46,12 @@ const COLUMN_LEGEND =
 const SLOW_MEMBERS =
   'Slow members are a common cause of false positives. To include them, add --scenario crash-and-starve'
 
-/** Times as many halve an interval. */
+/** Four times as many runs halve the width of a confidence interval. */
 const MORE_RUNS = 4
 
 type TriedPoint = Tried<MeasuredPoint>
 
-const STANDINGS: Readonly<Record<Standing, { readonly text: string; readonly tone: Tone }>> = {
+const RESULT_LABELS: Readonly<Record<Standing, { readonly text: string; readonly tone: Tone }>> = {
   good: { text: 'meets targets', tone: 'good' },
   unseen: { text: 'needs more runs', tone: 'attention' },
   slow: { text: 'too slow', tone: 'bad' },
@@ -61,34 +61,37 @@ const STANDINGS: Readonly<Record<Standing, { readonly text: string; readonly ton
 
 export function adviceOf(
   points: readonly MeasuredPoint[],
-  wish: Wish,
-  survey: {
+  goal: Wish,
+  sweep: {
     readonly id: string
     readonly planned?: number | undefined
     readonly args?: readonly string[]
   },
 ): { readonly verdict: Document['verdict']; readonly blocks: readonly (Block | undefined)[] } {
-  const tried = points.map((point) => triedOf(point, wish))
+  const tried = points.map((point) => triedOf(point, goal))
   const best = advised(tried)
-  const likely = tried.find(({ standing, judged }) => standing === 'open' && isLikely(judged, wish))
-  const more = (runs: number) => `swimbench simulate --resume ${survey.id} --runs ${runs}`
-  const doubts = [
-    best?.standing === 'unseen' ? tooShort(best, wish, more) : undefined,
+  const likely = tried.find(({ standing, judged }) => standing === 'open' && isLikely(judged, goal))
+  const more = (runs: number) => `swimbench simulate --resume ${sweep.id} --runs ${runs}`
+  const warnings = [
+    best?.standing === 'unseen' ? tooShort(best, goal, more) : undefined,
     best === undefined && likely ? notCertain(likely, more) : undefined,
   ]
   return {
-    verdict: verdictOf(best, tried.length, wish, survey.planned !== undefined),
+    verdict: verdictOf(best, tried.length, goal, sweep.planned !== undefined),
     blocks: [
-      warningsOf(presentOf(doubts)),
+      warningsOf(presentOf(warnings)),
       triedTable(tried),
       part('answer', 'options', 'Recommended settings', [best && optionsOf(best.point)]),
-      caveatsPart([{ text: OUR_AGENT_ONLY, command: libraryCommand(wish, survey.args) }]),
+      caveatsPart([{ text: OUR_AGENT_ONLY, command: libraryCommand(goal, sweep.args) }]),
       part('detail', 'rule', 'Search method', [textOf(ADVICE_RULE, COLUMN_LEGEND, SLOW_MEMBERS)]),
     ],
   }
 }
 
-/** The same question about memberlist, whose runs need other lengths. */
+/**
+ * The command that repeats this search for memberlist. `--runs` and `--duration` are dropped, because it needs other
+ * values.
+ */
 function libraryCommand(
   { withinS }: Wish,
   args = ['--advise', `${withinS}s`] as readonly string[],
@@ -99,19 +102,19 @@ function libraryCommand(
 }
 
 /** A one-line progress message with a configuration's result. */
-export function standingText(point: MeasuredPoint, wish: Wish): string {
-  return `${point.name}: ${STANDINGS[triedOf(point, wish).standing].text}`
+export function standingText(point: MeasuredPoint, goal: Wish): string {
+  return `${point.name}: ${RESULT_LABELS[triedOf(point, goal).standing].text}`
 }
 
 function verdictOf(
   best: TriedPoint | undefined,
   tried: number,
-  wish: Wish,
+  goal: Wish,
   isInterrupted: boolean,
 ): Document['verdict'] {
-  const { withinS, deathsPerDay } = wish
+  const { withinS, deathsPerDay } = goal
   const inTime = `${100 * (1 - LATE_MAX)} % of crashes are fully detected within ${formatDurationShort(withinS)}`
-  const seldom = `with fewer than ${plural(deathsPerDay, 'healthy member')} declared dead per day`
+  const deathRate = `with fewer than ${plural(deathsPerDay, 'healthy member')} declared dead per day`
   if (best === undefined && isInterrupted) {
     const soFar = `${plural(tried, 'configuration')} tried so far`
     return { tone: 'attention', text: `The search was interrupted, with ${soFar}` }
@@ -119,12 +122,12 @@ function verdictOf(
   if (best === undefined) {
     return {
       tone: 'bad',
-      text: `No configuration was shown to meet the targets (${tried} tried): ${inTime}, ${seldom}`,
+      text: `No configuration was shown to meet the targets (${tried} tried): ${inTime}, ${deathRate}`,
     }
   }
   const { name } = best.point
   return best.standing === 'good'
-    ? { tone: 'good', text: `With ${name}, ${inTime}, ${seldom}` }
+    ? { tone: 'good', text: `With ${name}, ${inTime}, ${deathRate}` }
     : {
         tone: 'attention',
         text: `With ${name}, ${inTime}; more runs are needed to bound the false positive rate`,
@@ -133,12 +136,12 @@ function verdictOf(
 
 type MoreRuns = (runs: number) => string
 
-function tooShort({ point, judged }: TriedPoint, wish: Wish, more: MoreRuns): Doubt {
+function tooShort({ point, judged }: TriedPoint, goal: Wish, more: MoreRuns): Doubt {
   const hours = hoursOf(point.records)
-  const runs = runsToTell(wish, hours / point.records.length)
+  const runs = runsToTell(goal, hours / point.records.length)
   return {
     message: `No healthy member was declared dead in ${formatDurationShort(hours * 3600)}: the false positive rate is between 0 and ${formatNumber(judged.deaths?.interval[1])} per day`,
-    advice: `To check that it is below ${formatCount(wish.deathsPerDay)}: ${more(runs)}`,
+    advice: `To check that it is below ${formatCount(goal.deathsPerDay)}: ${more(runs)}`,
   }
 }
 
@@ -169,7 +172,7 @@ function triedTable(tried: readonly TriedPoint[]): Table {
       const { messages, bytes } = point.figures
       return [
         ...settingsIn(point),
-        STANDINGS[standing],
+        RESULT_LABELS[standing],
         ...(late
           ? [formatPercent(late.mean), rangeText(late.interval, formatPercent)]
           : [ABSENT, ABSENT]),
@@ -181,13 +184,16 @@ function triedTable(tried: readonly TriedPoint[]): Table {
   }
 }
 
-/** What all but profiles have in common, and would fill a terminal, is left out. */
+/** The table cells for a configuration. Settings that are the same in all but the presets are omitted to save width. */
 function settingsIn({ settings }: MeasuredPoint): [string, suspicion: string] {
   const { preset, suspicion = '', 'probe-interval': interval } = settings
   return [interval === undefined ? `preset ${preset}` : `probe-interval ${interval}`, suspicion]
 }
 
-/** The lines for memberlist and Serf remain in `--json`, but nothing here supports them as advice. */
+/**
+ * Shows only our agent's options. The lines for memberlist and Serf stay in `--json`, but this search did not test
+ * them.
+ */
 function optionsOf({ inOtherWords = {} }: MeasuredPoint): Block | undefined {
   const lines = inOtherWords['swimbench']
   return lines && { kind: 'code', lines }

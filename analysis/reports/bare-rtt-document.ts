@@ -1,4 +1,4 @@
-/** The bare round trip: what this machine takes for a round trip without any protocol. */
+/** The report of `bare-rtt`: this machine's baseline RTT, measured without any protocol. */
 import { formatDurationShort, plural } from '../formatting/format.ts'
 import type { Distribution } from '../records/run-record.ts'
 import { type Document, presentOf, textOf } from './document.ts'

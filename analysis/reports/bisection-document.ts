@@ -1,4 +1,4 @@
-/** What a bisection found: the culprit in words, and every commit with its verdict. */
+/** The report of a bisection: the culprit, and a table of every commit with its verdict. */
 
 import { plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
@@ -78,13 +78,13 @@ function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
 /** A step in a few words: `bad, +12.3 % (+8.1 … +16.7 %), 6 blocks, confidence 99.8 %`. */
 export function stepText(step: BisectionStep): Text {
   const { verdict, blocks, confidence, reason } = step
-  const sure = confidence === null ? [] : [`confidence ${confidenceText(confidence)}`]
+  const confidenceNote = confidence === null ? [] : [`confidence ${confidenceText(confidence)}`]
   const change = step.change === null ? [] : [`${changeOf(step)} (${rangeOf(step)})`]
   const failed = step.failures?.candidate.failed
     ? [describeFailures(step.failures.candidate, 'the commit')]
     : []
   const facts =
-    reason === null ? [...change, ...failed, plural(blocks, 'block'), ...sure] : [reason]
+    reason === null ? [...change, ...failed, plural(blocks, 'block'), ...confidenceNote] : [reason]
   return [{ text: verdict, tone: TONES[verdict] }, `, ${facts.join(', ')}`]
 }
 
@@ -131,16 +131,16 @@ function verdictText(bisection: Bisection): string {
   }
   const { outcome, culprit, suspects, confidence, metric, good, bad, steps, looks, margin } =
     bisection
-  const sure = confidence === null ? '' : ` Confidence ${confidenceText(confidence)}.`
+  const confidenceNote = confidence === null ? '' : ` Confidence ${confidenceText(confidence)}.`
   const [ends] = steps
   const between = ends === undefined ? '' : `${changeOf(ends)} (${rangeOf(ends)})`
   const [before, after] = [shortName(good), shortName(bad)]
   const whole = `From ${before} to ${after} it changed by ${between}.`
   switch (outcome) {
     case 'found':
-      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that changed ${metric}. ${whole}${sure}`
+      return `${culprit?.sha.slice(0, 8)} “${culprit?.subject}” is the commit that changed ${metric}. ${whole}${confidenceNote}`
     case 'range':
-      return `${metric} changed in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: the measurements could not narrow it further. ${whole}${sure}`
+      return `${metric} changed in one of ${plural(suspects.length, 'commit')}, ${suspects.map(({ sha }) => sha.slice(0, 8)).join(', ')}: the measurements could not narrow it further. ${whole}${confidenceNote}`
     case 'no-difference':
       return `${before} and ${after} have the same ${metric}: ${between} is within ±${percent(margin)}. There is no commit to find.`
     case 'undecided':
@@ -150,7 +150,7 @@ function verdictText(bisection: Bisection): string {
   }
 }
 
-/** `main (1a2b3c4d)`; whoever wrote the commit's own name gets it short. */
+/** Formats an endpoint as `main (1a2b3c4d)`, or as the short hash alone if the user gave a hash. */
 function named(end: Bisection['good']): string {
   const short = end.sha.slice(0, 8)
   return shortName(end) === short ? short : `${end.name} (${short})`
@@ -224,7 +224,7 @@ function alternatives(counts: readonly number[]): string {
   return others.length === 0 ? String(last) : `${others.toReversed().join(', ')} or ${last}`
 }
 
-/** Never more than the model behind it is worth. */
+/** Capped at 99.9 %, because the underlying model does not justify more precision. */
 function confidenceText(confidence: number): string {
   return confidence > 0.999 ? '> 99.9 %' : `${(Math.floor(1000 * confidence) / 10).toFixed(1)} %`
 }

@@ -1,7 +1,7 @@
 /**
- * What a report says: plain data, in the order in which it matters. Renderers turn it into text for a
- * terminal, Markdown and HTML; no report has words or tables of its own outside of it. Foreign text goes
- * in as it is: each renderer escapes whatever it writes.
+ * The document model: a report as plain data, most important content first. Renderers turn it into terminal text,
+ * Markdown and HTML, and a report has no content outside it. Untrusted text goes in unchanged, because each renderer
+ * escapes everything that it writes.
  */
 import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
@@ -34,7 +34,7 @@ export type Verdict = {
   readonly quote?: readonly string[]
 }
 
-/** Text with a look of its own. What is quiet steps back; code can be copied as it stands. */
+/** Styled text. `quiet` is dimmed, and `code` can be copied verbatim. */
 export type Styled = {
   readonly text: string
   readonly tone?: Tone | undefined
@@ -51,7 +51,7 @@ export type Block =
   | { readonly kind: 'text'; readonly text: Text; readonly isUnbroken?: boolean }
   /** Lines to copy, which are never wrapped. */
   | { readonly kind: 'code'; readonly lines: readonly string[] }
-  /** The figures that a reader looks for first. */
+  /** The headline metrics. */
   | { readonly kind: 'numbers'; readonly numbers: readonly HeadlineNumber[] }
   | { readonly kind: 'facts'; readonly facts: readonly Fact[] }
   | { readonly kind: 'list'; readonly items: readonly ListItem[] }
@@ -91,17 +91,17 @@ export type Link = {
   /** Also listed in the terminal summary, which otherwise shows only the first link. */
   readonly isInSummary?: boolean
 }
-/** Notes stand below the text, each in a line of its own. */
+/** Notes are shown below the text, one per line. */
 export type ListItem = { readonly text: Text; readonly notes?: readonly Text[] }
 
 export type Column = {
   readonly name: string
   readonly holds: 'text' | 'number'
-  /** Where there is little room, columns of a higher rank go first, those of one rank together; those of rank 0 stay. */
+  /** When space is short, columns are dropped from the highest rank down, a whole rank at a time. Rank 0 always stays. */
   readonly rank: number
-  /** A text whose beginning tells enough: cut where there is little room, before others have to go. */
+  /** When space is short, this column's text is truncated before other columns are dropped. */
   readonly mayBeCut?: boolean
-  /** With `mayBeCut`: columns of a higher rank go before it is cut shorter than this. */
+  /** With `mayBeCut`: higher-ranked columns are dropped before this one is truncated below this length. */
   readonly charsWanted?: number
 }
 export type Cell =
@@ -126,31 +126,31 @@ export type Table = {
   readonly isSortable?: boolean
 }
 
-/** Charts that stand side by side where there is room. */
+/** Charts that are laid out side by side if there is room. */
 export type Charts = {
   readonly kind: 'charts'
   readonly charts: readonly Chart[]
-  /** What stands in for them where there are no pictures; nothing if left out. */
+  /** The fallback for formats without images. If it is omitted, those formats show nothing. */
   readonly inWords?: readonly Block[]
 }
 
 export type Timelines = {
   readonly kind: 'timelines'
   readonly timelines: readonly Timeline[]
-  /** How to read the bars, where there are any. */
+  /** Explains how to read the bars. */
   readonly legend: string
 }
-/** A flame graph, which a page makes interactive; a document has one at most. */
+/** A flame graph, which is interactive in HTML. A document has at most one. */
 export type Graph = {
   readonly kind: 'graph'
   readonly sheets: readonly GraphSheet[]
-  /** What stands in for it where there are no pictures. */
+  /** The fallback for formats without images. */
   readonly inWords: readonly Block[]
 }
 
-/** What happened one after the other, as bars over a common time. */
+/** A sequence of steps, drawn as bars on a shared time axis. */
 export type Timeline = {
-  /** What leads to it from elsewhere in the document. */
+  /** The anchor for links from elsewhere in the document. */
   readonly id?: string
   readonly title: Text
   readonly bars: readonly Bar[]
@@ -163,15 +163,15 @@ export type Bar = {
   readonly durationS: number
   readonly depth: number
   readonly ok: boolean
-  /** How long it takes as a rule. */
+  /** The step's typical duration. */
   readonly usualS?: number
-  /** Drawn in the other colour. */
+  /** The step ran on the peer, and is drawn in the second colour. */
   readonly isOfPeer?: boolean
-  /** What else is known of it. */
+  /** Additional details, shown as a tooltip. */
   readonly detail: string
 }
 
-/** A part of those blocks that there are; none of no blocks. */
+/** Builds a part from the defined blocks. Returns undefined if there are none. */
 export function part(
   weight: Part['weight'],
   id: string,
@@ -186,14 +186,14 @@ export function presentOf<T>(values: readonly (T | undefined)[]): T[] {
   return values.filter((value) => value !== undefined)
 }
 
-/** A paragraph of the sentences that there are; none of no sentences. */
+/** Joins the non-empty sentences into a paragraph. Returns undefined if there are none. */
 export function textOf(...sentences: readonly (string | undefined)[]): Block | undefined {
-  const told = presentOf(sentences).filter((text) => text !== '')
-  if (told.length === 0) return undefined
-  return { kind: 'text', text: told.map((text) => `${asSentence(text)}.`).join(' ') }
+  const nonEmpty = presentOf(sentences).filter((text) => text !== '')
+  if (nonEmpty.length === 0) return undefined
+  return { kind: 'text', text: nonEmpty.map((text) => `${asSentence(text)}.`).join(' ') }
 }
 
-/** The same, for what explains and does not tell. */
+/** A dimmed paragraph for explanatory text. Returns undefined if the text is empty. */
 export function asideOf(text: string): Block | undefined {
   return text === '' ? undefined : { kind: 'text', text: { text, look: 'quiet' } }
 }
@@ -213,14 +213,14 @@ export function chartsOf(
 
 type Cells = Pick<DataTable, 'columns'> & { readonly rows: readonly (readonly Cell[])[] }
 export type TableLook = {
-  /** Columns of text, by index; all others are numbers. The first is one unless it is told otherwise. */
+  /** The indexes of the text columns. All others are numeric. Defaults to the first column. */
   readonly texts?: readonly number[]
-  /** One a column; 0 where there is none. */
+  /** The rank of each column. Missing ranks are 0. */
   readonly ranks?: readonly number[]
   readonly rowsShort?: number
 }
 
-/** Plain cells as a table of a document; none without rows. */
+/** Builds a table block from plain cells. Returns undefined if there are no rows. */
 export function tableOf(label: string, data: Cells, look: TableLook = {}): Table | undefined {
   if (data.rows.length === 0) return undefined
   const { texts = [0], ranks = [], rowsShort } = look
@@ -237,16 +237,17 @@ export function tableOf(label: string, data: Cells, look: TableLook = {}): Table
   }
 }
 
-/** What a cell holds that has nothing to say. */
-const SILENT: readonly string[] = ['', ABSENT]
+/** Cell contents that count as empty. */
+const EMPTY_CELLS: readonly string[] = ['', ABSENT]
 
 /** Drops the columns that are empty in every row. */
 export function tellingColumns(table: Table): Table {
   const { columns, rows } = table
-  const isTelling = columns.map(
-    (_, index) => index === 0 || rows.some((row) => !SILENT.includes(plainText(row[index] ?? ''))),
+  const hasContent = columns.map(
+    (_, index) =>
+      index === 0 || rows.some((row) => !EMPTY_CELLS.includes(plainText(row[index] ?? ''))),
   )
-  const only = <T>(values: readonly T[]) => values.filter((_, index) => isTelling[index] === true)
+  const only = <T>(values: readonly T[]) => values.filter((_, index) => hasContent[index] === true)
   return { ...table, columns: only(columns), rows: rows.map(only) }
 }
 
@@ -254,7 +255,7 @@ export function plainText(piece: Piece): string {
   return typeof piece === 'string' ? piece : piece.text
 }
 
-/** With a capital, unless it begins with a name such as `p99`. */
+/** Capitalizes the text, unless it begins with a name such as `p99`. */
 export function asSentence(text: string): string {
   return /^[a-z]{2}/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text
 }

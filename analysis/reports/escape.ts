@@ -1,12 +1,11 @@
 /**
- * Text that others wrote (addresses, error messages, names of hosts) on its way into HTML, Markdown
- * and terminals. `html` escapes whatever is put into it unless it is already HTML, so that escaping
- * cannot be forgotten.
+ * Escapes untrusted text (addresses, error messages, host names) for HTML, Markdown and terminals. The `html` tag
+ * escapes every interpolated value that is not already `Html`, so escaping cannot be forgotten.
  */
 
 import { printable } from '../formatting/printable.ts'
 
-/** HTML that was made by `html`, and nothing else. */
+/** Text that is already safe to use as HTML. */
 export class Html {
   readonly text: string
 
@@ -17,7 +16,7 @@ export class Html {
 
 export type HtmlValue = string | number | Html | undefined | readonly HtmlValue[]
 
-/** Template tag. Strings are escaped, arrays put one after the other, undefined is nothing. */
+/** A template tag that escapes strings, concatenates arrays and omits undefined values. */
 export function html(parts: TemplateStringsArray, ...values: readonly HtmlValue[]): Html {
   let text = parts[0] ?? ''
   values.forEach((value, index) => {
@@ -54,7 +53,7 @@ export function unbroken(text: string): string {
   )
 }
 
-/** A value as JSON inside a script element: no `<` is left that could end it. */
+/** Serializes a value as JSON for a script element. Every `<` is escaped, so the value cannot close the element. */
 export function scriptJson(value: unknown): Html {
   return new Html(
     JSON.stringify(value)
@@ -64,12 +63,12 @@ export function scriptJson(value: unknown): Html {
   )
 }
 
-/** Program or style text of our own inside its element: nothing in its strings can end the element. */
+/** Embeds our own script or style text, escaping any sequence in its strings that could close the element. */
 export function elementText(text: string): Html {
   return new Html(text.replace(/<(?=\/script|\/style|!--)/gi, '\\x3c'))
 }
 
-/** Text in a line or a table cell of GitHub's Markdown: no markup, no HTML, no mention, no link. */
+/** Escapes text for a line or table cell in GitHub Markdown, so that it produces no markup, HTML, mention or link. */
 export function markdownText(text: string): string {
   return markdownSummary(printable(text).replace(/[\\`*_[\]|~$]/g, '\\$&'))
     .replace(/(https?|ftp):\/\//gi, '$1&#58;//')
@@ -79,8 +78,8 @@ export function markdownText(text: string): string {
 }
 
 /**
- * Text of a `<summary>` in GitHub's Markdown, where a backslash is nothing but a backslash. GitHub looks
- * for mentions and numbers of issues when entities are text again: only an empty comment keeps it from that.
+ * Escapes text for a `<summary>` in GitHub Markdown, where backslash escapes do not work. GitHub detects mentions and
+ * issue numbers after decoding entities, so only an empty comment after `@` or `#` prevents them.
  */
 export function markdownSummary(text: string): string {
   return printable(text).replace(

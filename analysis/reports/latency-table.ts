@@ -1,4 +1,7 @@
-/** RTT and lag in figures, beside the bare round trip: percentiles with their intervals, or how many samples they lack. */
+/**
+ * The table of RTT, scheduling lag and baseline RTT. Each RTT percentile has its confidence interval, or the number of
+ * samples that it needs.
+ */
 import { formatCount, formatDuration, formatInterval } from '../formatting/format.ts'
 import { missingPercentile, roughPercentile } from '../metrics/latency/missing-percentile.ts'
 import {
@@ -11,18 +14,18 @@ import type { Cell, Table } from './document.ts'
 
 type Key = PercentileName | 'min' | 'max' | 'mean' | 'jitter' | 'meanSuccessiveDifference'
 
-/** What is null was not told, or not measured. */
+/** A distribution is null if it was not reported or not measured. */
 type Latencies = {
   readonly rtt: Distribution | null
   readonly relayed?: Distribution | null
   readonly lag?: Distribution | null
   readonly bareRtt?: BareRtt | null
-  /** What it took to sample the round trips; unknown when left out. */
+  /** The length of the sampling period, if known. */
   readonly durationS?: number
   readonly slowest?: RunRecord['slowest']
 }
 
-/** Undefined without round trips. Answers through relays have a column where there were any. */
+/** Returns undefined without RTTs. Indirect acks get a column if there were any. */
 export function latencyTable({
   rtt,
   relayed,

@@ -1,4 +1,4 @@
-/** What instruments cost: a table for each figure, every arm beside its baselines. */
+/** The report of `overhead`: a table per metric that compares every arm with its baselines. */
 
 import { formatDuration, formatDurationShort, formatPercent, plural } from '../formatting/format.ts'
 import { isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
@@ -47,11 +47,11 @@ export type Overhead = {
   readonly warnings: readonly Warning[]
 }
 
-type Figure = {
+type MetricFormat = {
   readonly title: string
   readonly format: (value: number | null) => string
 }
-const FIGURES: Readonly<Record<OverheadMetric, Figure>> = {
+const METRIC_FORMATS: Readonly<Record<OverheadMetric, MetricFormat>> = {
   rttP50S: { title: 'RTT p50', format: formatDuration },
   rttP99S: { title: 'RTT p99', format: formatDuration },
   cpuCores: { title: 'CPU per agent', format: formatPercent },
@@ -72,7 +72,7 @@ export function overheadDocument(overhead: Overhead): Document {
     }),
     about: aboutOf(overhead),
     blocks: presentOf([
-      ...OVERHEAD_METRICS.map((metric) => figurePart(overhead, metric)),
+      ...OVERHEAD_METRICS.map((metric) => metricPart(overhead, metric)),
       asideOf(
         'Ratios are geometric means over rounds, with 95 % intervals; an interval containing 1 means no significant difference.',
       ),
@@ -103,10 +103,10 @@ function aboutOf(overhead: Overhead): string[] {
   ]
 }
 
-/** Nothing of a figure that no arm has; warnings say why. */
-function figurePart({ arms }: Overhead, metric: OverheadMetric): Part | undefined {
+/** Returns undefined if no arm has the metric. The warnings explain why. */
+function metricPart({ arms }: Overhead, metric: OverheadMetric): Part | undefined {
   if (arms.every(({ typical }) => typical[metric] === null)) return undefined
-  const { title, format } = FIGURES[metric]
+  const { title, format } = METRIC_FORMATS[metric]
   const labels = new Map(arms.map(({ name, label }) => [name, label]))
   const baselines = [...new Set(arms.flatMap((arm) => arm.comparisons.map((one) => one.baseline)))]
   const columns: Column[] = [
@@ -130,7 +130,7 @@ function figurePart({ arms }: Overhead, metric: OverheadMetric): Part | undefine
   return part('answer', metric, title, [{ kind: 'table', label: title, columns, rows }])
 }
 
-/** The ratio and its 95 % interval; it stands out where the interval leaves no doubt of a difference. */
+/** The ratio and its 95 % interval. The ratio is highlighted if the interval excludes 1. */
 function ratioCells(comparison: ArmComparison | undefined, metric: OverheadMetric): Cell[] {
   if (comparison === undefined) return ['', '']
   const { ratio, interval }: Ratio = comparison[metric]

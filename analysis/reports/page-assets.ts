@@ -2,8 +2,8 @@
 export type PageAssets = {
   /** The library that draws charts. */
   readonly echarts: string
-  /** `analysis/browser/report-page.ts` with all that it imports. */
+  /** The bundle of `analysis/browser/report-page.ts`. */
   readonly reportScript: string
-  /** `analysis/browser/flame-graph-page.ts` likewise. */
+  /** The bundle of `analysis/browser/flame-graph-page.ts`. */
   readonly flameGraphScript: string
 }

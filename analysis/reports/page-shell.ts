@@ -1,4 +1,4 @@
-/** What every HTML page of ours begins and ends with: one file that may fetch nothing. */
+/** The shell of every HTML page: a single file whose Content Security Policy forbids loading anything else. */
 import { elementText, type Html, html } from './escape.ts'
 import { PAGE_STYLE } from './style.ts'
 
@@ -7,12 +7,12 @@ const POLICY =
 
 export type PageShell = {
   readonly title: string
-  /** Besides the style that all pages have. */
+  /** CSS in addition to the common page style. */
   readonly style?: string
   readonly body: Html
-  /** It is served, and hears from whoever serves it. */
+  /** Allows the page to connect to the server that served it. */
   readonly mayConnect?: boolean
-  /** What those are told for whom no script runs. */
+  /** The message shown when JavaScript is disabled. */
   readonly withoutScript: string
   /** Elements with data and scripts. */
   readonly scripts: Html

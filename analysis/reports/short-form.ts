@@ -1,4 +1,4 @@
-/** The document's answer and nothing else: what fits a terminal without scrolling away. */
+/** Reduces a document to its main results, so that it fits on one terminal screen. */
 import { type Block, type Document, type Link, presentOf } from './document.ts'
 
 /** The summary of a document, with a link to the full report. */

@@ -1,4 +1,4 @@
-/** The looks of the report's page: one column, quiet colours, numbers that line up, light, dark and on paper. */
+/** The CSS of report pages: one column, muted colours and aligned numbers, in light, dark and print themes. */
 import { DARK, LIGHT, type Palette } from '../charts/palette.ts'
 
 function variables(palette: Palette): string {

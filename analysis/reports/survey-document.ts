@@ -1,4 +1,4 @@
-/** What a survey comes to: simulated or real runs of one implementation and setting, or of several beside each other. */
+/** The report of a sweep: simulated or real runs of one configuration, or of several side by side. */
 
 import { detectionOverRuns } from '../charts/detection-chart.ts'
 import { speedAndMistakesChart } from '../charts/speed-and-mistakes.ts'
@@ -36,15 +36,15 @@ import {
 } from './document.ts'
 import { repeatText } from './simulation-text.ts'
 
-/** Longer names, of commands mostly, tell enough by their beginning. */
+/** Longer names, which are mostly commands, may be truncated. */
 const NAME_MAX = 40
-const FIGURE_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
-/** What a terminal keeps where there is little room, most important first. */
-const BY_WEIGHT: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
+const METRIC_NAMES = Object.keys(RUNS_FIGURES) as RunsFigureName[]
+/** The metrics that a narrow terminal keeps, most important first. */
+const BY_PRIORITY: readonly RunsFigureName[] = ['lastVerdict', 'falseDeaths', 'falseSuspicions']
 /** Traffic is what a simulated library's settings cost, so it comes right after the rate of false deaths. */
 const SIMULATED_TRAFFIC_RANK = 1.5
 
-type SearchedSurvey = {
+type SearchedSweep = {
   readonly id: string
   readonly points: readonly SurveyPoint[]
   readonly wish: Wish
@@ -52,7 +52,7 @@ type SearchedSurvey = {
 }
 
 /** The report of a sweep. */
-export function surveyDocument(survey: {
+export function surveyDocument(sweep: {
   readonly command: 'simulate' | 'compare'
   readonly id: string
   readonly points: readonly SurveyPoint[]
@@ -68,29 +68,29 @@ export function surveyDocument(survey: {
   readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
   readonly invalidRuns?: InvalidRuns
 }): Document {
-  const points = measuredPoints(survey.points)
+  const points = measuredPoints(sweep.points)
   const records = points.flatMap((point) => point.records)
-  const invalid = invalidWarnings(survey)
+  const invalid = invalidWarnings(sweep)
   if (records[0] === undefined) {
     const none = { tone: 'attention', word: 'Inconclusive', text: 'No run was valid.' } as const
-    const verdict = withFailures(none, survey.points) ?? none
+    const verdict = withFailures(none, sweep.points) ?? none
     const blocks = presentOf([warningsOf(invalid)])
-    return { command: survey.command, title: 'no valid runs', verdict, about: [survey.id], blocks }
+    return { command: sweep.command, title: 'no valid runs', verdict, about: [sweep.id], blocks }
   }
-  if (survey.wish && survey.search)
-    return libraryAdviceDocument({ ...survey, wish: survey.wish, search: survey.search }, records)
+  if (sweep.wish && sweep.search)
+    return libraryAdviceDocument({ ...sweep, wish: sweep.wish, search: sweep.search }, records)
   const { config, seed, environment, world } = records[0]
-  // What differs between points stands in their names.
+  // The title lists only shared settings. Those that differ are in the configuration names.
   const isSame = (of: (record: RunRecord) => unknown) => new Set(records.map(of)).size === 1
   const hasOneSize = isSame((record) => record.config.nodes)
-  const figures = figuresOf(points, survey.points.length)
+  const figures = metricBlocks(points, sweep.points.length)
   const isSimulated = world === 'simulated'
-  const advice = survey.wish && adviceOf(points, survey.wish, survey)
-  const verdict = withFailures(advice ? advice.verdict : verdictOn(points), survey.points)
-  const skipped = (survey.skipped ?? []).map(({ side, reason }) => ({
+  const advice = sweep.wish && adviceOf(points, sweep.wish, sweep)
+  const verdict = withFailures(advice ? advice.verdict : verdictOn(points), sweep.points)
+  const skipped = (sweep.skipped ?? []).map(({ side, reason }) => ({
     code: 'side-unavailable',
     message: `${side} was skipped: ${reason}`,
-    advice: `When it is available: swimbench compare --resume ${survey.id}`,
+    advice: `When it is available: swimbench compare --resume ${sweep.id}`,
   }))
   const what = [
     ...(records[0].simulation ? [subjectText(records[0])] : []),
@@ -104,12 +104,12 @@ export function surveyDocument(survey: {
       : []),
   ]
   return {
-    command: survey.command,
+    command: sweep.command,
     title: what.join(', '),
     ...(verdict && { verdict }),
     about: [
       `seeds from ${seed}${repeatText(records[0])}`,
-      survey.id,
+      sweep.id,
       ...(records.some(({ parallel }) => parallel)
         ? ['parallel runs: RTT and CPU not measured']
         : []),
@@ -117,9 +117,9 @@ export function surveyDocument(survey: {
     blocks: presentOf([
       ...(advice?.blocks ?? []),
       ...(advice ? [part('detail', 'figures', 'All metrics', figures)] : figures),
-      unfinished(records.length, survey),
+      unfinished(records.length, sweep),
       thresholdTable(records),
-      warningsOf([...skipped, ...invalid, ...doubtsOf(records)]),
+      warningsOf([...skipped, ...invalid, ...distinctWarnings(records)]),
       ...chartParts(points, advice === undefined),
     ]),
     note: `Written by swimbench ${environment.swimbench}. Means over runs${isSimulated ? ', on virtual time' : ''}; rates are per 1,000 member-hours.`,
@@ -127,7 +127,7 @@ export function surveyDocument(survey: {
 }
 
 function libraryAdviceDocument(
-  { id, points, wish, search }: SearchedSurvey,
+  { id, points, wish, search }: SearchedSweep,
   records: readonly RunRecord[],
 ): Document {
   const [first] = records as [RunRecord]
@@ -137,7 +137,7 @@ function libraryAdviceDocument(
     .filter(({ from, to, startedAtS }) => from === null && to === null && startedAtS <= 0)
     .map((fault) => faultText(fault).replace(/: all$/, ''))
   // Rejected settings have warnings that say nothing about the advice.
-  const doubts = doubtsOf(advice.advised?.records ?? records)
+  const runWarnings = distinctWarnings(advice.advised?.records ?? records)
   return {
     command: 'simulate',
     title: [
@@ -152,7 +152,7 @@ function libraryAdviceDocument(
       `seeds from ${first.seed}${repeatText(first)}`,
       id,
     ],
-    blocks: presentOf([...blocks, warningsOf(doubts)]),
+    blocks: presentOf([...blocks, warningsOf(runWarnings)]),
     note: `Written by swimbench ${first.environment.swimbench}. The library's own code ran on virtual time. A false death is a healthy member declared dead; rates are for the whole cluster.`,
   }
 }
@@ -163,13 +163,13 @@ function subjectText({ implementation }: RunRecord): string {
 
 /** Interim metrics of a sweep. At least one configuration must have a run. */
 export function surveyFigures(points: readonly SurveyPoint[]): readonly Block[] {
-  return presentOf(figuresOf(measuredPoints(points), points.length))
+  return presentOf(metricBlocks(measuredPoints(points), points.length))
 }
 
-/** `planned`: how many points there are, or are to be. */
-function figuresOf(points: readonly MeasuredPoint[], planned: number): (Block | undefined)[] {
+/** `planned` is the number of configurations, including those that have no runs yet. */
+function metricBlocks(points: readonly MeasuredPoint[], planned: number): (Block | undefined)[] {
   const [first] = points as [MeasuredPoint, ...MeasuredPoint[]]
-  if (planned === 1) return [figureTable(first)]
+  if (planned === 1) return [metricTable(first)]
   const caption = 'False positive rates (suspected, declared dead) are per 1,000 member-hours'
   return [pointTable(points), textOf(caption)]
 }
@@ -225,7 +225,7 @@ function verdictOn(points: readonly MeasuredPoint[]): Document['verdict'] {
   return found && { tone: found.isBetter ? 'good' : 'attention', text: found.text }
 }
 
-function figureTable({ figures }: MeasuredPoint): Table | undefined {
+function metricTable({ figures }: MeasuredPoint): Table | undefined {
   const rows = Object.values(figures).map((figure) => {
     const { mean, interval, expected } = figureText(figure)
     return [figure.name, mean, interval, expected]
@@ -238,16 +238,16 @@ function figureTable({ figures }: MeasuredPoint): Table | undefined {
   )
 }
 
-/** A row for each point, a column for each figure that any of them has. */
+/** A row per configuration, and a column for each metric that any of them has. */
 function pointTable(points: readonly MeasuredPoint[]): Table {
   // IP traffic is counted in the same way for every implementation, unlike decoded messages.
   const hidden = points.every(({ figures }) => figures.ipBytes) ? ['messages', 'bytes'] : []
-  const shown = FIGURE_NAMES.filter(
+  const shown = METRIC_NAMES.filter(
     (name) => !hidden.includes(name) && points.some(({ figures }) => figures[name]),
   )
   const rankOf = (name: RunsFigureName) => {
-    const place = BY_WEIGHT.indexOf(name)
-    return place === -1 ? BY_WEIGHT.length + 1 : place
+    const place = BY_PRIORITY.indexOf(name)
+    return place === -1 ? BY_PRIORITY.length + 1 : place
   }
   const hasCrashes = points.some(({ crashes }) => crashes > 0)
   const isSimulated = points.every(({ records }) => records[0]?.world === 'simulated')
@@ -261,7 +261,9 @@ function pointTable(points: readonly MeasuredPoint[]): Table {
         rank: 0,
         mayBeCut: points.some(({ name }) => name.length > NAME_MAX),
       },
-      ...(hasCrashes ? [{ name: 'missed', holds: 'number' as const, rank: BY_WEIGHT.length }] : []),
+      ...(hasCrashes
+        ? [{ name: 'missed', holds: 'number' as const, rank: BY_PRIORITY.length }]
+        : []),
       ...shown.flatMap((name) => {
         const short = points.flatMap(({ figures }) => figures[name]?.short ?? [])[0] ?? ''
         const rank = isSimulated && name === 'ipBytes' ? SIMULATED_TRAFFIC_RANK : rankOf(name)
@@ -302,7 +304,7 @@ function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block 
     ...[...flags].map((flag) =>
       part('detail', `by-${flag}`, `By ${flag}`, [
         chartsOf(
-          FIGURE_NAMES.map((name) => sweptFigureChart(points, flag, name)),
+          METRIC_NAMES.map((name) => sweptFigureChart(points, flag, name)),
           [],
         ),
       ]),
@@ -310,7 +312,7 @@ function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block 
   ]
 }
 
-/** How many runs have met each; undefined where nothing was asked for. */
+/** The number of runs that met each threshold. Returns undefined without thresholds. */
 function thresholdTable(records: readonly RunRecord[]): Table | undefined {
   const byText = Map.groupBy(
     records.flatMap(({ thresholds }) => thresholds),
@@ -324,15 +326,15 @@ function thresholdTable(records: readonly RunRecord[]): Table | undefined {
   return tableOf('Thresholds', { columns: ['threshold', 'met by'], rows }, { texts: [0, 1] })
 }
 
-/** They say in words what the figures are about. */
-const FIGURES_THEMSELVES: ReadonlySet<string> = new Set(['false-positives'])
+/** Warnings that only restate the metrics in the tables. */
+const REDUNDANT_WARNINGS: ReadonlySet<string> = new Set(['false-positives'])
 
-/** Each kind once, with how many runs have it. */
-function doubtsOf(records: readonly RunRecord[]) {
-  const doubts = records.flatMap(({ id, warnings }) => warnings.map((one) => ({ ...one, id })))
-  return [...Map.groupBy(doubts, ({ code }) => code)].flatMap(([code, same]) => {
+/** Lists each kind of warning once, with the number of runs that had it. */
+function distinctWarnings(records: readonly RunRecord[]) {
+  const runWarnings = records.flatMap(({ id, warnings }) => warnings.map((one) => ({ ...one, id })))
+  return [...Map.groupBy(runWarnings, ({ code }) => code)].flatMap(([code, same]) => {
     const [first] = same
-    if (first === undefined || FIGURES_THEMSELVES.has(code)) return []
+    if (first === undefined || REDUNDANT_WARNINGS.has(code)) return []
     const runs = new Set(same.map(({ id }) => id)).size
     const { message, advice } = first
     return { message: runs === 1 ? message : `${message} (in ${runs} runs)`, advice }

@@ -1,4 +1,4 @@
-/** Charts and percentiles of measurements that have no run record, or of several of them, as one HTML file. */
+/** The report of `visualize`: charts and percentiles for one or more measurements, which need no run record. */
 import type { Chart } from '../charts/chart.ts'
 import { memberViewsChart } from '../charts/member-views.ts'
 import { probeCharts } from '../charts/run-charts.ts'
@@ -81,7 +81,7 @@ function togetherPart(visualizations: readonly Visualization[]): Part | undefine
   ])
 }
 
-/** Several measurements have the same charts; in one page each needs a name of its own. */
+/** All measurements have the same chart ids, so each gets a prefix to keep them unique in the page. */
 function measurementPart(
   { name, rtt, relayed, lag, charts, notes }: Visualization,
   id: string,

@@ -1,4 +1,4 @@
-/** What there is to say of a capture, whichever tool made it. */
+/** The report of a capture made with any tool. */
 import { formatDuration, formatDurationShort, formatPercent } from '../../formatting/format.ts'
 import { describeExits, lastLinesOf } from '../../metrics/member-exits.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -25,7 +25,7 @@ export function captureDocument(
       return documentOf(record, `Counters for ${where}`, perfStatBlocks(record.perfStat))
     case 'flamegraph':
       return documentOf(record, `Profile of ${where}`, profileBlocks(record.profile, profiles))
-    // Its own page has the rest.
+    // clinic's own HTML page has the details.
     case 'clinic':
       return documentOf(
         record,

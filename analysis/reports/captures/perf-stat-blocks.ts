@@ -1,4 +1,4 @@
-/** What perf counted: totals, rates, and who did it. */
+/** Reports `perf stat` counters: totals, rates and a breakdown by thread. */
 
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'

@@ -1,4 +1,4 @@
-/** Where a profile saw the time go: who was busy, in which layers, and in which functions. */
+/** Reports where a profile's time was spent, by thread, layer and function. */
 import { formatCount, formatPercent, plural } from '../../formatting/format.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import type { Profile } from '../../readers/profiles/profile.ts'
@@ -27,7 +27,7 @@ import {
 const FUNCTIONS_SHORT = 15
 const OWN_FUNCTIONS_SHORT = 5
 
-/** `profiles` are whole: what a flame graph is drawn from. Without them there are only words. */
+/** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */
 export function profileBlocks(
   { views, ...sampling }: Pick<ProfileReport, 'views'> & Partial<ProfileReport>,
   profiles: readonly Profile[] = [],
@@ -64,7 +64,7 @@ function summary(view: ProfileView): string {
 function viewPart(view: ProfileView): Part | undefined {
   const { kind, threads, shown } = view
   const thread = threads[shown ?? -1]
-  const doubt = roughness(kind, (thread ?? view).busySamples ?? estimateBusySamples(view))
+  const precisionNote = roughness(kind, (thread ?? view).busySamples ?? estimateBusySamples(view))
   const isIdle = !view.functions.some(({ self }) => self > 0)
   const isNamed = thread !== undefined && (threads.length > 1 || thread.tid !== null)
   return part('answer', `time-${kind}`, WORDS[kind].time, [
@@ -78,7 +78,7 @@ function viewPart(view: ProfileView): Part | undefined {
           [
             asideOf(layersText(view)),
             functionTable(view),
-            asideOf(doubt === '' ? '' : `${asSentence(doubt)}.`),
+            asideOf(precisionNote === '' ? '' : `${asSentence(precisionNote)}.`),
           ],
         ),
     part('answer', `own-${kind}`, 'Own code, with its library and kernel calls', [ownTable(view)]),

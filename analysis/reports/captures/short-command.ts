@@ -1,4 +1,4 @@
-/** A command line as a title can hold it: programs and files without their folders, and the end cut off. */
+/** Shortens a command line for a title by removing directories from absolute paths and truncating the end. */
 const CHARS_MAX = 60
 
 /** `/usr/bin/node /srv/app/server.js --port 80` is `node server.js --port 80`. */

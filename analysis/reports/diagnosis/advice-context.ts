@@ -1,4 +1,7 @@
-/** What the advice for a finding refers to: observed ports and addresses, the product's settings, and where to run commands. */
+/**
+ * The values that a finding's advice refers to: observed ports and addresses, the product's settings, and where to run
+ * commands.
+ */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { hasPurpose, only, peersIn } from '../../diagnosis/history/events.ts'
 import type { History } from '../../diagnosis/history/history.ts'
@@ -19,7 +22,7 @@ export type AdviceContext = Settings &
     /** `port 8301`, or `the gossip port`. */
     readonly portName: string
     readonly isIpv6: boolean
-    /** It is about Consul's WAN pool. */
+    /** The finding concerns Consul's WAN pool. */
     readonly isWan: boolean
     readonly transport: Profile['transport']
     /** `allow UDP and TCP on port 8301`. Without `protocols`, those that the product uses. */
@@ -31,7 +34,7 @@ export type AdviceContext = Settings &
     readonly group: string
     /** The seed that a join error names. */
     readonly seed: string | undefined
-    /** All that failed is joining. */
+    /** Only joins failed. */
     readonly isJoinOnly: boolean
     readonly count: number
     readonly isGroup: boolean
@@ -44,15 +47,15 @@ export type AdviceContext = Settings &
     readonly hasTimeouts: boolean
   }
 
-/** Ways to look at a member, on a host or in Kubernetes. */
+/** Commands for inspecting a member, on a host or in Kubernetes. */
 type Steps = {
   readonly isKubernetes: boolean
   here(command: string): string
   fromPeer(command: string): string
-  /** Finds out why its process ended. */
+  /** How to find out why the member's process ended. */
   readonly exitCheck: string
   readonly loadCheck: string
-  /** Shows its configuration. Empty where that is in a file of unknown name. */
+  /** How to show the member's configuration. Empty if it is in a file whose name is unknown. */
   readonly configCheck: string
 }
 
@@ -62,7 +65,7 @@ const PROTOCOLS: Readonly<Record<Profile['transport'], string>> = {
   tcp: 'TCP',
   http2: 'TCP (HTTP/2)',
 }
-/** The first events show the port as well as all of them. */
+/** The first events are enough to find the port, the seed and a peer's pod. */
 const SAMPLE_MAX = 50
 
 export function adviceContext(finding: Finding, diagnosis: Diagnosis): AdviceContext {
@@ -131,7 +134,7 @@ export function hostsIn(labels: readonly string[]): string[] {
   return [...new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))]
 }
 
-/** Where to run a command. The port stays if it is all that tells members apart. */
+/** Names the member on which to run a command. The port is kept only if several members share the host. */
 function placeOf(finding: Finding, diagnosis: Diagnosis): string {
   const { member, aliases, isUnattributed } = finding
   if (isUnattributed || diagnosis.history.namesakeFile(member)) return 'the host that logged this'

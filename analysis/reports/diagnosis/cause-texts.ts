@@ -149,7 +149,7 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   }),
 }
 
-/** What a cause says differently when it is about a group of members or the whole cluster. */
+/** Overrides for a cause's text when the finding concerns a group of members or the whole cluster. */
 export const NETWORK_TEXTS: Readonly<Partial<Record<Cause, Amendment>>> = {
   'packet-loss': ({ isGroup, host, here, fromPeer }) =>
     isGroup

@@ -1,4 +1,4 @@
-/** A finding in words. */
+/** Describes a finding: its summary, its evidence, and how to confirm and fix it. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { spanOf } from '../../diagnosis/history/events.ts'
 import { parseAddress } from '../../diagnosis/history/labels.ts'
@@ -48,7 +48,7 @@ function isAboutNetwork({ member, isUnattributed }: Finding): boolean {
   return member === undefined && !isUnattributed
 }
 
-/** `13 members in subnet 10.0.3.0/24`, or their names if they share no place. */
+/** `13 members in subnet 10.0.3.0/24`, or their names if they share no location. */
 export function groupTitle(members: readonly string[], places: readonly Place[]): string {
   const where = places.map(({ kind, name }) => `${kind === 'node' ? 'on' : 'in'} ${kind} ${name}`)
   return `${plural(members.length, 'member')} ${where.join(', ') || `(${namesText(members)})`}`

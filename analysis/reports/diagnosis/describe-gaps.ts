@@ -1,4 +1,4 @@
-/** What the input leaves open, and what to collect. */
+/** Describes the gaps in a diagnosis's input, and what to collect to close them. */
 import type { Diagnosis, Gap } from '../../diagnosis/diagnose.ts'
 import type { Harmless } from '../../diagnosis/harmless.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
@@ -24,11 +24,11 @@ export function describeWarnings(diagnosis: Diagnosis): Doubt[] {
       message: `${file}: the lines do not name their writer, and were read as one member's log`,
       advice: 'If they come from several members, pass one file per member.',
     }))
-  const ofReaders = coverage.flatMap(({ warnings }) => warnings)
+  const readerWarnings = coverage.flatMap(({ warnings }) => warnings)
   return distinct([
     ...describeGaps(diagnosis),
     ...assumptions,
-    ...ofReaders,
+    ...readerWarnings,
     ...describeClocks(diagnosis),
   ])
 }

@@ -1,4 +1,4 @@
-/** An incident in words. */
+/** Describes an incident: its summary, status and evidence, and how to confirm and fix it. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { byTime } from '../../diagnosis/history/events.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
@@ -27,8 +27,10 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   const when = spanText(fromS, lastStartS, diagnosis)
   const isLost = first.cause === 'down' || first.cause === 'unreachable'
   const shared = scope.places.map(({ kind, name }) => `${kind} ${name}`).join(', ')
-  const isInTurn = findings.some(({ endedAtS }) => endedAtS !== undefined && endedAtS < lastStartS)
-  const how = isInTurn ? 'one after the other' : 'together'
+  const isSequential = findings.some(
+    ({ endedAtS }) => endedAtS !== undefined && endedAtS < lastStartS,
+  )
+  const how = isSequential ? 'one after the other' : 'together'
   const lost = {
     summary:
       first.cause === 'down'
@@ -47,7 +49,7 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   }
 }
 
-/** In time order. */
+/** The evidence of all the incident's findings, in time order. */
 export function evidenceOf({ findings }: Incident): readonly Event[] {
   const [first, ...others] = findings
   if (others.length === 0) return first?.evidence ?? []
@@ -62,7 +64,7 @@ export function statusText({ fromS, endedAtS }: Incident, diagnosis: Diagnosis):
     : `resolved; lasted ${formatDuration(endedAtS - fromS)}, ${spanText(fromS, endedAtS, diagnosis)}`
 }
 
-/** Who is affected, in a few words. */
+/** Names the affected members briefly. */
 export function whoText({ scope, members, findings }: Incident): string {
   if (scope.kind === 'cluster') return 'whole cluster'
   if (scope.kind === 'group') return namesText(members)

@@ -1,4 +1,4 @@
-/** The evidence of a finding in one sentence: who saw what, and how often. */
+/** Summarizes the evidence for a finding in one sentence: the observers, the symptom and its count. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { hasPurpose, peersIn } from '../../diagnosis/history/events.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
@@ -6,18 +6,18 @@ import type { Finding } from '../../diagnosis/model/finding.ts'
 import { plural } from '../../formatting/format.ts'
 import { countsText, namesText } from './evidence-text.ts'
 
-/** What an observer experienced with `whom`. */
-const PREDICATES: Partial<Record<Signal, (whom: string) => string>> = {
-  suspicion: (whom) => `suspected ${whom}`,
-  'probe:tcp-only': (whom) => `reached ${whom} only over TCP`,
-  'probe:indirect': (whom) => `reached ${whom} only through other members`,
-  'probe:no-direct-ack': (whom) => `got no direct ack from ${whom} in time`,
-  'probe:failed': (whom) => `got no ack from ${whom} in time`,
-  'stream:refused': (whom) => `had connections refused by ${whom}`,
-  'stream:no-route': (whom) => `had no route to ${whom}`,
-  'stream:connect-timeout': (whom) => `timed out connecting to ${whom}`,
-  'stream:stalled': (whom) => `connected to ${whom} and then timed out`,
-  'rejection:key': (whom) => `had encryption errors with ${whom}`,
+/** For each signal, the phrase for what an observer experienced with `peer`. */
+const PREDICATES: Partial<Record<Signal, (peer: string) => string>> = {
+  suspicion: (peer) => `suspected ${peer}`,
+  'probe:tcp-only': (peer) => `reached ${peer} only over TCP`,
+  'probe:indirect': (peer) => `reached ${peer} only through other members`,
+  'probe:no-direct-ack': (peer) => `got no direct ack from ${peer} in time`,
+  'probe:failed': (peer) => `got no ack from ${peer} in time`,
+  'stream:refused': (peer) => `had connections refused by ${peer}`,
+  'stream:no-route': (peer) => `had no route to ${peer}`,
+  'stream:connect-timeout': (peer) => `timed out connecting to ${peer}`,
+  'stream:stalled': (peer) => `connected to ${peer} and then timed out`,
+  'rejection:key': (peer) => `had encryption errors with ${peer}`,
 }
 
 /** `3 of 3 peers reached it only over TCP, 78 times`. */
@@ -43,7 +43,7 @@ export function evidenceSummary({ member, evidence }: Finding, diagnosis: Diagno
   return `${sentence}, ${times}${others.length > 0 ? ` (also ${countsText(others)})` : ''}`
 }
 
-function predicateOf({ signal, traits }: Event): ((whom: string) => string) | undefined {
+function predicateOf({ signal, traits }: Event): ((peer: string) => string) | undefined {
   // memberlist logs "Suspect …" after each failed probe, so these lines outnumber the suspicions.
   return PREDICATES[traits.kind === 'suspicion' && traits.isLogged ? 'probe:failed' : signal]
 }

@@ -1,4 +1,4 @@
-/** What only the HTML page shows: a lane per member, and which member reaches which. */
+/** The blocks that only the HTML page shows: a timeline lane per member, and reachability matrices. */
 import { type Lane, memberLanesChart } from '../../charts/member-lanes.ts'
 import { shortNames } from '../../charts/short-names.ts'
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'

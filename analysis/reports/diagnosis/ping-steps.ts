@@ -1,4 +1,4 @@
-/** Where the packets of an unanswered ping were lost, in words: the ping itself, its answer, or a relay's. */
+/** Describes which packet of an unanswered probe was lost or late: the ping, its ack, or a relay's packet. */
 
 import { formatDuration } from '../../formatting/format.ts'
 import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
@@ -25,13 +25,13 @@ export function pingText({ ping, answer }: UnansweredPing, seesArrivals: boolean
 
 /** Relays with the same outcome share a line. */
 export function relayTexts({ relays }: UnansweredPing, seesArrivals: boolean): readonly string[] {
-  const alike = Map.groupBy(relays, (relay) => fateOf(relay, seesArrivals))
+  const alike = Map.groupBy(relays, (relay) => outcomeOf(relay, seesArrivals))
   return [...alike].map(([fate, own]) => `${listOf(own.map(({ relay }) => relay))}: ${fate}`)
 }
 
 type Relay = UnansweredPing['relays'][number]
 
-function fateOf({ request, ping, answer, word }: Relay, seesArrivals: boolean): string {
+function outcomeOf({ request, ping, answer, word }: Relay, seesArrivals: boolean): string {
   if (isLost(request)) return 'the request was lost'
   if (word?.kind === 'ack') {
     return isLost(word) ? 'its forwarded ack was lost' : 'got an ack too late'

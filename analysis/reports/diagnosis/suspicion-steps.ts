@@ -12,7 +12,7 @@ import { pingText, relayTexts } from './ping-steps.ts'
 import { reporterState } from './reporter-state.ts'
 import { timeText } from './time-text.ts'
 
-/** What captures and runs know about single probes. */
+/** The per-probe details that captures and runs provide. */
 export type ProbeDetails = Pick<Story, 'unanswered' | 'accusers' | 'probes'>
 
 const SHOWN_MAX = 3

@@ -1,4 +1,4 @@
-/** What each variant says differently from its cause. */
+/** The texts with which each variant overrides those of its cause. */
 import type { Variant } from '../../diagnosis/model/finding.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import {

@@ -1,11 +1,11 @@
-/** Colours of flame graphs beside those of layers, which layers.ts has. */
+/** The flame graph colours other than the layer colours, which are in layers.ts. */
 
-/** What grew and what shrank between two captures. */
+/** Increases and decreases between two captures. */
 export const GREW = '#d6604d'
 export const SHRANK = '#4a98c9'
 
-/** Boxes of no layer, in light and dark surroundings. */
+/** Boxes without a layer, in the light and dark themes. */
 export const NEUTRAL = { light: '#e3e6e9', dark: '#9aa3ab' } as const
 
-/** On all of them. */
+/** The label colour for all boxes. */
 export const LABEL_INK = '#14181c'

@@ -1,4 +1,4 @@
-/** What a flame graph draws: the stacks of one kind of time, or of the difference between two captures. */
+/** The data for one flame graph view: the stacks of one kind of profile, or the diff between two captures. */
 import type { DiffTree, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import { mainThread, showsAllThreads, summarizeProfile } from '../../metrics/profiles/hottest.ts'
 import { mergeThreads } from '../../metrics/profiles/merge-profiles.ts'
@@ -15,7 +15,7 @@ export type SheetThread<Tree> = {
   readonly name: string
   readonly tid?: number | undefined
   readonly tree: Tree
-  /** What did not wait: how busy it was among the others. */
+  /** The thread's weight excluding waits, used to compare it with the other threads. */
   readonly busy: number
 }
 
@@ -23,7 +23,7 @@ export type GraphSheet = {
   readonly label: string
   readonly unit: Profile['unit']
   readonly frames: readonly Frame[]
-  /** The thread it opens with. */
+  /** The index of the thread that is shown initially. */
   readonly first: number
   /** Whether the first thread is the sum of the others. */
   readonly hasMerged?: boolean
@@ -40,14 +40,14 @@ export type GraphSheet = {
     }
 )
 
-/** It opens with all threads merged, or with the protocol thread of our agent. */
+/** The view opens on all threads merged or, for our agent, on the protocol thread. */
 export function sheetOf(profile: Profile): GraphSheet {
   const hasMerged = showsAllThreads(profile)
   const withBusy = (thread: ProfileThread) => ({
     ...thread,
     busy: summarizeProfile(profile, [thread]).busy,
   })
-  // Merging keeps the numbers of the frames.
+  // Merging preserves frame indexes.
   const merged = hasMerged ? mergeThreads(profile).threads.map(withBusy) : []
   const threads = [...merged, ...profile.threads.map(withBusy).sort((a, b) => b.busy - a.busy)]
   const main = merged[0] ?? mainThread(profile)

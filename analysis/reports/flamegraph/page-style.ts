@@ -1,4 +1,4 @@
-/** What the flame graph's page adds to the looks of all reports. */
+/** The CSS that flame graph pages add to the common report style. */
 export const GRAPH_STYLE = `
 .page{max-width:110rem}
 .facts{margin:.6rem 0 0}

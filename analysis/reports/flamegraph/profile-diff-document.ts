@@ -1,4 +1,4 @@
-/** What grew and what shrank between two profiles, and how sure that is. */
+/** The report of a profile diff: the functions that grew or shrank, and whether each change is significant. */
 import { formatDuration, plural } from '../../formatting/format.ts'
 import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { ProfileKind } from '../../readers/profiles/profile.ts'
@@ -37,7 +37,7 @@ export function profileDiffDocument(diff: ProfileDiff): Document {
       { kind: 'graph', sheets: [diffSheetOf(diff)], inWords: [] },
       changePart('grew', 'Grew', diff),
       changePart('shrank', 'Shrank', diff),
-      asideOf(chanceText(diff)),
+      asideOf(significanceNote(diff)),
     ]),
   }
 }
@@ -98,8 +98,8 @@ function measureText({ measure, before }: ProfileDiff): string {
     : 'per second of capture'
 }
 
-/** What a reader should know before believing any of it. */
-function chanceText({ kind }: ProfileDiff): string {
+/** Explains how significance was tested, and the limits of that test. */
+function significanceNote({ kind }: ProfileDiff): string {
   if (kind === 'heap' || kind === 'allocations')
     return 'Significance cannot be estimated for memory. Compare several profiles.'
   if (kind === 'off-cpu') {

@@ -1,4 +1,4 @@
-/** What pages and lists of profiles call things. */
+/** The labels and number formats shared by flame graph pages and profile tables. */
 import {
   formatBytes,
   formatDuration,
@@ -13,7 +13,7 @@ type Words = {
   /** The heading for this kind of time. */
   readonly time: string
   readonly sample: string
-  /** What is left when waiting for something to do is left out. */
+  /** The term for the weight that remains when idle waiting is excluded. */
   readonly busy: string
 }
 
@@ -42,12 +42,13 @@ export function threadLabel(thread: {
   return typeof thread.tid === 'number' ? `${known} (${thread.tid})` : known
 }
 
-/** Shares of fewer samples than these are rough enough to be said so. */
+/** With fewer samples than this, the report warns that shares are imprecise. */
 const ROUGH_SAMPLES = 1000
 
 /**
- * How little a few samples say, those not counted that were waiting: the half width of the 95 % interval of a
- * share of one half, where it is widest. Nothing where there are enough, and of waits, which differ in length.
+ * Warns about the sampling error for a small number of busy samples. The figure is the half-width of the 95 % interval
+ * at a share of one half, where it is widest. Returns an empty string if there are enough samples, and for waits and
+ * objects, which differ in weight.
  */
 export function roughness(kind: ProfileKind, samples: number): string {
   if (WORDS[kind].sample !== 'sample' || samples === 0 || samples >= ROUGH_SAMPLES) return ''
@@ -55,7 +56,7 @@ export function roughness(kind: ProfileKind, samples: number): string {
   return `only ${plural(samples, 'busy sample')}: a share may be off by up to ${plural(points, 'percentage point')}`
 }
 
-/** What the shares of a list of functions are of. */
+/** The caption of a function table, which says what its shares are relative to. */
 export function functionsOf(thread: string, kind: ProfileKind, samples: number): string {
   if (WORDS[kind].sample === 'object') return WORDS[kind].time
   return [`${thread}, excluding idle time`, roughness(kind, samples)]
@@ -69,10 +70,10 @@ export function amount({ unit }: Pick<Profile, 'unit'>, weight: number): string 
   return unit === 'seconds' ? formatDuration(weight) : plural(weight, 'sample')
 }
 
-/** What differences of profiles are told in. */
+/** The unit in which a profile diff is expressed. */
 export type Measure = Pick<ProfileDiff, 'measure'> & { readonly before: Pick<DiffSide, 'unit'> }
 
-/** A weight of a difference: `1.53 %`, `12.1 ms/s`. */
+/** Formats a weight in a diff: `1.53 %`, `12.1 ms/s`. */
 export function measured({ measure, before }: Measure, value: number): string {
   if (measure === 'share') return formatPercent(value)
   if (before.unit === 'bytes') return `${formatBytes(value)}/s`
@@ -81,12 +82,12 @@ export function measured({ measure, before }: Measure, value: number): string {
 
 /** `+1.53 %`. */
 export function changeText(measure: Measure, change: Pick<Change, 'before' | 'after'>): string {
-  // Shares that were subtracted have digits that mean nothing.
+  // Rounding removes the floating-point noise of the subtraction.
   const size = Number(Math.abs(change.after - change.before).toPrecision(9))
   return `${change.after < change.before ? '−' : '+'}${measured(measure, size)}`
 }
 
-/** How sure a change is; nothing where samples cannot tell. */
+/** Describes the significance of a change. Returns an empty string if it could not be tested. */
 export function certainty({ isBeyondChance }: Pick<Change, 'isBeyondChance'>): string {
   if (isBeyondChance === undefined) return ''
   return isBeyondChance ? 'beyond sampling error' : 'within sampling error'

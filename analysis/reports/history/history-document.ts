@@ -1,4 +1,4 @@
-/** What there is to say of a history: its change points, a chart for each metric, the commits last. */
+/** The report of `history`: change points first, then a chart for each metric, then the commits. */
 
 import { historyChart } from '../../charts/history-chart.ts'
 import { plural } from '../../formatting/format.ts'
@@ -35,17 +35,17 @@ import {
 import { sparkline } from './sparkline.ts'
 
 const POINTS_SHORT = 15
-/** Somebody who misses runs finds them among those that are nearly alike. */
+/** Only the most similar groups of excluded runs are listed, because runs that a user expected are most likely there. */
 const OTHERS_SHOWN = 3
-/** Fits the narrowest terminal that people use. */
+/** Fits the narrowest terminals in common use. */
 const SPARK_COLUMNS = 60
 
 export function historyDocument(given: History): Document {
-  // Names of files and subjects of commits also go into the data of charts.
+  // File names and commit subjects also end up in chart data, so they are sanitized here.
   const history = printableStrings(given)
   const { series, order, circumstances, others } = history
   const steps = series.flatMap((one) =>
-    one.steps.filter(isNews).map((step) => stepItem(history, one, step)),
+    one.steps.filter(isRelevant).map((step) => stepItem(history, one, step)),
   )
   return {
     command: 'history',
@@ -58,7 +58,7 @@ export function historyDocument(given: History): Document {
       factsBlock(series.filter((one) => !isLine(one))),
       ...series
         .filter(isLine)
-        .map((one) => chartsOf([historyChart(history, one)], [inBlocks(one)])),
+        .map((one) => chartsOf([historyChart(history, one)], [sparklineBlock(one)])),
       warningsOf(history.warnings),
       part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [pointTable(history)]),
       order === 'given'
@@ -86,7 +86,7 @@ function factsOf(circumstances: History['circumstances']): Fact[] {
 
 function verdictOf({ series }: History): Verdict {
   const all = series.flatMap((one) => one.steps)
-  const steps = all.filter(isNews)
+  const steps = all.filter(isRelevant)
   const worse = steps.filter(({ direction }) => direction === 'worse').length
   if (steps.length === 0) {
     const isSearched = series.some(({ considered }) => considered >= POINTS_MIN)
@@ -94,29 +94,29 @@ function verdictOf({ series }: History): Verdict {
       ? { tone: 'good', text: all.length === 0 ? 'No change point.' : 'No relevant change.' }
       : { tone: 'attention', text: 'Too few points to detect changes.' }
   }
-  const told = [
+  const entries = [
     [worse, 'worse'],
     [steps.length - worse, 'better'],
   ] as const
-  const texts = told.filter(([count]) => count > 0)
+  const texts = entries.filter(([count]) => count > 0)
   const text = texts.map(([count, way]) => `${plural(count, 'change')} for the ${way}`).join(', ')
   return { tone: worse > 0 ? 'attention' : 'good', text: `${text}.` }
 }
 
-function isNews({ isSlight }: HistoryStep): boolean {
+function isRelevant({ isSlight }: HistoryStep): boolean {
   return !isSlight
 }
 
-/** In one sentence: what is hardly there shall not look like what is. */
+/** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. */
 function slightText({ points, series }: History): string {
-  const told = series.flatMap(({ id, unit, steps }) =>
+  const entries = series.flatMap(({ id, unit, steps }) =>
     steps
       .filter(({ isSlight }) => isSlight)
       .map(({ to, scale, change }) => {
         return `${id} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
       }),
   )
-  return told.length === 0 ? '' : `Too small to matter: ${told.join(', ')}.`
+  return entries.length === 0 ? '' : `Too small to matter: ${entries.join(', ')}.`
 }
 
 function stepItem(history: History, series: HistorySeries, step: HistoryStep): ListItem {
@@ -137,7 +137,7 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
   }
 }
 
-/** A single point makes no chart, and none makes an empty one. */
+/** A series needs at least two points to get a chart. */
 function isLine({ spreads }: HistorySeries): boolean {
   return spreads.filter(({ median }) => median !== null).length > 1
 }
@@ -152,14 +152,14 @@ function factsBlock(series: readonly HistorySeries[]): Block | undefined {
   return { kind: 'facts', facts }
 }
 
-/** The series in one line of text, with marks where it steps. */
-function inBlocks({ title, unit, spreads, steps, strays }: HistorySeries): Block {
+/** The series as a sparkline, with marks at its change points. */
+function sparklineBlock({ title, unit, spreads, steps, strays }: HistorySeries): Block {
   const medians = spreads.map(({ median }) => median)
   const known = medians.filter((value) => value !== null)
   const extent = extentText(unit, Math.min(...known), Math.max(...known))
   const { line, marks } = sparkline(
     withinOthers(medians, strays),
-    steps.filter(isNews).map(({ to }) => to),
+    steps.filter(isRelevant).map(({ to }) => to),
     SPARK_COLUMNS,
   )
   const notes: Styled[] = [{ text: line, look: 'code' }]
@@ -176,7 +176,7 @@ function pointTable({ order, points, series }: History): Table {
   const rows = points.map(({ label, at, runs, subject }, index): Cell[] => [
     label,
     ...series.flatMap((one): Cell[] => {
-      const step = one.steps.filter(isNews).find(({ to }) => to === index)
+      const step = one.steps.filter(isRelevant).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
       const value = step && ({ text, tone: step.direction === 'worse' ? 'bad' : 'good' } as const)
       return isGiven ? [value ?? text] : [value ?? text, rangeText(one, index)]

@@ -1,4 +1,4 @@
-/** What a history says, in words: the same in terminal and HTML. */
+/** The wording of a history report, shared by all output formats. */
 
 import { plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
@@ -32,8 +32,8 @@ export function stepText(step: HistoryStep, { unit }: HistorySeries): string {
 }
 
 /**
- * Which commits may have done it, where it is not the one that is named or not known to be. Those between were not
- * measured, or only with changes, or stand apart.
+ * Names the commits that may have caused a change. Commits between the two points are candidates too: they were not
+ * measured, were measured only with uncommitted changes, or were outliers.
  */
 export function culpritText({ points }: History, { from, commits }: HistoryStep): string {
   const before = points[from]?.label ?? ''
@@ -43,7 +43,7 @@ export function culpritText({ points }: History, { from, commits }: HistoryStep)
   return `or ${others} before it, after ${before}`
 }
 
-/** The command that looks closer; none where there is nothing between. */
+/** The `bisect` command that narrows a change down. Returns undefined unless there are commits between the points. */
 export function bisectText(
   { points }: History,
   { id }: HistorySeries,
@@ -67,23 +67,23 @@ export function differenceText({ differences }: OtherGroup): string {
   return left > 0 ? `${named} and ${left} more` : named
 }
 
-/** What the runs have in common, the most telling of it. */
+/** Summarizes the most important settings that the runs share. */
 export function commonText({ circumstances, samples }: History): string {
   if (samples !== null) return samples
   const { realtime, tool } = circumstances
-  /** Nothing where the runs do not tell it. */
-  const told = (key: string, before = '', after = '') => {
+  /** Empty if the runs did not record this setting. */
+  const setting = (key: string, before = '', after = '') => {
     const value = circumstances[key] ?? null
     return value === null ? [] : [before + circumstanceText(key, value) + after]
   }
   return [
-    ...told('scenario'),
-    ...told('nodes', '', ' agents'),
-    ...told('requestedDurationS'),
-    ...told('transport'),
-    ...told('spans', 'spans '),
+    ...setting('scenario'),
+    ...setting('nodes', '', ' agents'),
+    ...setting('requestedDurationS'),
+    ...setting('transport'),
+    ...setting('spans', 'spans '),
     ...(realtime === true ? ['real-time priority'] : []),
-    ...(tool === 'none' ? [] : told('tool', 'under ')),
-    ...told('host', 'on '),
+    ...(tool === 'none' ? [] : setting('tool', 'under ')),
+    ...setting('host', 'on '),
   ].join(', ')
 }

@@ -1,8 +1,8 @@
-/** A series in one line of text: a block for each point, a mark below where it steps. */
+/** A sparkline: a series as one line of block characters, with marks under its change points. */
 
 const BLOCKS = '▁▂▃▄▅▆▇█'
 const MISSING = ' '
-/** A series that moves less than this share of its size looks flat, as it should. */
+/** The vertical scale spans at least this share of the values, so that small variations look flat. */
 const SPAN_MIN = 0.2
 
 export type Sparkline = {
@@ -11,10 +11,7 @@ export type Sparkline = {
   readonly marks: string
 }
 
-/**
- * Where there are more points than columns, neighbours share a block: their mean. `steps` are indexes of
- * points.
- */
+/** If there are more points than columns, adjacent points are averaged into one block. `steps` are point indexes. */
 export function sparkline(
   values: readonly (number | null)[],
   steps: readonly number[],
@@ -42,7 +39,7 @@ export function sparkline(
 function blockAt(value: number | undefined, base: number, span: number): string {
   if (value === undefined) return MISSING
   const share = span === 0 ? 0.5 : (value - base) / span
-  // The lowest may come out a hair below zero.
+  // Rounding can put the lowest value slightly below zero.
   const height = Math.max(0, Math.floor(share * BLOCKS.length))
   return BLOCKS[Math.min(BLOCKS.length - 1, height)] ?? MISSING
 }

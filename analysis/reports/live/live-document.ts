@@ -1,4 +1,7 @@
-/** A cluster while it lives: who thinks what of whom, and why. The same words and pictures as in the report that it ends with. */
+/**
+ * The live page's document: the current membership views and their diagnosis, in the same words and charts as the final
+ * report.
+ */
 import { clusterSizeChart } from '../../charts/cluster-size.ts'
 import { rttOverTime } from '../../charts/rtt-over-time.ts'
 import { shortNames } from '../../charts/short-names.ts'
@@ -23,9 +26,9 @@ import { newsOf } from './live-news.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 import { runningSuspicions } from './live-suspicions.ts'
 
-/** In a larger matrix nobody finds anything. */
+/** A larger matrix would be unreadable. */
 const MATRIX_MAX = 200
-const NEWS_MAX = 14
+const EVENTS_MAX = 14
 const ROWS_MAX = 50
 const DETECTIONS_MAX = 5
 
@@ -57,7 +60,7 @@ export function liveDocument(
           { texts: [0, 1] },
         ),
         crashesOf(state),
-        newsList(state, notes),
+        eventList(state, notes),
       ]),
       ...diagnosisParts(state),
       part('answer', 'pictures', 'Over time', [
@@ -74,7 +77,7 @@ export function liveDocument(
   }
 }
 
-/** What each member is, whatever others think. */
+/** The actual state of each member, regardless of how its peers see it. */
 function conditionsOf({ members, faults, durationS }: LiveState): string[] {
   const addresses = members.map(({ address }) => address)
   const outages = [...outagesOf(faults), ...isolationsOf(faults, addresses)]
@@ -92,24 +95,24 @@ function verdictOf(
   conditions: readonly string[],
 ): NonNullable<Document['verdict']> {
   const healthy = [...members.keys()].filter((member) => conditions[member] === 'running')
-  const doubts = new Set<number>()
+  const misjudged = new Set<number>()
   let isAllSeen = true
   for (const by of healthy) {
     const row = views[by] ?? []
     for (const of of healthy) {
       if (by === of || row[of] === 'alive') continue
       if (isPartial && !row[of]) isAllSeen = false
-      else doubts.add(of)
+      else misjudged.add(of)
     }
   }
-  const doubted = healthy.filter((of) => doubts.has(of))
-  if (doubted.length === 0) {
+  const misjudgedMembers = healthy.filter((of) => misjudged.has(of))
+  if (misjudgedMembers.length === 0) {
     if (!isAllSeen) return { tone: 'good', text: 'No false suspicions observed.' }
     const whom = healthy.length === members.length ? '' : ' healthy'
     return { tone: 'good', text: `All ${healthy.length}${whom} members see each other alive.` }
   }
-  const names = doubted.slice(0, 3).map((of) => members[of]?.address ?? '')
-  const more = doubted.length - names.length
+  const names = misjudgedMembers.slice(0, 3).map((of) => members[of]?.address ?? '')
+  const more = misjudgedMembers.length - names.length
   const whom = more > 0 ? `${names.join(', ')} and ${more} more` : names.join(', ')
   return { tone: 'attention', text: `Running, but not seen as alive by every member: ${whom}.` }
 }
@@ -129,7 +132,7 @@ function numbersOf({ members, rttP50S, views }: LiveState, suspicions: number) {
   ]
 }
 
-/** How soon crashes were noticed, newest first. */
+/** The detection times of recent crashes, newest first. */
 function crashesOf({ detection, members }: LiveState): Table | undefined {
   const short = shortNames(members.map(({ address }) => address))
   const after = (seconds: number | null) => (seconds === null ? ABSENT : formatDuration(seconds))
@@ -144,19 +147,19 @@ function crashesOf({ detection, members }: LiveState): Table | undefined {
   return tableOf('Crash detection times', { columns, rows })
 }
 
-/** What was done, and what members make of it, newest first. */
-function newsList(state: LiveState, notes: readonly LiveNote[]): Block {
+/** The event feed of injected faults and state changes, newest first. */
+function eventList(state: LiveState, notes: readonly LiveNote[]): Block {
   const short = shortNames(state.members.map(({ address }) => address))
   const done = notes.map(({ atS, text }) => ({ atS, text: text.split(' ').map(short).join(' ') }))
   const all = [...done, ...newsOf(state)].sort((one, other) => other.atS - one.atS)
   if (all.length === 0) return { kind: 'text', text: 'No events yet.' }
-  const items = all.slice(0, NEWS_MAX).map(({ atS, text }) => ({
+  const items = all.slice(0, EVENTS_MAX).map(({ atS, text }) => ({
     text: [{ text: `${formatDuration(atS)}  `, look: 'quiet' as const }, text],
   }))
   return { kind: 'list', items }
 }
 
-/** Whoever most are in doubt about comes first. */
+/** Counts the views of each member. Members that the fewest peers see as alive come first. */
 function countsOf(state: LiveState, conditions: readonly string[]): Table | undefined {
   const { members, views } = state
   const tallies = members.map(() => ({ alive: 0, suspect: 0, dead: 0, left: 0, reaped: 0 }))

@@ -19,7 +19,7 @@ export function memberDocument(
   { unanswered, agent }: LiveDetails,
 ): Document {
   const { story, durationS } = state
-  const told = diagnosisDocument(diagnosisOf(state), {
+  const report = diagnosisDocument(diagnosisOf(state), {
     label: story.label,
     member,
     details: { ...story, unanswered },
@@ -27,11 +27,11 @@ export function memberDocument(
   return {
     command: 'explain',
     title: member,
-    ...(told.verdict && { verdict: told.verdict }),
+    ...(report.verdict && { verdict: report.verdict }),
     about: [`the last ${formatDuration(durationS)}`],
     blocks: presentOf<Block>([
       agent && part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: costOf(agent) }]),
-      ...told.blocks,
+      ...report.blocks,
     ]),
   }
 }
@@ -45,13 +45,13 @@ export function evidenceDocument(
   const diagnosis = diagnosisOf(state)
   const newest = diagnosis.suspicions.filter((one) => one.member === member).slice(-1)
   const steps = stepsPart(newest, diagnosis, { ...state.story, unanswered })
-  const nobody = { kind: 'text', text: 'No member has suspected it.' } as const
+  const notSuspected = { kind: 'text', text: 'No member has suspected it.' } as const
   return {
     command: 'explain',
     title: `Why is ${member} suspected?`,
     about: [],
     blocks: [
-      steps ?? nobody,
+      steps ?? notSuspected,
       { kind: 'links', links: [{ label: `Details for ${member}`, path: aboutPath(member) }] },
     ],
   }

@@ -1,32 +1,32 @@
-/** What members came to think of each other, as news: once for each that somebody is first to say. */
+/** Turns state changes into entries for the live event feed. Each change is listed once, for its first reporter. */
 import { shortNames } from '../../charts/short-names.ts'
 import { ToldLives } from '../../metrics/detection/told-lives.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { LiveNote, LiveState } from './live-state.ts'
 
-/** So many of the newest at least. */
-const NEWS_MAX = 50
+/** Enough history is read for about this many of the newest events. */
+const EVENTS_MAX = 50
 
-/** In the order of time. */
+/** Returns the entries in chronological order. */
 export function newsOf({ story, members }: Pick<LiveState, 'story' | 'members'>): LiveNote[] {
   const short = shortNames(members.map(({ address }) => address))
-  const doubted = new Set<string>()
-  const told = new Set<string>()
+  const notAlive = new Set<string>()
+  const listed = new Set<string>()
   const lives = new ToldLives()
-  // Everybody tells each of them.
-  const newest = story.changes.slice(-NEWS_MAX * members.length)
+  // Every member reports each event.
+  const newest = story.changes.slice(-EVENTS_MAX * members.length)
   return newest.flatMap((change) => {
     const { member, status, atS } = change
     const incarnation = lives.of(change)
     if (status === 'alive') {
-      // Whoever was never doubted is no news.
-      if (!doubted.delete(member)) return []
+      // "Alive" is an event only after the member was in another state.
+      if (!notAlive.delete(member)) return []
       return [{ atS, text: `${short(change.agent)} sees ${short(member)} alive again` }]
     }
     const key = `${member} ${status} ${incarnation}`
-    if (told.has(key)) return []
-    told.add(key)
-    doubted.add(member)
+    if (listed.has(key)) return []
+    listed.add(key)
+    notAlive.add(member)
     return [{ atS, text: textOf(change, short) }]
   })
 }

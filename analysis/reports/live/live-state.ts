@@ -1,4 +1,4 @@
-/** How things are in a cluster at the moment: what there is to know of it while it lives, wherever that comes from. */
+/** The current state of a running cluster, independent of the source of the data. */
 import type { Standing } from '../../charts/view-matrix.ts'
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import type { Story } from '../../diagnosis/recorded/story.ts'
@@ -39,7 +39,7 @@ export type LiveNote = { readonly atS: number; readonly text: string }
 export const aboutPath = (member: string) => `about-${member}`
 export const evidencePath = (member: string) => `evidence-${member}`
 
-/** The places of those that run. */
+/** The indexes of the running members. */
 export function runningOf({ members }: Standing): number[] {
   return [...members.keys()].filter((member) => members[member]?.isRunning === true)
 }

@@ -1,4 +1,4 @@
-/** Charts in HTML: each with its caption, and its data as a table to unfold. The page's script draws them. */
+/** Charts in HTML, each with a caption and a collapsible table of its data. The page's script draws them. */
 import type { Chart } from '../../charts/chart.ts'
 import { tableOf } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'

@@ -24,7 +24,7 @@ const WIDTHS = html`<fieldset><legend>Widths </legend><label><input type="radio"
 
 const CHANGES = html`<li class="key"><i style="background:${GREW}"></i>grew</li><li class="key"><i style="background:${SHRANK}"></i>shrank</li><li class="key"><i style="background:linear-gradient(90deg,#e6d3d1 50%,#cbdae4 50%)"></i>within sampling error</li>`
 
-/** Controls and canvas. `switches` are more controls, `legend` explains colours that are not of layers. */
+/** The controls and canvas. `switches` adds controls, and `legend` replaces the layer legend. */
 function graphSection(parts: { readonly switches?: Html; readonly legend?: Html }): Html {
   return html`<section aria-label="Flame graph">
 <div id="views" role="tablist" aria-label="Kind of time" hidden></div>
@@ -45,7 +45,7 @@ function graphSection(parts: { readonly switches?: Html; readonly legend?: Html 
 
 type ProfileSheet = Extract<GraphSheet, { readonly isDiff: false }>
 
-/** What the script shows for other threads, and sorts. */
+/** The table of the hottest functions. The script sorts it, and updates it when another thread is selected. */
 function functionSection(profile: ProfileSheet): Html {
   const thread = profile.threads[profile.first]
   const { functions, busy, busySamples } = summarizeProfile(
@@ -66,12 +66,12 @@ function functionSection(profile: ProfileSheet): Html {
 <tbody>${rows}</tbody></table></div></section>`
 }
 
-/** What the script draws, as data. */
+/** The graph's data as JSON for the script. */
 export function graphData({ sheets }: Graph): Html {
   return scriptJson(sheets.map(printableSheet))
 }
 
-/** Text that shows as what it is, and weights no longer than they are exact. */
+/** Makes names printable, and rounds weights to drop floating-point noise. */
 function printableSheet(sheet: GraphSheet): unknown {
   const short = (values: readonly number[]) => values.map((value) => Number(value.toPrecision(9)))
   const threads = sheet.threads.map(({ tree, name, ...thread }) => {

@@ -1,4 +1,4 @@
-/** A table in HTML: scrolls by itself when it is too wide, is reachable by keyboard, can be sorted. */
+/** A table in HTML. It scrolls when it is too wide, is keyboard-accessible and can be sortable. */
 import { type Cell, type Table, tellingColumns } from '../document.ts'
 import { type Html, html } from '../escape.ts'
 import { pieceHtml, relative } from './html-text.ts'

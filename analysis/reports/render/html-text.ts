@@ -1,4 +1,4 @@
-/** Text and its looks in HTML. */
+/** Styled text in HTML. */
 import type { Piece, Text } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 
@@ -16,7 +16,7 @@ export function pieceHtml(piece: Piece): Html {
   return look === 'strong' ? html`<strong>${marked}</strong>` : marked
 }
 
-/** A path that cannot be taken for another scheme. */
+/** Encodes a relative path so that it cannot be mistaken for a URL with a scheme. */
 export function relative(path: string): string {
   return `./${path.split('/').map(encodeURIComponent).join('/')}`
 }

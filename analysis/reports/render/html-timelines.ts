@@ -1,4 +1,4 @@
-/** Timelines in HTML: bars over a common time, the first that has any unfolded. */
+/** Timelines in HTML, as bars on a shared time axis. The first timeline that has bars is expanded. */
 import { formatDuration } from '../../formatting/format.ts'
 import type { Bar, Timeline, Timelines } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
@@ -6,7 +6,7 @@ import { textHtml } from './html-text.ts'
 
 type Scale = { readonly startS: number; readonly totalS: number }
 
-/** A label of a bar that begins after this share of the time stands on its left. */
+/** A bar that starts after this share of the time axis has its label on the left. */
 const LATE_SHARE = 0.6
 
 export function timelinesHtml({ timelines, legend }: Timelines): Html {

@@ -1,9 +1,9 @@
-/** Reasons to doubt what is shown, each with what to do about it. */
+/** Warnings in HTML, each with its advice. */
 import { plural } from '../../formatting/format.ts'
 import { asSentence, type Doubt } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 
-/** `framed` is a section of its own; the other is a list among other things. */
+/** `framed` renders a section with a heading. `within` renders a list inside another section. */
 export function warningsHtml(warnings: readonly Doubt[], where: 'framed' | 'within'): Html {
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>

@@ -1,6 +1,6 @@
 /**
- * A document as one HTML file that needs no network. Every block looks the same in every report; what
- * is foreign is escaped by `html`.
+ * Renders a document as self-contained HTML. Each kind of block looks the same in every report, and the `html` tag
+ * escapes untrusted text.
  */
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
@@ -11,7 +11,7 @@ import { relative, textHtml } from './html-text.ts'
 import { timelinesHtml } from './html-timelines.ts'
 import { warningsHtml } from './html-warnings.ts'
 
-/** What goes between `<body>` and `</body>`. */
+/** The contents of the `<body>` element. */
 export function documentHtml(document: Document): Html {
   const { command, title, verdict, about, blocks, note } = document
   const parts = blocks.filter((block) => block.kind === 'part')
@@ -33,7 +33,7 @@ function codeHtml(lines: readonly string[]): Html {
   return html`<pre class="copy" tabindex="0"><code>${lines.map((line) => html`${line}\n`)}</code></pre>`
 }
 
-/** Parts, warnings and graphs have frames of their own; what else follows each other shares one. */
+/** Groups blocks into frames. Parts, warnings and graphs each get their own, and other consecutive blocks share one. */
 function framesOf(blocks: readonly Block[]): Block[][] {
   const hasOwn = ({ kind }: Block) => ['part', 'warnings', 'graph'].includes(kind)
   return blocks.reduce<Block[][]>((frames, block) => {

@@ -1,6 +1,6 @@
 /**
- * The page of a cluster that lives. It is sent once, with what can be done to members; what there is to see comes
- * again and again, as a document in the same HTML that reports have.
+ * The live page of a running cluster. The shell with the fault injection controls is sent once. The content follows as
+ * periodic updates, each a document rendered in the same HTML as reports.
  */
 import { allCharts, type Document } from '../document.ts'
 import { elementText, html } from '../escape.ts'
@@ -63,8 +63,8 @@ const STYLE = `
   border-radius: 7px; padding: .5rem 1rem; margin: 0; z-index: 4; }
 `
 
-/** What can be done to a member, and what the button says. */
-const DEEDS = [
+/** The actions on a member, with their button labels. */
+const ACTIONS = [
   ['crash', 'Kill'],
   ['pause', 'Pause'],
   ['starve', 'Slow down'],
@@ -72,9 +72,9 @@ const DEEDS = [
   ['leave', 'Leave'],
 ] as const
 
-const HANDS = html`<form class="hands" id="hands" aria-label="Fault injection">
+const CONTROLS = html`<form class="hands" id="hands" aria-label="Fault injection">
 <label>Member <select id="member"></select></label>
-${DEEDS.map(([deed, name]) => html`<button type="button" data-deed="${deed}">${name}</button>\n`)}
+${ACTIONS.map(([deed, name]) => html`<button type="button" data-deed="${deed}">${name}</button>\n`)}
 <button type="button" data-deed="split" title="Split the network into two halves">Partition</button>
 <label>Loss <input id="loss" type="number" min="0" max="100" step="1" value="0"> %</label>
 <label>Delay <input id="delay" type="number" min="0" max="5000" step="5" value="0"> ms</label>
@@ -87,11 +87,11 @@ ${DEEDS.map(([deed, name]) => html`<button type="button" data-deed="${deed}">${n
 
 export type LivePageParts = {
   readonly title: string
-  /** Whether whoever looks can do something to the cluster. */
+  /** Whether the page has fault injection controls. */
   readonly hasHands: boolean
   /** The library that draws charts. */
   readonly echarts: string
-  /** `analysis/browser/live-page.ts` with all that it imports. */
+  /** The bundle of `analysis/browser/live-page.ts`. */
   readonly script: string
 }
 
@@ -100,7 +100,7 @@ export function renderLivePage({ title, hasHands, echarts, script }: LivePagePar
     title: `${title}, live – swimbench`,
     style: STYLE,
     mayConnect: true,
-    body: html`${hasHands ? HANDS : undefined}
+    body: html`${hasHands ? CONTROLS : undefined}
 <div id="live"><p>The cluster is starting.</p></div>
 <aside id="about" aria-label="Member details" tabindex="-1" hidden><button type="button">Close</button><div></div></aside>
 <p class="lost" id="lost" role="status" hidden>The connection to swimbench was lost.</p>`,

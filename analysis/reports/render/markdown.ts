@@ -1,4 +1,4 @@
-/** A document for a pull request: GitHub's Markdown, short, with everything foreign escaped. */
+/** Renders a document as compact GitHub Markdown for a pull request, with all untrusted text escaped. */
 import { plural } from '../../formatting/format.ts'
 import {
   asSentence,
@@ -14,7 +14,7 @@ import {
 import { markdownCode, markdownFence, markdownSummary, markdownText } from '../escape.ts'
 
 const MARKS = { good: '✅', attention: '⚠️', bad: '❌' } as const
-/** In a comment nobody reads on after these. */
+/** Longer tables are truncated to keep a comment readable. */
 const ROWS_MAX = 32
 
 export function renderMarkdown({ title, verdict, about, blocks }: Document): string {
@@ -59,10 +59,10 @@ function blockText(block: Block, level: number): string {
     case 'graph':
     case 'charts':
       return joined((block.inWords ?? []).map((one) => blockText(one, level)))
-    // Bars need a page.
+    // Bars can be drawn only in HTML.
     case 'timelines':
       return listLines(block.timelines.map(({ title }) => [title]))
-    // Paths beside the report lead nowhere from a comment.
+    // Relative paths do not resolve from a pull request comment.
     case 'links':
       return ''
   }
@@ -103,14 +103,14 @@ function tableLines(
   ].join('\n')
 }
 
-/** With other marks than warnings have, or GitHub would make one list of both. */
+/** Uses a different bullet than warnings do, because GitHub would otherwise merge adjacent lists. */
 function listLines(items: readonly (readonly Text[])[]): string {
   return items.map((lines) => `* ${lines.map(textText).join('<br>')}`).join('\n')
 }
 
 function textText(text: Text): string {
   const pieces = (Array.isArray(text) ? text : [text as Piece]).map(pieceText)
-  // Code right after code would be read as one, and what follows it as markup.
+  // Adjacent code spans need a space, or their backticks would merge and expose the following text as markup.
   return pieces.reduce(
     (line, piece) => `${line}${line.endsWith('`') && piece.startsWith('`') ? ' ' : ''}${piece}`,
     '',

@@ -1,4 +1,4 @@
-/** A document as a page: its HTML, what its pictures are made of as data, and the scripts that draw them. */
+/** Renders a document as a complete page: its HTML, the data for its charts and flame graph, and their scripts. */
 import { allCharts, type Block, type Document, type Graph } from '../document.ts'
 import { elementText, type Html, html, scriptJson } from '../escape.ts'
 import { GRAPH_STYLE } from '../flamegraph/page-style.ts'

@@ -1,6 +1,6 @@
 /**
- * What each agent measured and cost, a line each. The cost is known of processes: agents that share one have
- * equal parts of it, as in the headline numbers.
+ * The table of each agent's measurements and resource use. CPU and memory are measured per process, and are split
+ * equally among agents that share one, as in the headline numbers.
  */
 import {
   formatBytes,
@@ -13,7 +13,7 @@ import { processOf } from '../../metrics/process-of.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
 
-/** More than these are shown by how slow they are, and in a terminal only the first of them. */
+/** With more agents than this, the table is sorted slowest first and a terminal shows only the top rows. */
 const AGENTS_IN_ORDER_MAX = 16
 const SLOWEST_SHOWN = 8
 
@@ -23,7 +23,7 @@ type Column = {
   readonly name: string
   /** Left out when it is zero everywhere. */
   readonly rare?: boolean
-  /** `sharing` is how many agents its process has. */
+  /** `sharing` is the number of agents in this agent's process. */
   value(agent: AgentRecord, sharing: number): number | null
   readonly format: (value: number | null) => string
   readonly rank: number
@@ -72,7 +72,7 @@ const COLUMNS: readonly Column[] = [
   },
 ]
 
-/** Columns that would only repeat that nothing happened are left out. The slowest agents come first. */
+/** Omits the columns for rare events that did not occur. */
 export function agentTable(agents: readonly AgentRecord[]): Table {
   const columns = COLUMNS.filter(
     ({ rare, value }) => rare !== true || agents.some((agent) => (value(agent, 1) ?? 0) > 0),
@@ -109,7 +109,7 @@ function slowestFirst(one: AgentRecord, other: AgentRecord): number {
   return (other.rtt?.p50 ?? 0) - (one.rtt?.p50 ?? 0)
 }
 
-/** Being stopped in order is nothing to tell of, and how we kill is no news. */
+/** Empty for a normal stop. The signal or exit code is shown only for an agent that died unexpectedly. */
 function endOf({ outcome, exit }: AgentRecord): Cell {
   if (outcome === 'stopped') return ''
   const when = exit === null ? '' : ` at ${formatDurationShort(exit.atS)}`

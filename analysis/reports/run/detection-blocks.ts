@@ -11,9 +11,9 @@ import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
 
-const ACCUSATIONS_MAX = 200
+const FALSE_POSITIVES_MAX = 200
 
-/** What stands in for the chart of crashes. */
+/** The text and table that replace the detection chart in formats without images. */
 export function detectionWords(record: RunRecord): (Block | undefined)[] {
   const never = { text: 'never', tone: 'bad' } as const
   const reported = reportedStates(record)
@@ -51,7 +51,7 @@ export function accusationBlocks({
   const suspicions = falsePositives.suspicions ?? deaths
   if (suspicions + deaths + accusations.length === 0)
     return [textOf('no false positives were reported')]
-  const left = suspicions - ACCUSATIONS_MAX
+  const left = suspicions - FALSE_POSITIVES_MAX
   const listed =
     accusations.length < suspicions ? `the first ${formatCount(accusations.length)} ` : ''
   const table: Table = {
@@ -65,7 +65,7 @@ export function accusationBlocks({
       { name: 'duration', holds: 'number', rank: 3 },
     ],
     rows: accusations
-      .slice(0, ACCUSATIONS_MAX)
+      .slice(0, FALSE_POSITIVES_MAX)
       .map(({ member, by, startedAtS, endedAtS, outcome }) => [
         member,
         by,
@@ -78,6 +78,6 @@ export function accusationBlocks({
   }
   const suspected =
     falsePositives.suspicions === null ? '' : `suspected ${plural(suspicions, 'time')} and `
-  const told = `running members were ${suspected}declared dead ${plural(deaths, 'time')}`
-  return [textOf(told), part('detail', 'accusations', 'False positives', [table])]
+  const summary = `running members were ${suspected}declared dead ${plural(deaths, 'time')}`
+  return [textOf(summary), part('detail', 'accusations', 'False positives', [table])]
 }

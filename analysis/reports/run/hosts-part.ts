@@ -1,12 +1,12 @@
-/** What a run on many hosts has to say of each of them, and of what lies between them. */
+/** The "Hosts" section of a multi-host run: resource use per host, and RTT and false positives between hosts. */
 import { formatBytes, formatCount, formatDuration, formatPercent } from '../../formatting/format.ts'
 import { rttBetweenHosts } from '../../metrics/latency/rtt-between-hosts.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
 
-/** Squares of more are read by nobody. */
-const HOSTS_IN_SQUARE_MAX = 16
+/** A matrix of more hosts would be unreadable. */
+const MATRIX_HOSTS_MAX = 16
 
 type CellOf = (from: string, to: string) => Cell
 
@@ -17,11 +17,11 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
   const hostOf = (member: string) => names.get(member) ?? member
   const all = hosts.map(({ name }) => name)
   const rtts = probes && rttBetweenHosts(probes, hostOf)
-  const accused = Map.groupBy(accusations, ({ by, member }) => `${hostOf(by)} ${hostOf(member)}`)
-  const square = (id: string, label: string, corner: string, cell: CellOf) =>
-    hosts.length > HOSTS_IN_SQUARE_MAX
+  const byHostPair = Map.groupBy(accusations, ({ by, member }) => `${hostOf(by)} ${hostOf(member)}`)
+  const matrixPart = (id: string, label: string, corner: string, cell: CellOf) =>
+    hosts.length > MATRIX_HOSTS_MAX
       ? undefined
-      : part('detail', id, label, [squareOf(all, label, corner, cell)])
+      : part('detail', id, label, [matrixOf(all, label, corner, cell)])
   const boundS = Math.max(...hosts.map(({ clockBoundS }) => clockBoundS))
   return part('detail', 'hosts', 'Hosts', [
     hostTable(
@@ -32,17 +32,22 @@ export function hostsPart(record: RunRecord, probes: ProbeTable | undefined): Bl
       `timestamps from different hosts agree within ${formatDuration(boundS)}; each RTT is measured on a single clock`,
     ),
     rtts !== undefined && rtts.size > 0
-      ? square('host-round-trips', 'RTT p50 between hosts', 'from \\ to', (from, to) => {
+      ? matrixPart('host-round-trips', 'RTT p50 between hosts', 'from \\ to', (from, to) => {
           const p50 = rtts.get(from)?.get(to)?.p50
           return typeof p50 === 'number' ? formatDuration(p50) : '–'
         })
       : undefined,
     accusations.length === 0
       ? undefined
-      : square('host-accusations', 'False positives by host', 'reporter \\ suspect', (from, to) => {
-          const count = accused.get(`${from} ${to}`)?.length ?? 0
-          return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
-        }),
+      : matrixPart(
+          'host-accusations',
+          'False positives by host',
+          'reporter \\ suspect',
+          (from, to) => {
+            const count = byHostPair.get(`${from} ${to}`)?.length ?? 0
+            return count === 0 ? '' : { text: formatCount(count), tone: 'attention' }
+          },
+        ),
   ])
 }
 
@@ -65,7 +70,7 @@ function hostTable(
       { name: 'clock', holds: 'number', rank: 3 },
     ],
     rows: hosts.map(({ name, address, environment, clockBoundS }): Cell[] => {
-      // Members of one process all show what that process took.
+      // Members that share a process each report the whole process's usage, so it is counted once.
       const members = membersOf.get(name) ?? []
       const processes = [...new Map(members.map((member) => [member.pid, member])).values()]
       const died = members.filter(({ outcome }) => outcome === 'died').length
@@ -81,7 +86,7 @@ function hostTable(
         `± ${formatDuration(clockBoundS)}`,
       ]
     }),
-    rowsShort: HOSTS_IN_SQUARE_MAX,
+    rowsShort: MATRIX_HOSTS_MAX,
     isSortable: true,
   }
 }
@@ -91,7 +96,7 @@ function sumOf(values: readonly (number | null)[]): number | null {
   return known.length === 0 ? null : known.reduce((sum, value) => sum + value, 0)
 }
 
-function squareOf(hosts: readonly string[], label: string, corner: string, cell: CellOf): Table {
+function matrixOf(hosts: readonly string[], label: string, corner: string, cell: CellOf): Table {
   return {
     kind: 'table',
     label,

@@ -1,4 +1,4 @@
-/** What a run says of members that were paused or cut off. */
+/** The sentences and headline numbers for members that were paused or cut off, and for reconvergence. */
 
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { Healings } from '../../metrics/detection/healings.ts'

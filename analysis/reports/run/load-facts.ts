@@ -1,4 +1,4 @@
-/** What the agents sent, used, and were held up by. */
+/** The agents' message load, resource use and runtime pauses. */
 import {
   formatBytes,
   formatCount,
@@ -33,7 +33,7 @@ export function loadFacts(record: RunRecord): Fact[] {
   return facts.filter((fact) => fact !== false)
 }
 
-/** What the virtual network carried, and what it added to each round trip. */
+/** The traffic through the virtual network, and the time that it added to each round trip. */
 function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
   const { packets, bytes, lost, delayed, cpuS, held } = network
   const disturbed = `${formatCount(lost)} dropped and ${formatCount(delayed)} delayed by fault injection`
@@ -45,7 +45,10 @@ function networkFacts(network: NonNullable<RunRecord['network']>): Fact[] {
   ]
 }
 
-/** Of the time that somebody wanted to run: an idle machine has little to take away. */
+/**
+ * Steal time is shown as a share of CPU demand rather than of elapsed time, because an idle machine has little to
+ * steal.
+ */
 function stolenText({ usedS, stolenS }: NonNullable<RunRecord['machineCpu']>): string {
   if (stolenS === 0) return 'none'
   const share = formatPercent(stolenS / (usedS + stolenS))

@@ -1,4 +1,4 @@
-/** What became of the probe cycles of a run, in figures that add up. */
+/** Accounts for the outcome of every probe cycle in a run, as sums that add up. */
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, textOf } from '../document.ts'

@@ -1,11 +1,11 @@
-/** The reasons, for a run's headline, why its cluster was not whole again after a fault or at the end. */
+/** Finds the reasons, for a run's headline, why the cluster did not recover after a fault or by the end of the run. */
 
 import { plural } from '../../formatting/format.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-/** `bad`: the scenario waited in vain. `care`: the run may only have ended too soon. */
+/** `bad`: the scenario waited for recovery and timed out. `care`: the run may just have ended too soon. */
 type Recovery = { readonly bad: readonly string[]; readonly care: readonly string[] }
 
 export function recoveryOf(record: RunRecord): Recovery {
@@ -16,14 +16,14 @@ export function recoveryOf(record: RunRecord): Recovery {
       ? { bad: [unhealed], care: [] }
       : { bad: [], care: [`${unhealed} by the end of the run`] }
   }
-  // A scenario ends the moment that the members agree, which `sizes` no longer shows.
+  // A scenario ends as soon as the members agree, which is too late to appear in `sizes`.
   const hasJustAgreed = record.faults.some(
     ({ agreedAtS }) => agreedAtS !== null && agreedAtS >= 0.995 * record.durationS,
   )
   if (hasNotConverged(record) || (hasJustAgreed && !hasWaited)) return { bad: [], care: [] }
   const isSlow = hasWaited && record.detection.every(({ allDeadS }) => allDeadS !== null)
-  const doubt = lossText(record) ?? (isSlow ? 'the cluster did not converge in time' : undefined)
-  return { bad: [], care: doubt === undefined ? [] : [doubt] }
+  const concern = lossText(record) ?? (isSlow ? 'the cluster did not converge in time' : undefined)
+  return { bad: [], care: concern === undefined ? [] : [concern] }
 }
 
 function unhealedText({
@@ -35,12 +35,12 @@ function unhealedText({
   // A rejoin has no time if all survivors restarted too. The cluster's agreement shows it then.
   const hasAgreedAfter = (atS: number): boolean =>
     faults.some(({ agreedAtS }) => agreedAtS !== null && atS <= agreedAtS && agreedAtS <= durationS)
-  const outcasts = detection.filter(
+  const notRejoined = detection.filter(
     ({ backAtS, rejoinedAtS }) =>
       backAtS !== null && rejoinedAtS === null && !hasAgreedAfter(backAtS),
   )
-  if (outcasts.length > 0) {
-    const members = new Set(outcasts.map(({ member }) => member)).size
+  if (notRejoined.length > 0) {
+    const members = new Set(notRejoined.map(({ member }) => member)).size
     return `${plural(members, 'restarted member')} did not rejoin for every survivor`
   }
   // Records of format 1 have no time of reconvergence.

@@ -1,4 +1,4 @@
-/** What there is to say of a run: how it went, its figures and their doubts, then what explains them. */
+/** The report of a run: the verdict, the headline metrics and warnings, then the details. */
 
 import { runCharts } from '../../charts/run-charts.ts'
 import type { RunTables } from '../../diagnosis/recorded/story.ts'
@@ -44,7 +44,7 @@ export type RunDetails = RunTables & {
   readonly syscalls?: SyscallFindings | undefined
 }
 
-const BESIDE: readonly string[] = ['rtt-cumulative', 'rtt-tail', 'rolling-jitter']
+const SIDE_BY_SIDE_CHARTS: readonly string[] = ['rtt-cumulative', 'rtt-tail', 'rolling-jitter']
 
 export function runDocument(record: RunRecord, details: RunDetails = {}): Document {
   const { probes, changes = [], links = [], syscalls } = details
@@ -58,12 +58,12 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     newsAgePart(record),
   ])
   const answer = headlineNumbers(record)
-  const isOfCrashes = record.detection.length > 0
+  const hasCrashes = record.detection.length > 0
   const isSteady = record.faults.length === 0
   const latency = part('detail', 'latency', 'Round-trip time', [
     chartsOf(named('rtt-distribution')),
     chartsOf(named('rtt-over-time')),
-    chartsOf(named(...BESIDE)),
+    chartsOf(named(...SIDE_BY_SIDE_CHARTS)),
     latencyTable(record),
     textOf(bareRttText(record)),
     textOf(answerTimeText(record)),
@@ -74,7 +74,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     thresholdTable(record),
     warningsOf(record.warnings),
     isSteady ? latency : undefined,
-    isOfCrashes ? detection : undefined,
+    hasCrashes ? detection : undefined,
     part('detail', 'views', 'Membership views', [chartsOf(named('cluster-size', 'member-views'))]),
     part('detail', 'besides', 'Other metrics', [
       { kind: 'numbers', numbers: otherNumbers(record, headlineGroups(record)) },
@@ -83,7 +83,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     part('detail', 'where-it-goes', 'RTT breakdown', [
       chartsOf(named('segments'), segmentWords(record)),
     ]),
-    isOfCrashes ? undefined : detection,
+    hasCrashes ? undefined : detection,
     hostsPart(record, probes),
     slowCycles(record),
     part('detail', 'load', 'Message load and resource use', [

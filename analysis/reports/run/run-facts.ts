@@ -1,4 +1,4 @@
-/** What a run was measured on, with and under. */
+/** The environment and configuration of a run, as lists of facts. */
 
 import { formatBytes, formatDuration, formatNumber, plural } from '../../formatting/format.ts'
 import {
@@ -43,7 +43,7 @@ export function configFacts(record: RunRecord): Fact[] {
   return [...settings, ['seed', String(record.seed)]]
 }
 
-/** `35 times, 12.4 ms in all, at most 1.20 ms`; a maximum that may be of an agent's start says so. */
+/** `35 times, 12.4 ms in total, at most 1.20 ms`. A maximum that may date from the agent's startup is marked as such. */
 export function pausesText({ count, totalS, maxS, measuredMaxS }: Pauses): string {
   const most =
     measuredMaxS !== null

@@ -1,4 +1,4 @@
-/** The numbers a reader looks for first, each with what is needed to judge it.  */
+/** The common metrics of a run, each with a note that helps to interpret it. */
 
 import {
   ABSENT,
@@ -104,7 +104,7 @@ export function otherNumbers(record: RunRecord, shown: readonly MetricGroup[]): 
   ]
 }
 
-/** Directly or through a relay; nothing where that is not known. */
+/** The share of probes acknowledged directly or through a relay. Empty if it is unknown. */
 function answeredShare({ probes: { sent, acked, ackedIndirect } }: RunRecord): string {
   if (sent === null || sent === 0 || acked === null || ackedIndirect === null) return ''
   return `${formatPercent((acked + ackedIndirect) / sent)} answered`

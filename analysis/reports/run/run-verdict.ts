@@ -1,4 +1,4 @@
-/** A run in one sentence: whether it can be used, and the first thing a reader should know of it. */
+/** Summarizes a run in one sentence: whether its results are usable, and its most important findings. */
 
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import { healingsOf } from '../../metrics/detection/healings.ts'
@@ -87,12 +87,12 @@ export function verdictOf(record: RunRecord): Verdict {
   if (ofDisturbed > 0) {
     care.push(`members with an injected fault suspected ${plural(ofDisturbed, 'time')}`)
   }
-  // Probes of a crashed member must time out; of a healthy cluster none should.
+  // Probes to a crashed member are expected to time out, but in a healthy cluster none should.
   if (timedOut !== null && timedOut > 0 && record.faults.length === 0) {
     care.push(`${plural(timedOut, 'probe')} timed out`)
   }
 
-  // What is not reported is neither good nor bad.
+  // Claim a good result only for states that the implementation reports.
   const fine: string[] = []
   if (detection.length > 0 && missed === 0) {
     fine.push(`${allOf(detection.length)} detected by every survivor`)
@@ -110,7 +110,7 @@ export function verdictOf(record: RunRecord): Verdict {
   const interruptions = interruptionsOf(record)
   const healings =
     detection.length === 0 && reported.failures ? healingsOf(record.faults) : undefined
-  const story = [
+  const faultSummary = [
     ...(interruptions === undefined ? [] : interruptionSentences(interruptions)),
     ...(healings?.agreedAfterS === undefined || healings.never > 0
       ? []
@@ -118,8 +118,8 @@ export function verdictOf(record: RunRecord): Verdict {
   ]
 
   const tone = bad.length > 0 ? 'bad' : care.length > 0 ? 'attention' : 'good'
-  const said = [...story, ...bad, ...care, ...(tone === 'bad' ? [] : fine)]
-  return { tone, text: `${asSentence(said.join('; ') || 'nothing was measured')}.`, ...quote }
+  const clauses = [...faultSummary, ...bad, ...care, ...(tone === 'bad' ? [] : fine)]
+  return { tone, text: `${asSentence(clauses.join('; ') || 'nothing was measured')}.`, ...quote }
 }
 
 /** `4 agents, steady, 30 s, preset default`, or `8 members of serf 0.9.4, crash, …`. */

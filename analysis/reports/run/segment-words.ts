@@ -1,4 +1,4 @@
-/** Where the round trip goes, for those who see no chart. */
+/** The RTT breakdown as a table and text, for formats without charts. */
 import { segmentTable } from '../../charts/segment-table.ts'
 import { plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'

@@ -1,6 +1,6 @@
 /**
- * The slowest probe cycles as bars: the six segments of the round trip where the cycle could be split, else
- * its spans, which tell of relays and time-outs.
+ * The slowest probe cycles as timelines. A cycle shows its six RTT segments if it could be split, and otherwise its
+ * spans, which include relays and timeouts.
  */
 import { cycleId } from '../../charts/probe-dots.ts'
 import { shortNames } from '../../charts/short-names.ts'
@@ -11,10 +11,10 @@ import { type Bar, type Part, part, presentOf, type Timeline } from '../document
 import { blameText } from './why-slow-text.ts'
 
 type Span = SlowCycle['spans'][number]
-type Place = { readonly span: Span; readonly depth: number }
+type NestedSpan = { readonly span: Span; readonly depth: number }
 type Short = (address: string) => string
 
-/** Deeper nesting than any trace of ours has; a broken one must not run off the page. */
+/** Our traces never nest this deep. The limit keeps a malformed trace from running off the page. */
 const DEPTH_MAX = 6
 
 export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefined {
@@ -57,7 +57,7 @@ function timeline(cycle: SlowCycle, short: Short, segments: Segments | null): Om
   }
 }
 
-/** End to end. What a cycle blames a segment for is its excess over that segment's median. */
+/** Lays the segments end to end. `blame` holds each segment's excess over its median, so the median is added back. */
 function segmentBars(
   { agent, target, blame }: SlowCycle,
   short: Short,
@@ -97,22 +97,22 @@ function barOf(
 }
 
 /** Parents before their children, siblings by time. A span whose parent is not here counts as a root. */
-function inOrder(spans: readonly Span[]): Place[] {
+function inOrder(spans: readonly Span[]): NestedSpan[] {
   const known = new Set(spans.map((span) => span.spanId))
   const children = Map.groupBy(
     spans.toSorted((a, b) => a.startS - b.startS),
     (span) => (span.parentSpanId !== null && known.has(span.parentSpanId) ? span.parentSpanId : ''),
   )
-  const places: Place[] = []
+  const ordered: NestedSpan[] = []
   const placed = new Set<Span>()
-  const place = (span: Span, depth: number) => {
+  const visit = (span: Span, depth: number) => {
     if (placed.has(span)) return
     placed.add(span)
-    places.push({ span, depth: Math.min(depth, DEPTH_MAX) })
-    for (const child of children.get(span.spanId) ?? []) place(child, depth + 1)
+    ordered.push({ span, depth: Math.min(depth, DEPTH_MAX) })
+    for (const child of children.get(span.spanId) ?? []) visit(child, depth + 1)
   }
-  for (const root of children.get('') ?? []) place(root, 0)
-  // Spans that are each other's parents hang from no root, and are shown all the same.
-  for (const span of spans) place(span, 0)
-  return places
+  for (const root of children.get('') ?? []) visit(root, 0)
+  // Spans in a parent cycle are not reachable from a root, but are still shown.
+  for (const span of spans) visit(span, 0)
+  return ordered
 }

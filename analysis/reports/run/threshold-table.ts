@@ -1,4 +1,4 @@
-/** What a run was to reach, and whether it did. */
+/** The table of a run's thresholds and whether each was met. */
 
 import { ABSENT } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
@@ -6,7 +6,9 @@ import { METRICS } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Cell, Table } from '../document.ts'
 
-/** Undefined where nothing was asked for. `isOver`: what is not known yet never will be. */
+/**
+ * Returns undefined without thresholds. Until `isOver`, a threshold without a value is shown as open instead of missed.
+ */
 export function thresholdTable(
   { thresholds }: Pick<RunRecord, 'thresholds'>,
   isOver = true,

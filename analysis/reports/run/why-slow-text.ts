@@ -1,14 +1,14 @@
-/** What made a slow cycle slow, in one sentence. */
+/** Explains in one sentence where a slow cycle spent its time. */
 import { formatDuration } from '../../formatting/format.ts'
 import type { SegmentName } from '../../metrics/latency/segments.ts'
 import { BLAME_GROUPS, type BlameGroup } from '../../metrics/latency/why-slow.ts'
 import type { Blame, SlowCycle } from '../../records/run-record.ts'
 
-/** Who holds less than this share of the excess is not named. */
+/** A group with less than this share of the excess is not named. */
 const NAMED_SHARE_MIN = 0.2
 /** A segment with this share of its group's excess is named instead of the group. */
 const SEGMENT_SHARE_MIN = 0.8
-/** A cycle that exceeds the usual by less than this share of itself has nobody to blame. */
+/** A cycle whose excess over the medians is less than this share of its RTT counts as normal. */
 const EXCESS_SHARE_MIN = 0.1
 
 const GROUP_PLACES: Readonly<Record<BlameGroup, string>> = {
@@ -26,13 +26,13 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
   handling: 'in the prober’s handling of the ack',
 }
 
-/** `1.80 ms: 1.50 ms waking up at the peer` of the slowest cycle that could be split. */
+/** Describes the slowest cycle that could be split: `1.80 ms: 1.50 ms waking up at the peer`. */
 export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
   const cycle = slowest.find(({ blame }) => blame !== null)
   return cycle === undefined ? undefined : `${formatDuration(cycle.answerS)}: ${blameText(cycle)}`
 }
 
-/** `1.50 ms waking up at the peer`, counted from the medians; or why that is not known. */
+/** Describes the excess over the medians (`1.50 ms waking up at the peer`), or why it is unknown. */
 export function blameText({ answerS, outcome, blame }: SlowCycle): string {
   if (answerS === null) return 'no breakdown: no ack received'
   if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
@@ -54,7 +54,7 @@ function places(blame: Blame, answerS: number): string[] {
     })
 }
 
-/** Lag is no part of the RTT, but what delays a thread often delays both. */
+/** Scheduling lag is not part of the RTT, but a delayed thread often increases both. */
 function late({ lagS, excessS }: Blame, answerS: number): string[] {
   const isLate = lagS >= Math.max(excessS * NAMED_SHARE_MIN, answerS * EXCESS_SHARE_MIN)
   return isLate ? [`and the ping was sent ${formatDuration(lagS)} late`] : []

@@ -1,9 +1,9 @@
-/** What packets told: how long members themselves took to answer, and how old news was when it arrived. */
+/** Reports the packet observer's statistics: ping response times and the dissemination time of membership updates. */
 import { formatCount, formatDuration, formatInterval } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Part, part, type Table } from '../document.ts'
 
-/** Empty where nobody saw the packets. */
+/** Empty if packets were not observed. */
 export function answerTimeText({ witnessed }: RunRecord): string {
   const answer = witnessed?.answerTime
   if (typeof answer?.p50 !== 'number') return ''
@@ -13,18 +13,18 @@ export function answerTimeText({ witnessed }: RunRecord): string {
 }
 
 const TITLE = 'Dissemination time of membership updates'
-const NEWS = [
+const UPDATE_KINDS = [
   ['suspect', 'suspect'],
   ['alive', 'alive (refutation)'],
   ['dead', 'dead'],
   ['left', 'left'],
 ] as const
 
-/** Undefined where there was no news, or nobody saw it. */
+/** Returns undefined if packets were not observed or carried no updates. */
 export function newsAgePart({ witnessed }: RunRecord): Part | undefined {
   if (witnessed === null) return undefined
-  const told = NEWS.filter(([status]) => witnessed.newsAge[status].count > 0)
-  if (told.length === 0) return undefined
+  const observed = UPDATE_KINDS.filter(([status]) => witnessed.newsAge[status].count > 0)
+  if (observed.length === 0) return undefined
   const table: Table = {
     kind: 'table',
     label: TITLE,
@@ -35,7 +35,7 @@ export function newsAgePart({ witnessed }: RunRecord): Part | undefined {
       { name: 'p90', holds: 'number', rank: 1 },
       { name: 'max', holds: 'number', rank: 0 },
     ],
-    rows: told.map(([status, name]) => {
+    rows: observed.map(([status, name]) => {
       const { count, p50, p90, max } = witnessed.newsAge[status]
       return [name, formatCount(count), ...[p50, p90, max].map((age) => formatDuration(age))]
     }),

@@ -26,7 +26,7 @@ import {
 
 const ROWS_SHORT = 16
 
-/** The tools of both captures: durations of different ones cannot be compared. */
+/** The tools that made the two captures. Durations from different tools are not comparable. */
 export type DiffTools = { readonly a: string | null; readonly b: string | null }
 
 const COUNT_WORDS: Readonly<Record<DiffVerdict, string>> = {
@@ -73,7 +73,7 @@ export function diffBlocks(
   ])
 }
 
-/** First what is called how often, then how long that takes. */
+/** Lists call counts first, then durations. */
 export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
   const data = {
     columns: [
@@ -99,7 +99,7 @@ export function diffTable({ per, rows }: SyscallDiff): Table | undefined {
   return tableOf('System calls in A and B', data, look)
 }
 
-/** What became more stands out from what became less. */
+/** Highlights increases and decreases in different tones. */
 function wordOf({ presence, calls }: CallDiff): Cell {
   const text = presence === 'both' ? COUNT_WORDS[calls.verdict] : presence
   if (text === 'new' || text === 'more') return { text, tone: 'attention' }
@@ -133,7 +133,7 @@ export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   ]
 }
 
-/** `8.67 µs → 47.7 µs, +451 %, longer`. A call that is in one capture only has nothing to be compared with. */
+/** `8.67 µs → 47.7 µs, +451 %, longer`. A call that appears in only one capture gets no change. */
 function timeText({ presence, p50S }: CallDiff): string {
   if (presence !== 'both') return bothText(p50S)
   const parts = [bothText(p50S), changeText(p50S), TIME_WORDS[p50S.verdict]]

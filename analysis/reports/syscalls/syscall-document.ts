@@ -1,4 +1,4 @@
-/** What there is to say of captured system calls: as a document, and as a part of a run's. */
+/** The report of a system call capture, as a document of its own or as a section of a run's report. */
 import { syscallTimeline } from '../../charts/syscall-timeline.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
@@ -42,7 +42,7 @@ import {
 } from './syscall-text.ts'
 
 const ROWS_SHORT = 8
-/** The first of them are what somebody asks for who looks only briefly. */
+/** This many of the numbers are shown in the summary. The rest go under "Other metrics". */
 const ANSWER_NUMBERS = 4
 
 export function syscallDocument(findings: SyscallFindings): Document {
@@ -55,7 +55,7 @@ export function syscallDocument(findings: SyscallFindings): Document {
   }
 }
 
-/** For a report that has other things in it too. */
+/** The report's blocks, for embedding in another report. */
 export function syscallBlocks(findings: SyscallFindings): Block[] {
   const { report, warnings, facts } = findings
   const numbers = syscallNumbers(findings)
@@ -106,7 +106,7 @@ function callPart(report: SyscallReport): Part | undefined {
   ])
 }
 
-/** Waits are told by how long calls took. */
+/** Waits are identified by call duration, so this section needs a capture with durations. */
 function waitPart(report: SyscallReport): Part | undefined {
   if (!hasDurations(report)) return undefined
   return part('detail', 'waits', 'Waiting', [
@@ -144,8 +144,8 @@ function busiestPart({ busiest }: SyscallReport): Part | undefined {
   const timeline = syscallTimeline(busiest)
   if (timeline === undefined || busiest === null) return undefined
   const { calls, lengthS, atS } = busiest
-  const told = `${plural(calls, 'call')} in ${formatDuration(lengthS)}, ${formatDuration(atS)} into the capture`
-  return part('detail', 'busiest', 'Timeline', [chartsOf([timeline], [textOf(told)])])
+  const summary = `${plural(calls, 'call')} in ${formatDuration(lengthS)}, ${formatDuration(atS)} into the capture`
+  return part('detail', 'busiest', 'Timeline', [chartsOf([timeline], [textOf(summary)])])
 }
 
 function unrecognized({ unrecognized: lines }: SyscallReport): Part | undefined {

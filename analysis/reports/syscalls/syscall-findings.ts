@@ -1,4 +1,4 @@
-/** What a report of a capture of system calls is made from, whichever form it takes. */
+/** The input for a system call report in any format. */
 
 import { formatDurationShort } from '../../formatting/format.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
@@ -8,7 +8,7 @@ import { targetLabel } from '../captures/target-label.ts'
 import type { Fact } from '../document.ts'
 
 export type SyscallFindings = {
-  /** What was watched, as a title: `System calls of 127.0.0.1:9000`. */
+  /** A title that names the traced process: `System calls of 127.0.0.1:9000`. */
   readonly title: string
   /** Capture, tool and time in one line. */
   readonly about: string
@@ -18,7 +18,7 @@ export type SyscallFindings = {
   /** Tracing overhead; null if not measured. */
   readonly cost: CaptureCost | null
   readonly warnings: readonly Warning[]
-  /** Tool, options, target, machine: what else a reader needs. */
+  /** Details of the tool, its options, the target and the machine. */
   readonly facts: readonly Fact[]
 }
 

@@ -1,4 +1,4 @@
-/** The numbers that a reader of a capture of system calls looks for first. */
+/** The headline numbers of a system call capture. */
 import {
   formatCount,
   formatDuration,
@@ -90,7 +90,7 @@ function median(label: string, { p50S, intervals, count }: CallTiming): Headline
   return { label, value: formatDuration(p50S), note, alarming: false }
 }
 
-/** From here on what is shown is as much the tool as the process. */
+/** From this slowdown on, the results reflect the tracer as much as the process. */
 const ALARMING_RATIO = 2
 
 function ratio(

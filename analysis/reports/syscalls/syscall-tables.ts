@@ -21,7 +21,7 @@ import type { Cell, Table } from '../document.ts'
 
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 
-/** Most working time first. The last column but one draws how long calls took, one character per doubling. */
+/** Sorted by active time. The second-last column is a histogram of durations, with one character per doubling. */
 export function callTable(report: SyscallReport): Table | undefined {
   const { bySyscall, spanS } = report
   if (bySyscall.length === 0) return undefined
@@ -76,7 +76,7 @@ export function waitTable({ waits, waitS }: SyscallReport): DataTable {
         : `${fromS === 0 ? 'less than' : `${formatDurationShort(fromS)} to`} ${formatDurationShort(toS)}`,
       formatCount(calls),
       formatDuration(totalS),
-      // Those counted as working.
+      // `ready` calls count as active time, not as waiting.
       length === 'ready' || waitS === 0 ? '' : formatPercent(totalS / waitS),
       formatCount(timedOut),
     ]),
@@ -174,7 +174,7 @@ export function inferredTable({ inferred }: SyscallReport): DataTable {
   }
 }
 
-/** Null where no call told how long it took. */
+/** Null if no call has a duration. */
 function workS({ timing, waitS }: SyscallRow): number | null {
   return timing.count === 0 ? null : timing.totalS - waitS
 }
@@ -193,7 +193,7 @@ function zeroAsNothing(count: number): string {
   return count === 0 ? '' : formatCount(count)
 }
 
-/** Datagrams, or calls where there are none, and bytes. */
+/** The datagram count (or the call count if there are no datagrams), and the bytes. */
 function trafficCells({ calls, datagrams, bytes }: Traffic): [string, string] {
   return calls === 0 ? ['', ''] : [formatCount(datagrams || calls), formatBytes(bytes)]
 }

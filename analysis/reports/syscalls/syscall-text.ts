@@ -1,4 +1,4 @@
-/** What a capture of system calls says, in sentences. */
+/** The sentences of a system call report. */
 
 import {
   formatCount,
@@ -13,7 +13,7 @@ import type { CaptureCost } from '../../records/capture-record.ts'
 import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import type { SyscallFindings } from './syscall-findings.ts'
 
-/** `1,155 calls in 9.98 s (116 a second) on 3 threads: 12.5 ms working, 29.7 s waiting`. */
+/** `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
 export function callsText(report: SyscallReport): string {
   const { calls, spanS, callsPerSecond, workS, waitS, threads, rest } = report
   const span =
@@ -82,7 +82,7 @@ export function boundaryText({ protocol }: SyscallReport): string | undefined {
   return `RTT from system calls, from the start of the ping’s send call to the end of the call that received its ack: ${medianText(rtt)}${beside}`
 }
 
-/** Undefined where nobody pinged. */
+/** Returns undefined if the process received no pings. */
 export function answersText({ protocol }: SyscallReport): string | undefined {
   if (protocol === null || protocol.answers.pings === 0) return undefined
   const { pings, answered, time } = protocol.answers
@@ -106,7 +106,7 @@ export function medianText({ count, p50S, maxS, intervals }: CallTiming): string
   return `${median}, max ${formatDuration(maxS)}, ${plural(count, 'sample')}`
 }
 
-/** What watching cost, against an equal moment without. Undefined where that was not measured. */
+/** The tracing overhead, relative to an equally long period without tracing. Returns undefined if it was not measured. */
 export function costText({ cost, tool }: SyscallFindings): string | undefined {
   if (cost === null) return undefined
   const rtt = changeText(cost.rttP50S, formatDuration)

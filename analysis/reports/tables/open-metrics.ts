@@ -1,4 +1,4 @@
-/** The figures of a run in OpenMetrics' text format, which Prometheus and others import. */
+/** The metrics of a run in the OpenMetrics text format, which Prometheus and other tools import. */
 import { METRICS, type Metric } from '../../metrics/comparison/metrics.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 

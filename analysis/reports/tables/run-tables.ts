@@ -1,4 +1,4 @@
-/** A run as tables, for tools that ask questions of data: a row for each thing that happened, times from the start of the measured part. */
+/** A run as tables for data analysis tools, with a row per event. Times are relative to the start of the measurement. */
 import { cycleAt, type ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
@@ -9,7 +9,7 @@ type Value = string | number | null
 export type RunColumn = {
   readonly name: string
   readonly holds: 'text' | 'number' | 'count'
-  /** What it is, and in which unit. */
+  /** The column's meaning and unit. */
   readonly about: string
   readonly values: readonly Value[]
 }
@@ -28,14 +28,14 @@ export type RunData = {
 }
 
 export function runTables(data: RunData): RunTable[] {
-  return [probesOf(data), viewsOf(data), packetsOf(data), newsOf(data), faultsOf(data)]
+  return [probesOf(data), viewsOf(data), packetsOf(data), disseminationOf(data), faultsOf(data)]
 }
 
 type Columns<Row> = Readonly<
   Record<string, readonly [RunColumn['holds'], about: string, of: (row: Row) => Value]>
 >
 
-/** Every table says first which run it is of, so that those of several can be read together. */
+/** Every table starts with a run id column, so that the tables of several runs can be queried together. */
 function tableOf<Row>(
   { id }: RunRecord,
   name: string,
@@ -141,7 +141,7 @@ function packetsOf({ record, unanswered }: RunData): RunTable {
   })
 }
 
-function newsOf({ record }: RunData): RunTable {
+function disseminationOf({ record }: RunData): RunTable {
   const rows = Object.entries(record.witnessed?.newsAge ?? {})
   const about = 'dissemination time of membership updates'
   return tableOf(record, 'news', about, rows, {

@@ -1,4 +1,4 @@
-/** A table of data as CSV, with a line of names. */
+/** A data table as CSV, with a header row. */
 import { csvField } from '../../records/csv.ts'
 import type { RunTable } from './run-tables.ts'
 

@@ -24,7 +24,7 @@ const textOf = (...points: ReturnType<typeof pointOf>[]) =>
   )
 
 describe('the report of a search for settings', () => {
-  test('names those that do, what each costs, and the command for other implementations', () => {
+  test('names the settings that meet the goal, their costs, and the command for other implementations', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 96 }))
     assert.match(text, /With preset lan, 95 % of crashes are fully detected within 5 s/)
     assert.match(text, /preset wan \| too slow \| 60\.0 %/)
@@ -34,27 +34,27 @@ describe('the report of a search for settings', () => {
     assert.doesNotMatch(text, /serf agent|--preset wan/)
   })
 
-  test('says what the time that was simulated cannot show, and how much can', () => {
+  test('says when the simulated time is too short, and how many runs are needed', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 0, hours: 24 }))
     assert.match(text, /more runs are needed to bound the false positive rate/)
     assert.match(text, /in 24h: .* 3\.69 per day/)
     assert.match(text, /--runs 74/)
   })
 
-  test('says how to go on where one that was wrong now and then may be good', () => {
+  test('suggests more runs for a configuration that met the goal only on average', () => {
     const text = textOf(slow, pointOf('lan', { runs: 20, late: 0, wrong: 2, hours: 96 }))
     assert.match(text, /❌ .*\(2 tried\)/)
     assert.match(text, /swimbench simulate --resume simulate-1 --runs 80/)
   })
 
-  test('tells settings apart by what differs', () => {
+  test('labels configurations by the settings that differ', () => {
     const lan = pointOf('lan', { runs: 4, late: 60, wrong: 0, hours: 24 })
     const settings = { 'probe-interval': '500ms', suspicion: '1.5s', preset: 'lan' }
     const text = textOf(slow, { ...lan, settings })
     assert.match(text, /probe-interval 500ms \| 1\.5s \| too slow/)
   })
 
-  test('advises nothing where nothing was shown to do', () => {
+  test('recommends nothing if no configuration met the goal', () => {
     const text = textOf(slow)
     assert.match(text, /❌ .*\(1 tried\)/)
     assert.doesNotMatch(text, /Recommended settings/)

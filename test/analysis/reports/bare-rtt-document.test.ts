@@ -6,7 +6,7 @@ import { rowsIn, saidIn } from '../../support/in-document.ts'
 
 const rtt = summarizeLatency([Float64Array.from({ length: 100 }, (_, index) => (80 + index) / 1e6)])
 
-test('the bare round trip has percentiles with their intervals, and how it was measured', () => {
+test('the baseline RTT report has percentiles with intervals, and the measurement method', () => {
   const document = bareRttDocument({ gapS: 0.1, rtt, lost: 0 })
   assert.deepEqual(document.about, ['two processes, no protocol, one round trip every 100 ms'])
   const rows = rowsIn(document, 'RTT and scheduling lag')
@@ -15,6 +15,6 @@ test('the bare round trip has percentiles with their intervals, and how it was m
   assert.equal(saidIn(document), '')
 })
 
-test('round trips that were lost are told of', () => {
+test('lost round trips are reported', () => {
   assert.equal(saidIn(bareRttDocument({ gapS: 1, rtt, lost: 2 })), '2 round trips unanswered.')
 })

@@ -11,7 +11,7 @@ const verdictOf = (some: Partial<Bisection>) => documentOf(some).verdict
 const [, , culprit] = sampleBisection().commits
 
 describe('the document of a bisection', () => {
-  test('names the culprit first, with how much it moved the metric and how sure that is', () => {
+  test('names the culprit first, with the size of the change and the confidence', () => {
     assert.ok(culprit !== undefined)
     const found = documentOf({ outcome: 'found', culprit, suspects: [culprit] })
     assert.equal(found.title, 'rtt.p50 from v1 (00000000) to HEAD (44444444)')
@@ -22,7 +22,7 @@ describe('the document of a bisection', () => {
     })
   })
 
-  test('names all suspects where those between could not be decided', () => {
+  test('names all suspects if the search could not narrow them down', () => {
     assert.deepEqual(verdictOf({})?.word, 'Narrowed down')
     assert.match(
       verdictOf({})?.text ?? '',
@@ -59,13 +59,13 @@ describe('the document of a bisection', () => {
     assert.match(saidIn(documentOf()), /^22222222 was skipped: 22222222 does not build\.$/m)
   })
 
-  test('names a commit once that was asked for by its own name', () => {
+  test('names a commit once if it was given by its hash', () => {
     const good = { ...sampleBisection().good, name: '000000000000' }
     assert.equal(documentOf({ good }).title, 'rtt.p50 from 00000000 to HEAD (44444444)')
   })
 })
 
-test('a step is told in a few words', () => {
+test('a step is summarized in a few words', () => {
   const words = sampleBisection().steps.map((step) => withoutLooks(stepText(step)))
   assert.equal(words[0], 'bad, +152 % (+131 % … +176 %), 6 blocks, confidence 99.8 %')
   assert.equal(words[1], 'skipped, 22222222 does not build')

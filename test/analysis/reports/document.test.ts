@@ -17,8 +17,8 @@ import {
 const table = { columns: [], rows: [] }
 const chartOf = (id: string) => ({ id, title: id, summary: '', heightPx: 1, option: {}, table })
 
-describe('what has nothing to say', () => {
-  test('is no block', () => {
+describe('empty content', () => {
+  test('produces no block', () => {
     assert.equal(textOf(undefined, ''), undefined)
     assert.equal(warningsOf([]), undefined)
     assert.equal(chartsOf([undefined]), undefined)
@@ -26,7 +26,7 @@ describe('what has nothing to say', () => {
     assert.equal(part('answer', 'x', 'X', [textOf(), undefined]), undefined)
   })
 
-  test('is no column, unless it is the first', () => {
+  test('produces no column, except for the first', () => {
     const rows = [
       ['', '–', { text: '' }, '1'],
       ['', '', '–', ''],
@@ -45,7 +45,7 @@ describe('what has nothing to say', () => {
   })
 })
 
-test('a table holds numbers, but for its first column and those it is told of', () => {
+test('table columns are numeric, except for the first and those declared as text', () => {
   const data = { columns: ['call', 'calls', 'what'], rows: [['read', '1', 'x']] }
   const holds = (texts?: readonly number[]) =>
     tableOf('x', data, texts && { texts })?.columns.map((column) => column.holds)
@@ -62,7 +62,7 @@ test('sentences begin with a capital, unless they begin with a name', () => {
   })
 })
 
-test('charts are found wherever they stand', () => {
+test('charts are found in nested parts', () => {
   const inner = part('detail', 'in', 'In', [chartsOf([chartOf('c')])])
   const blocks: (Block | undefined)[] = [
     chartsOf([chartOf('a'), chartOf('b')]),
@@ -72,7 +72,7 @@ test('charts are found wherever they stand', () => {
   assert.deepEqual(ids, ['a', 'b', 'c'])
 })
 
-test('files are the last part, where there are any', () => {
+test('files are listed in the last part, if there are any', () => {
   const document: Document = { command: 'run', title: 'x', about: [], blocks: [] }
   assert.deepEqual(withFiles(document, []), document)
   const links = [{ label: 'record', path: 'record.json' }]

@@ -15,7 +15,7 @@ import {
 const anything = fc.string({ unit: 'binary' })
 
 describe('html', () => {
-  test('escapes text and keeps HTML of its own', () => {
+  test('escapes text and leaves Html values unchanged', () => {
     const inner = html`<b>${'<&"\'>'}</b>`
     assert.equal(
       html`<p>${inner}${['a', 1]}${undefined}</p>`.text,
@@ -46,7 +46,7 @@ describe('JSON in a script element', () => {
     assert.ok(!scriptJson('</script><!--').text.includes('<'))
   })
 
-  test('and program text keep the element whole', () => {
+  test('and script text cannot close the element', () => {
     const program = 'const a = "</script>"; const b = "<!--"; if (x<script.y) f()'
     const { text } = elementText(program)
     assert.ok(!/<\/script|<!--/i.test(text))
@@ -58,7 +58,7 @@ describe('JSON in a script element', () => {
 })
 
 describe('printable text', () => {
-  test('spells out what could drive a terminal or turn the direction of writing', () => {
+  test('spells out terminal control and text direction characters', () => {
     assert.equal(printable('a\u001b[31mb\u202ec\u0000'), 'a\\u001b[31mb\\u202ec\\u0000')
     assert.equal(printable('two\r\nlines\tand'), 'two lines and')
     fc.assert(
@@ -78,7 +78,7 @@ test('every string of a record is made printable, and nothing else is changed', 
 })
 
 describe('Markdown text', () => {
-  test('is no markup', () => {
+  test('produces no markup', () => {
     assert.equal(markdownText('a|b'), 'a\\|b')
     assert.equal(markdownText('<img src=x>'), '&lt;img src=x&gt;')
     assert.equal(markdownText('@someone'), '@<!-- -->someone')
@@ -93,7 +93,7 @@ describe('Markdown text', () => {
     assert.equal(markdownText('fixes #12'), 'fixes #<!-- -->12')
   })
 
-  test('never has a bare character that means something', () => {
+  test('never contains an unescaped special character', () => {
     fc.assert(
       fc.property(anything, (text) => {
         const bare = markdownText(text).replace(/\\[\\`*_[\]|~$+=.)-]|[@#]<!-- -->/g, '')
@@ -102,7 +102,7 @@ describe('Markdown text', () => {
     )
   })
 
-  test('in a summary is escaped without backslashes, which would be seen there', () => {
+  test('in a summary is escaped without backslashes, which would be visible there', () => {
     assert.equal(
       markdownSummary('a_b [x] <img> & @all #1'),
       'a_b [x] &lt;img&gt; &amp; @<!-- -->all #<!-- -->1',

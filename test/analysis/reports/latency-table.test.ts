@@ -5,10 +5,10 @@ import { plainText } from '../../../analysis/reports/document.ts'
 import { latencyTable } from '../../../analysis/reports/latency-table.ts'
 import { shownRun } from '../../support/shown-run.ts'
 
-describe('latencies in figures', () => {
+describe('the latency table', () => {
   const { rtt, lag, bareRtt } = shownRun()
 
-  test('have their intervals, or the number of samples that would give the missing ones', () => {
+  test('shows intervals, or the number of samples that a missing one needs', () => {
     const rows = latencyTable({ rtt })?.rows.map((row) => row.map(plainText))
     assert.deepEqual(rows, [
       ['samples', '120', ''],
@@ -25,7 +25,7 @@ describe('latencies in figures', () => {
     ])
   })
 
-  test('stand beside the lag and the bare round trips that were measured', () => {
+  test('has columns for the measured lag and baseline RTT', () => {
     const namesOf = (after: typeof rtt | null) =>
       latencyTable({ rtt, lag, bareRtt: bareRtt && { ...bareRtt, after } })?.columns.map(
         ({ name }) => name,
@@ -37,7 +37,7 @@ describe('latencies in figures', () => {
     assert.deepEqual(p50?.slice(3), ['400 µs', '410 µs', '431 µs'])
   })
 
-  test('have answers through relays in a column of their own, where there were any', () => {
+  test('has a column for indirect acks if there were any', () => {
     const relayed = { ...rtt, count: 3 }
     const names = latencyTable({ rtt, relayed, lag })?.columns.map(({ name }) => name)
     assert.deepEqual(names?.slice(3), ['indirect acks', 'lag'])
@@ -45,7 +45,7 @@ describe('latencies in figures', () => {
     assert.equal(none?.columns.length, 4)
   })
 
-  test('are no table without samples, nor where they were not told', () => {
+  test('is omitted if there are no samples or RTTs were not reported', () => {
     assert.equal(latencyTable({ rtt: null, lag }), undefined)
     assert.equal(latencyTable({ rtt: summarizeLatency([]) }), undefined)
   })

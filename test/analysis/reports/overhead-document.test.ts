@@ -4,10 +4,10 @@ import { overheadDocument } from '../../../analysis/reports/overhead-document.ts
 import { partIds, rowsIn, saidIn, tableIn, warningsIn } from '../../support/in-document.ts'
 import { shownOverhead } from '../../support/shown-overhead.ts'
 
-describe('the document of what instruments cost', () => {
+describe('the overhead report', () => {
   const document = overheadDocument(shownOverhead(6))
 
-  test('has a table for each figure, every arm against its baselines', () => {
+  test('has a table per metric that compares every arm with its baselines', () => {
     assert.deepEqual(document.about.slice(0, 3), [
       '4 agents',
       'a probe every 100 ms',
@@ -28,7 +28,7 @@ describe('the document of what instruments cost', () => {
     )
   })
 
-  test('marks a ratio only where its interval leaves no doubt', () => {
+  test('highlights a ratio only if its interval excludes 1', () => {
     const { rows } = tableIn(document, 'RTT p50')
     const ratioOf = (arm: string) => rows.find(([label]) => label === arm)?.[2]
     assert.match(String(ratioOf('spans on')), /^[01]\.\d{3}$/)
@@ -36,7 +36,7 @@ describe('the document of what instruments cost', () => {
     assert.equal(typeof marked === 'object' && marked.tone, 'attention')
   })
 
-  test('tells what was left out, and when rounds are too few to conclude', () => {
+  test('reports skipped arms, and when there are too few rounds', () => {
     const skipped = [
       {
         name: 'strace',
@@ -55,7 +55,7 @@ describe('the document of what instruments cost', () => {
     assert.equal(document.verdict, undefined)
   })
 
-  test('says that CPU is not that of tools, where tools took part', () => {
+  test('says that CPU excludes the tracing tools, if any were used', () => {
     assert.match(saidIn(document), /agents only/)
     const { arms, ...rest } = shownOverhead(6)
     const ours = arms.filter(({ name }) => name.startsWith('spans'))

@@ -23,8 +23,8 @@ function rowsOf({ blocks }: Document, id: string): string[][] {
   return (tables[0] as Table).rows.map((row) => row.map(plainText))
 }
 
-describe('the document of all that was measured', () => {
-  test('begins with the newest of each kind and says what it found', () => {
+describe('the list of stored results', () => {
+  test('lists each kind newest first, with its main finding', () => {
     const comparison = sampleView({ change: 0.2 }).comparison
     const document = recordedDocument(
       {
@@ -62,7 +62,7 @@ describe('the document of all that was measured', () => {
     ])
   })
 
-  test('leads to reports that there are, and from nowhere else', () => {
+  test('links only to reports that exist', () => {
     const page = renderPage(
       recordedDocument(
         {
@@ -82,7 +82,7 @@ describe('the document of all that was measured', () => {
     ])
   })
 
-  test('says how to begin where there is nothing', () => {
+  test('says how to record a run if there are none', () => {
     const { title, blocks } = recordedDocument(NOTHING, 'results')
     assert.equal(title, 'No runs in results')
     assert.match(JSON.stringify(blocks), /swimbench run --duration 30s/)

@@ -7,7 +7,7 @@ import { shownRun } from '../../support/shown-run.ts'
 
 const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
 
-test('in short, a document is its answer, its doubts without advice, and the page to look at', () => {
+test('the short form has the answer, warnings without advice, and a link to the full report', () => {
   const links = [
     { label: 'report', path: 'report.html' },
     { label: 'record', path: 'record.json' },

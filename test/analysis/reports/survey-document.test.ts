@@ -8,14 +8,14 @@ const documentOf = (...points: SamplePoint[]) =>
   surveyDocument({ command: 'compare', id: 'survey-1', points: points.map(samplePoint) })
 const quick = [4, 4.1, 4.2]
 
-describe('the report of a survey', () => {
-  test('of one point lists its figures, each with its interval', () => {
+describe('the report of a sweep', () => {
+  test('of one configuration lists its metrics with their intervals', () => {
     const text = renderMarkdown(documentOf({ side: 'a', knownAfterS: quick }))
     assert.match(text, /full detection time \| 4\.10 s \| 3\.\d+ s … 4\.\d+ s/)
     assert.match(text, /declared dead per 1,000 member-hours \| 0 \| at most/)
   })
 
-  test('of several has a row for each, and one picture of all', () => {
+  test('of several configurations has a row for each, and one chart of all', () => {
     const document = documentOf(
       { side: 'serf', knownAfterS: quick },
       { side: 'mine', knownAfterS: [9, 9.1, 9.3], wrong: 2 },
@@ -35,7 +35,7 @@ describe('the report of a survey', () => {
     )
   })
 
-  test('draws every figure over what was swept', () => {
+  test('charts every metric over the swept flag', () => {
     const at = (suspicion: string, knownAfterS: number[]) => {
       return { side: 'a', knownAfterS, settings: { suspicion } }
     }
@@ -50,7 +50,7 @@ describe('the report of a survey', () => {
     )
   })
 
-  test('draws how large members took the cluster to be, where they did not agree', () => {
+  test('charts the reported cluster size if members disagreed', () => {
     const sizesOf = (...points: SamplePoint[]) =>
       allCharts(documentOf(...points).blocks).find(({ id }) => id === 'cluster-size')
     const agreed = { side: 'a', knownAfterS: quick }

@@ -43,7 +43,7 @@ describe('a visualization', () => {
     assert.equal(rowsIn(document, 'RTT and scheduling lag')[0]?.[1], '120')
   })
 
-  test('of nothing says so', () => {
+  test('says when there is no data', () => {
     const { probes } = sampleRun({ agents: 2, durationS: 0 })
     const empty = { ...measurements('empty', 2), probes, changes: [], durationS: 0 }
     assert.match(saidIn(visualizationDocument([visualize(empty)])), /No answered probe was found/)

@@ -6,7 +6,7 @@ import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 
 describe('the document of a capture', () => {
-  test('says what was watched, by what, and for how long', () => {
+  test('names the target, the tool and the duration', () => {
     const { title, about, verdict } = captureDocument(samplePerfStat())
     assert.equal(title, 'Counters for 127.0.0.1:9000')
     assert.deepEqual(about, [
@@ -18,7 +18,7 @@ describe('the document of a capture', () => {
     assert.equal(verdict, undefined)
   })
 
-  test('has what it saw first, then what it cost to look, and doubts last', () => {
+  test('has the results first, then the overhead, and warnings last', () => {
     const document = captureDocument(sampleProfile())
     assert.deepEqual(outlineOf(document), ['text', 'graph', 'cost', 'warnings'])
     assert.deepEqual(rowsIn(document, 'Measurement overhead'), [
@@ -27,7 +27,7 @@ describe('the document of a capture', () => {
     ])
   })
 
-  test('says nothing of a cost that was not measured', () => {
+  test('omits overhead that was not measured', () => {
     assert.ok(!partIds(captureDocument(samplePerfStat({ cost: null }))).includes('cost'))
     const { cost } = samplePerfStat()
     const silent = cost && { ...cost, rttP50S: { control: null, watched: null } }
@@ -35,7 +35,7 @@ describe('the document of a capture', () => {
     assert.equal(rowsIn(document, 'Measurement overhead').length, 1)
   })
 
-  test('says what to doubt, and how it ended', () => {
+  test('shows warnings and how the capture ended', () => {
     const document = captureDocument(
       samplePerfStat({
         outcome: 'target-ended',
@@ -52,7 +52,7 @@ describe('the document of a capture', () => {
     assert.deepEqual(warningsIn(document), ['it was idle'])
   })
 
-  test('by clinic leaves the rest to the page that clinic made', () => {
+  test("leaves the details of a clinic capture to clinic's own page", () => {
     const { perfStat: _, ...rest } = samplePerfStat()
     const clinic = { view: 'doctor', page: 'agent.clinic-doctor.html' } as const
     const document = captureDocument({ ...rest, kind: 'clinic', clinic })

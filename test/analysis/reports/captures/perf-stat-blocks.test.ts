@@ -4,7 +4,7 @@ import { perfStatBlocks } from '../../../../analysis/reports/captures/perf-stat-
 import { rowsIn, saidIn } from '../../../support/in-document.ts'
 import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 
-test('what perf counted: totals, rates, costs of a cycle, and who did it', () => {
+test('perf counters are shown as totals, rates, per probe cycle and by thread', () => {
   const counted = { blocks: perfStatBlocks(samplePerfStat().perfStat) }
   assert.deepEqual(rowsIn(counted, 'Counters'), [
     ['task clock', '5.00 ms', '0.10 % of a core', '1.00 ms', ''],

@@ -4,10 +4,10 @@ import { profileBlocks } from '../../../../analysis/reports/captures/profile-blo
 import { partIds, partIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 import { sampleProfileReport } from '../../../support/sample-profile.ts'
 
-describe('where a profile saw the time go', () => {
+describe('the report of a profile', () => {
   const profile = { blocks: profileBlocks(sampleProfileReport()) }
 
-  test('opens with who was busy', () => {
+  test('opens with the busy threads', () => {
     assert.equal(partIn(profile, 'time-wall').title, 'Wall-clock time')
     assert.match(saidIn(profile), /^Wall-clock time: 944 samples, 44\.0 ms busy\.$/m)
     assert.deepEqual(rowsIn(profile, 'Threads'), [
@@ -16,7 +16,7 @@ describe('where a profile saw the time go', () => {
     ])
   })
 
-  test('has the layers and hottest functions of the protocol thread, and not what only waits or calls', () => {
+  test("has the protocol thread's layers and hottest functions, without those that only wait or call others", () => {
     assert.equal(partIn(profile, 'functions-wall').title, 'Thread protocol (12)')
     assert.match(saidIn(profile), /^Protocol 75\.0 % · Wire 25\.0 %$/m)
     assert.deepEqual(rowsIn(profile, 'Hottest functions'), [

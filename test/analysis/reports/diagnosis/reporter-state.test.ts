@@ -24,7 +24,7 @@ const well: AccuserState = {
 }
 const unknown: AccuserState = { ...well, localHealth: null, garbage: null, cpu: null }
 
-test('what an accuser was short of is told in one sentence', () => {
+test("a reporter's resource shortages are described in one sentence", () => {
   assert.deepEqual(reporterState(accusation, [{ ...well, atS: 2 }, bad]), [
     'the reporter had threads that waited 1.20 s for a CPU and ran for 300 ms within 4.20 s; ' +
       'collected garbage for 120 ms within 5.00 s; ' +
@@ -32,7 +32,7 @@ test('what an accuser was short of is told in one sentence', () => {
   ])
 })
 
-test('who needs little CPU is short of it long before it waits all the time', () => {
+test('a member that needs little CPU counts as starved well before it waits all the time', () => {
   const tell = (usedS: number, waitedS: number) =>
     reporterState(accusation, [{ ...unknown, cpu: { usedS, waitedS, withinS: 2.1 } }])
   assert.deepEqual(tell(0.003, 0.071), [
@@ -42,13 +42,13 @@ test('who needs little CPU is short of it long before it waits all the time', ()
   assert.deepEqual(tell(0.0003, 0.004), [])
 })
 
-test('nothing is said of an accuser that was well, or of which nothing is known', () => {
+test('nothing is reported for a healthy reporter or one without a recorded state', () => {
   for (const states of [[], [well], [unknown], [{ ...bad, agent: 'b' }], [{ ...bad, atS: 3 }]]) {
     assert.deepEqual(reporterState(accusation, states), [])
   }
 })
 
-test('states are read as they were written, and lines of something else are counted', () => {
+test('states are read back as written, and other lines are counted', () => {
   const text = formatJsonLines([bad, unknown])
   assert.deepEqual(parseAccuserStates(text), { rows: [bad, unknown], problemCount: 0 })
   assert.equal(parseAccuserStates(`${text}{"agent":"a"}\n`).problemCount, 1)

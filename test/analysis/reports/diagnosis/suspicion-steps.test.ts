@@ -16,7 +16,7 @@ const lost = (sentAtS: number) => ({ sentAtS, arrivedAtS: null })
 
 const word = { kind: 'ack', ...there(1.4) } as const
 
-/** `a` pinged `b` directly and through `c`, and nothing was amiss but what is said. */
+/** `a` pinged `b` directly and through `c`. Everything succeeded except for the given overrides. */
 function ping(
   some: Partial<UnansweredPing>,
   relay: Partial<UnansweredPing['relays'][number]> = {},
@@ -71,7 +71,7 @@ describe('the chain of evidence', () => {
   })
 })
 
-test('unanswered pings are read as they were written, and lines of something else are counted', () => {
+test('unanswered pings are read back as written, and other lines are counted', () => {
   const pings = [ping({}), ping({ ping: lost(3), answer: null }, { ping: null, word: null })]
   const text = formatJsonLines(pings)
   assert.deepEqual(parseUnanswered(text), { rows: pings, problemCount: 0 })

@@ -15,7 +15,7 @@ const documentOf = (before: Record<string, number>, after: Record<string, number
   return profileDiffDocument(result.diff)
 }
 
-test('a difference says what grew, what shrank, and what chance may have done', () => {
+test('a diff shows what grew, what shrank, and which changes are within sampling error', () => {
   const document = documentOf(
     { 'main;f@agent/wire/codec.ts': 500, 'main;g': 450, 'main;h': 50 },
     { 'main;f@agent/wire/codec.ts': 400, 'main;g': 550, 'main;h': 50 },
@@ -32,7 +32,7 @@ test('a difference says what grew, what shrank, and what chance may have done', 
   assert.match(saidIn(document), /Run-to-run variation/)
 })
 
-test('what may be chance stands back', () => {
+test('changes within sampling error are dimmed', () => {
   const document = documentOf(
     { 'main;one': 50, 'main;two': 50 },
     { 'main;one': 48, 'main;two': 52 },

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import { functionsOf, roughness } from '../../../../analysis/reports/flamegraph/wording.ts'
 
 describe('shares of a few samples', () => {
-  test('are said to be rough, and by how much', () => {
+  test('get a warning with the size of the error', () => {
     assert.equal(
       roughness('wall', 5),
       'only 5 busy samples: a share may be off by up to 44 percentage points',
@@ -11,13 +11,13 @@ describe('shares of a few samples', () => {
     assert.match(roughness('on-cpu', 999), /up to 3 percentage points$/)
   })
 
-  test('are not doubted where there are enough, nor where waits were timed', () => {
+  test('get no warning with enough samples, or for timed waits', () => {
     assert.equal(roughness('wall', 1000), '')
     assert.equal(roughness('off-cpu', 5), '')
     assert.equal(functionsOf('main (7)', 'wall', 1000), 'main (7), excluding idle time')
   })
 
-  test('have the doubt beside what they are shares of', () => {
+  test("have the warning in the table's caption", () => {
     assert.match(
       functionsOf('main (7)', 'wall', 5),
       /^main \(7\), excluding idle time; only 5 busy/,

@@ -27,7 +27,7 @@ import {
 describe('the document of a history', () => {
   const document = historyDocument(steppedHistory())
 
-  test('opens with its change points, each with commit, size and place', () => {
+  test('opens with its change points, each with commit, size and position', () => {
     assert.equal(document.title, 'rtt.p50 over 40 commits, 121 runs')
     assert.deepEqual(document.verdict, { tone: 'attention', text: '1 change for the worse.' })
     assert.deepEqual(outlineOf(document), [
@@ -47,11 +47,11 @@ describe('the document of a history', () => {
     assert.equal(culprit, 'The first commit after c0240000.')
   })
 
-  test('has the series in a line of text, its step marked', () => {
+  test('has a sparkline with the change point marked', () => {
     assert.match(saidIn(document), /^[▁-█]{41}\n {25}▲$/m)
   })
 
-  test('lists the newest commits first, those with changes marked', () => {
+  test('lists the newest commits first, and marks those with uncommitted changes', () => {
     const rows = rowsIn(document, 'Points')
     assert.equal(rows.length, 41)
     assert.deepEqual(rows[0], ['c0390000+', '108 µs', '', '1', '2026-02-09', 'change 39'])
@@ -78,7 +78,7 @@ describe('the document of a history', () => {
     assert.ok(!partIds(short).includes('others'))
   })
 
-  test('has the figure of a single commit, and no chart of one point', () => {
+  test('shows the value of a single commit without a chart', () => {
     const single = historyDocument(historyOf({ runs: [sampleHistoryRun({ sha: 'a' })] }))
     assert.equal(factsIn(single)['RTT p50'], '100 µs')
     assert.deepEqual(blocksIn(single, 'charts'), [])
@@ -112,7 +112,7 @@ describe('the document of a history', () => {
     assert.match(saidIn(flat), /^RTT p50 {2}100 µs/m)
   })
 
-  test('tells slight changes in one quiet sentence, and not among the others', () => {
+  test('lists negligible changes separately in one dimmed sentence', () => {
     const runs = steppedRuns(sampleCommits(40), 20, 1.03)
     const slight = historyDocument(historyOf({ runs }))
     assert.deepEqual(slight.verdict, { tone: 'good', text: 'No relevant change.' })
@@ -121,7 +121,7 @@ describe('the document of a history', () => {
     assert.doesNotMatch(saidIn(slight), /▲/)
   })
 
-  test('shows the others as they are beside a value that stands apart', () => {
+  test('does not let an outlier flatten the other values', () => {
     const runs = sampleCommits(40).map(({ sha }, index) => {
       return sampleHistoryRun({ sha, rttP50S: index === 7 ? 0.01 : index < 20 ? 0.0001 : 0.0002 })
     })
@@ -148,7 +148,7 @@ describe('the document of a history', () => {
     assert.ok(!partIds(plain).includes('common'))
   })
 
-  test('makes the subjects of commits harmless also in the data of its charts', () => {
+  test('sanitizes commit subjects in chart data too', () => {
     const history: History = steppedHistory()
     const points = history.points.map((point) => ({ ...point, subject: HOSTILE, label: HOSTILE }))
     assert.doesNotMatch(JSON.stringify(historyDocument({ ...history, points })), /\u202e/)

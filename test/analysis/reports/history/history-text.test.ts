@@ -20,13 +20,13 @@ const [series] = history.series as [HistorySeries]
 const [found] = series.steps as [HistoryStep]
 const step = (changes: Partial<HistoryStep>): HistoryStep => ({ ...found, ...changes })
 
-test('a step is told by its size, its interval and its levels', () => {
+test('a change point is described by its size, interval and levels', () => {
   const told = step({ change: 0.101, interval: [0.08, 0.12], before: 0.000125, after: 0.0001376 })
   assert.match(stepText(told, series), /^\+10\.1 % \(\+8\.0 .*\+12\.0 %\), worse: 125 µs → 138 µs$/)
   assert.match(stepText(step({ interval: null }), series), /^\+[\d.]+ %, worse: /)
 })
 
-test('a step names the commits that may have done it', () => {
+test('a change point names the commits that may have caused it', () => {
   assert.equal(culpritText(history, step({ commits: 1 })), 'the first commit after c0240000')
   assert.equal(
     culpritText(history, step({ commits: 2 })),
@@ -55,7 +55,7 @@ test('a history is titled by its metrics, commits and runs', () => {
   assert.match(titleOf({ ...history, order: 'given' }), /over 121 runs$/)
 })
 
-test('differences are told by name, the first few of them', () => {
+test('the first few differences are listed by name', () => {
   const differences = [
     { key: 'nodes', here: 4, there: 6 },
     { key: 'settings.buddy', here: null, there: false },
@@ -67,7 +67,7 @@ test('differences are told by name, the first few of them', () => {
   assert.match(differenceText(many), / and 2 more$/)
 })
 
-test('plain samples say what was taken for a run', () => {
+test('a history of plain samples says what counted as a run', () => {
   const samples = 'other: 3 numbers, each treated as the result of one run'
   assert.equal(commonText({ ...history, samples }), samples)
 })

@@ -8,7 +8,7 @@ describe('a sparkline', () => {
     assert.equal(sparkline([1, 2, 3, 4, 5, 6, 7, 8], [], 80).line, '▁▂▃▄▅▆▇█')
   })
 
-  test('has a block for the lowest value, too, whatever rounding makes of it', () => {
+  test('has a block for the lowest value despite rounding errors', () => {
     assert.equal(sparkline([0.0001, 0.0002], [], 80).line, '▁█')
   })
 

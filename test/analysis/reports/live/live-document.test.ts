@@ -1,4 +1,4 @@
-/** What the page of a cluster that lives says. */
+/** The content of the live page. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { type Block, liveDocument } from '../../../../analysis/index.ts'
@@ -31,7 +31,7 @@ function state(changes: readonly ViewChange[], more: Partial<LiveState> = {}): L
   }
 }
 
-/** All texts of a part, as they are read. */
+/** All the text of a part, in reading order. */
 function wordsOf(told: LiveState, id: string): string {
   const found = liveDocument('run', told, []).blocks.find(
     (block) => block.kind === 'part' && block.id === id,
@@ -44,7 +44,7 @@ function wordsOf(told: LiveState, id: string): string {
   return words.join(' ')
 }
 
-describe('the page of a cluster that lives', () => {
+describe('the live page', () => {
   test('shows an injected fault beside the diagnosis, which does not depend on it', () => {
     const changes = [ONE, TWO]
       .flatMap((by) => [
@@ -68,7 +68,7 @@ describe('the page of a cluster that lives', () => {
     assert.equal(wordsOf(misleading, 'diagnosis'), wordsOf(state(changes), 'diagnosis'))
   })
 
-  test('says who accuses whom, and how long that can last: less with every accuser', () => {
+  test("shows each suspicion's reporters and its time left, which shrinks with more reporters", () => {
     const one = [change(8, ONE, 'suspect', { by: ONE })]
     assert.match(
       wordsOf(state(one), 'news'),
@@ -78,7 +78,7 @@ describe('the page of a cluster that lives', () => {
     assert.match(wordsOf(state(two), 'news'), /\.1, 10\.0\.0\.2 2\.00 s 1\.00 s/)
   })
 
-  test('tells what members come to think once, newest first, and again of a new life', () => {
+  test('lists each state change once, newest first, and again for a new incarnation', () => {
     const story = [
       change(1, ONE, 'alive'),
       change(2, ONE, 'suspect'),
@@ -98,7 +98,7 @@ describe('the page of a cluster that lives', () => {
     ])
   })
 
-  test('claims of what it does not see neither that it is well nor that it is not', () => {
+  test('makes no claim about views that it cannot observe', () => {
     const members = MEMBERS.map((address) => ({ address, isRunning: true }))
     const verdictOf = (isPartial: boolean, other: 'alive' | null) => {
       const views = MEMBERS.map((_, by) => MEMBERS.map(() => (by === 0 ? 'alive' : other)))
@@ -109,7 +109,7 @@ describe('the page of a cluster that lives', () => {
     assert.match(verdictOf(false, null) ?? '', /^Running, but not seen as alive by every member/)
   })
 
-  test('draws doubts only, and no picture of what nobody tells', () => {
+  test('draws only states other than alive, and no chart without data', () => {
     const { charts = [] } = (liveDocument('watch', state([]), [])
       .blocks.filter((block) => block.kind === 'part')
       .flatMap(({ blocks }) => blocks)

@@ -13,7 +13,7 @@ const pageOf = (...profiles: readonly Profile[]) => {
   return renderPage({ command: 'x', title: 'x', about: [], blocks: [graph] }, NO_ASSETS)
 }
 
-test('a flame graph has nothing of the profile’s outside of escaped text and escaped JSON', () => {
+test('a flame graph contains profile data only as escaped text or escaped JSON', () => {
   const name = HOSTILE.replaceAll(/[;@]/g, '')
   const page = pageOf(profileFrom({ [`${name};f${name}@</script>`]: 3 }))
   assert.equal(page.match(/<script/g)?.length, page.match(/<\/script>/g)?.length)
@@ -24,7 +24,7 @@ test('a flame graph has nothing of the profile’s outside of escaped text and e
   assert.ok(JSON.parse(json)[0].frames[0].name.includes('</script>'))
 })
 
-test('a flame graph can be drawn of any profile, and of none', () => {
+test('a flame graph renders for any profile, and without one', () => {
   fc.assert(
     fc.property(arbitraryProfile(), (profile) => {
       assert.ok(pageOf(profile).endsWith('</html>\n'))

@@ -18,7 +18,7 @@ const TABLE: Table = {
 }
 
 describe('a table as HTML', () => {
-  test('has headings for its columns and rows, and tells numbers from text', () => {
+  test('has column and row headings, and distinguishes numbers from text', () => {
     const text = tableHtml(TABLE).text
     assert.match(
       text,
@@ -34,7 +34,7 @@ describe('a table as HTML', () => {
     )
   })
 
-  test('leaves out columns that say nothing, and no row, however many there are', () => {
+  test('omits empty columns, but never rows', () => {
     assert.doesNotMatch(tableHtml(TABLE).text, /p99/)
     const rows = Array.from({ length: 500 }, (_, index) => [String(index), '', ''])
     const text = tableHtml({ ...TABLE, rows, rowsShort: 5, more: 'and 3 more' }).text
@@ -42,7 +42,7 @@ describe('a table as HTML', () => {
     assert.match(text, /<p class="muted after">and 3 more<\/p>$/)
   })
 
-  test('sorts by what a cell stands for, where it can be sorted', () => {
+  test('has sort keys in a sortable table', () => {
     const text = tableHtml({ ...TABLE, isSortable: true }).text
     assert.match(text, /<table data-sortable>/)
     assert.match(text, /aria-sort="none"><button type="button">p50<\/button>/)

@@ -29,18 +29,18 @@ describe('timelines as HTML', () => {
     assert.match(text, /title="swim\.sequence=7"/)
   })
 
-  test('put the length of a bar that begins late on its left', () => {
+  test('put the label of a late bar on its left', () => {
     assert.match(shown(one), /left:70\.00%;width:30\.00%"><\/i><b style="right:30\.00%">300 ms/)
   })
 
-  test('draw also what began before the rest', () => {
+  test('include bars that start before time zero', () => {
     assert.match(
       shown({ ...one, bars: [barOf(-1, 1), barOf(0, 1)] }),
       /left:0\.00%;width:50\.00%[\s\S]*left:50\.00%;width:50\.00%/,
     )
   })
 
-  test('say what is usual, and whose thread it was', () => {
+  test("show each step's median and thread", () => {
     const text = shown({
       ...one,
       id: 'cycle-1',
@@ -53,7 +53,7 @@ describe('timelines as HTML', () => {
     )
   })
 
-  test('are folded but for the first with bars, and end with how to read them', () => {
+  test('are collapsed except for the first with bars, and end with a legend', () => {
     const text = shown(one, { title: 'two', bars: [], note: 'No span.' })
     assert.deepEqual(text.match(/<details[^>]*>/g), ['<details open>', '<details>'])
     assert.match(text, /<summary>two<\/summary>\n\n<p class="trace muted">No span\.<\/p>/)

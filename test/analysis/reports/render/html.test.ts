@@ -17,7 +17,7 @@ const partOf = (id: string, weight: Part['weight'], blocks: readonly Block[] = [
 })
 
 describe('a document as HTML', () => {
-  test('opens with what it is about, the verdict in its tone, and how to find it again', () => {
+  test('opens with the title, the verdict in its tone, and the identifying details', () => {
     const verdict = { tone: 'bad', word: 'Regression', text: 'It is 5 % slower.' } as const
     const page = documentHtml({
       ...DOCUMENT,
@@ -35,7 +35,7 @@ describe('a document as HTML', () => {
     assert.doesNotMatch(shown(), /verdict|footer/)
   })
 
-  test('leads to each of its parts, if there are several', () => {
+  test('links to each of its parts, if there are several', () => {
     const page = shown(
       partOf('one', 'answer'),
       partOf('two', 'detail'),
@@ -47,7 +47,7 @@ describe('a document as HTML', () => {
     assert.doesNotMatch(shown(partOf('one', 'answer')), /<nav/)
   })
 
-  test('has answers and details open, and what is to be looked up folded', () => {
+  test('expands answers and details, and collapses reference parts', () => {
     for (const weight of ['answer', 'detail'] as const) {
       assert.match(shown(partOf('x', weight)), /<h2 id="x-title">About x<\/h2><p>Nothing happened/)
     }
@@ -60,7 +60,7 @@ describe('a document as HTML', () => {
     )
   })
 
-  test('has a frame for each part and for warnings, and one for what stands between them', () => {
+  test('has a frame for each part and for warnings, and one for the blocks between them', () => {
     const warnings = [{ message: 'the machine was busy', advice: 'Wait a moment.' }]
     const page = shown(TEXT, TEXT, { kind: 'warnings', warnings }, TEXT, partOf('x', 'answer'))
     assert.deepEqual(
@@ -119,7 +119,7 @@ describe('a document as HTML', () => {
     )
   })
 
-  test('links to what lies beside it and to nothing else', () => {
+  test('links only to relative paths', () => {
     const paths = ['record.json', '../x/spans.jsonl', 'javascript:x/a b', '//host/x']
     const page = shown({ kind: 'links', links: paths.map((path) => ({ label: 'x', path })) })
     assert.deepEqual(
@@ -128,7 +128,7 @@ describe('a document as HTML', () => {
     )
   })
 
-  test('has words beside every chart, and none of those that stand in for it', () => {
+  test('has a caption for every chart, and omits the text fallback', () => {
     const table = { columns: ['probe', 'RTT'], rows: [['1', '2 ms']] }
     const chart = { id: 'rtt', title: 'RTT', summary: 'a curve', heightPx: 9, option: {}, table }
     const page = shown({ kind: 'charts', charts: [chart], inWords: [TEXT] })
@@ -155,7 +155,7 @@ describe('whatever a document holds, its HTML', () => {
     )
   })
 
-  test('has no character that drives a terminal or turns the direction of writing', () => {
+  test('has no terminal control or text direction characters', () => {
     fc.assert(
       fc.property(arbitraryDocument(), (document) =>
         assert.doesNotMatch(
@@ -167,7 +167,7 @@ describe('whatever a document holds, its HTML', () => {
   })
 })
 
-/** The same document with an x for every text; where there is none, none is put. */
+/** The same document with every non-empty text replaced by an x. */
 function harmless(document: Document): Document {
   const choices = ['kind', 'tone', 'look', 'weight', 'holds']
   return JSON.parse(

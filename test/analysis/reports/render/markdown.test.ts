@@ -7,7 +7,7 @@ import { arbitraryDocument } from '../../../support/arbitrary-document.ts'
 
 const DOCUMENT: Document = { command: 'run', title: '4 agents', about: [], blocks: [] }
 
-/** What the blocks become, without the title above them. */
+/** The rendered blocks, without the title. */
 function shown(...blocks: readonly Block[]): string {
   return renderMarkdown({ ...DOCUMENT, blocks }).replace(/^## swimbench: 4 agents\n\n?/, '')
 }
@@ -22,7 +22,7 @@ const partOf = (weight: Part['weight'], blocks: readonly Block[] = [TEXT]): Part
 })
 
 describe('a document in Markdown', () => {
-  test('begins with what it is about and the verdict, and ends with how to find it again', () => {
+  test('begins with the title and verdict, and ends with the identifying details', () => {
     const verdict = { tone: 'bad', word: 'Regression', text: 'It is slower.' } as const
     const about = ['run-1', 'seed 7']
     assert.equal(
@@ -33,7 +33,7 @@ describe('a document in Markdown', () => {
     assert.match(good, /^✅ Fine\.$/m)
   })
 
-  test('has the answers open and folds what else there is', () => {
+  test('expands the answers and collapses the other parts', () => {
     assert.equal(shown(partOf('answer')), '### What happened (1)\n\nNothing happened.\n')
     const folded =
       '<details><summary>What happened (1)</summary>\n\nNothing happened.\n\n</details>\n'
@@ -42,12 +42,12 @@ describe('a document in Markdown', () => {
     assert.match(shown(partOf('answer', [partOf('answer')])), /^#### What happened/m)
   })
 
-  test('has no heading over nothing', () => {
+  test('has no heading for an empty part', () => {
     const links: Block = { kind: 'links', links: [{ label: 'Run record', path: 'record.json' }] }
     assert.equal(shown(partOf('answer', [links])), '')
   })
 
-  test('has looks for what is strong and what is code', () => {
+  test('formats strong text and code', () => {
     const text = [
       { text: '1.80 ms', look: 'strong' },
       ' in ',
@@ -84,7 +84,7 @@ describe('a document in Markdown', () => {
     )
   })
 
-  test('aligns what is a number, and leaves out columns that say nothing', () => {
+  test('right-aligns numbers and omits empty columns', () => {
     const table: Block = {
       kind: 'table',
       label: 'Agents',
@@ -105,14 +105,14 @@ describe('a document in Markdown', () => {
     )
   })
 
-  test('ends long tables and says so', () => {
+  test('truncates long tables and says so', () => {
     const rows = Array.from({ length: 200 }, (_, index) => [String(index)])
     const columns = [{ name: 'agent', holds: 'text', rank: 0 } as const]
     const text = shown({ kind: 'table', label: 'Agents', columns, rows, rowsShort: 3 })
     assert.match(text, /^\| 31 \|\n\nand 168 more rows$/m)
   })
 
-  test('has words for what only a page can show', () => {
+  test('has a text fallback for content that only HTML can show', () => {
     const table = { columns: [], rows: [] }
     const chart = { id: 'rtt', title: 'RTT', summary: 'a curve', heightPx: 1, option: {}, table }
     assert.equal(shown({ kind: 'charts', charts: [chart] }), '')
@@ -130,7 +130,7 @@ describe('whatever a document holds, its Markdown', () => {
   test('has no element, link, mention or reference that was not put there', () => {
     always((markdown) => {
       const marked = markdown.replace(FENCED, '').replaceAll('<!-- -->', '¦')
-      // The only place where Markdown means nothing.
+      // Markdown syntax has no effect here.
       const summaries = marked.match(SUMMARIES) ?? []
       for (const summary of summaries) {
         assert.doesNotMatch(summary.replace(SUMMARIES, '$1'), /[<>]|[@#](?!¦)/)
@@ -152,7 +152,7 @@ describe('whatever a document holds, its Markdown', () => {
     })
   })
 
-  test('has no character that drives a terminal or turns the direction of writing', () => {
+  test('has no terminal control or text direction characters', () => {
     always((markdown) => assert.doesNotMatch(markdown, /(?!\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/u))
   })
 })
@@ -161,7 +161,7 @@ describe('whatever a document holds, its Markdown', () => {
 const FENCED = /^(`{3,})\n.*?^ {0,3}\1`* *$/gms
 const SUMMARIES = /<details><summary>(.*)<\/summary>/g
 
-/** Without escaped characters and spans of code, which mean nothing but themselves. */
+/** Removes escaped characters and code spans, which are rendered literally. */
 function withoutCode(markdown: string): string {
   return markdown.replace(/\\[!-/:-@[-`{-~]|(`+)(?!`).*?(?<!`)\1(?!`)|`+/g, '')
 }

@@ -26,7 +26,7 @@ const DOCUMENT: Document = {
 describe('a page', () => {
   const page = renderPage(DOCUMENT, ASSETS)
 
-  test('has the data of every chart, wherever it stands, and what draws them', () => {
+  test('embeds the data of every chart, including nested ones, and the scripts that draw them', () => {
     const [, data = ''] =
       /<script type="application\/json" id="charts">(.*?)<\/script>/.exec(page) ?? []
     assert.deepEqual(JSON.parse(data), { rtt: { title: HOSTILE }, tail: { title: HOSTILE } })
@@ -34,7 +34,7 @@ describe('a page', () => {
     assert.match(page, /<title>4 agents – swimbench<\/title>/)
   })
 
-  test('asks for nothing from anywhere', () => {
+  test('loads no external resources', () => {
     assert.match(page, /Content-Security-Policy" content="default-src &#39;none&#39;/)
     assert.doesNotMatch(page, /(?:src|href)="(?!#|\.\/)/)
     assert.doesNotMatch(page, /url\(|@import/)

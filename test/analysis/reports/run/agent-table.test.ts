@@ -11,7 +11,7 @@ const columnOf = ({ columns, rows }: Table, name: string) =>
 describe('the table of agents', () => {
   const { perAgent } = shownRun()
 
-  test('has what each measured, cost and came to', () => {
+  test("has each agent's measurements, resource use and exit", () => {
     const table = agentTable(perAgent)
     const rowOf = (row: number) =>
       Object.fromEntries(
@@ -49,7 +49,7 @@ describe('the table of agents', () => {
     assert.deepEqual(costsOf(foreign)[0], Array(10).fill('4.60 %'))
   })
 
-  test('has columns of what is rare only where it happened', () => {
+  test('has columns for rare events only if they occurred', () => {
     const named = (name: string, agents = perAgent) =>
       agentTable(agents).columns.some((column) => column.name === name)
     assert.ok(!named('refutations') && !named('local health max'))
@@ -58,7 +58,7 @@ describe('the table of agents', () => {
     assert.ok(named('refutations', [{ ...first, selfRefutations: 1 }, ...rest]))
   })
 
-  test('sorts by figures and not by how they read', () => {
+  test('sorts by value instead of by formatted text', () => {
     const keys = columnOf(agentTable(perAgent), 'p50').map((cell) =>
       typeof cell === 'string' ? undefined : cell.sortBy,
     )

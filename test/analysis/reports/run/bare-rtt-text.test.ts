@@ -14,7 +14,7 @@ describe('the baseline RTT', () => {
     assert.deepEqual(figuresIn(bareRtt), ['50 ms', '200 µs', '300 µs'])
   })
 
-  test('has no figure for what was not measured', () => {
+  test('has no value if it was not measured', () => {
     assert.deepEqual(figuresIn({ ...bareRtt, after: null }), ['50 ms', '200 µs'])
     assert.equal(figuresIn(null), undefined)
   })

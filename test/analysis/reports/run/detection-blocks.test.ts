@@ -37,7 +37,7 @@ describe('the detection of crashes', () => {
     assert.equal(rowsIn(holding(detectionWords(record)), 'Crashes')[0]?.[2], 'unknown')
   })
 
-  test('says never where nobody, or not everybody, noticed', () => {
+  test('says never if some or all survivors missed the crash', () => {
     const missed = {
       ...crash,
       firstSuspectS: null,
@@ -51,7 +51,7 @@ describe('the detection of crashes', () => {
   })
 })
 
-describe('accusations of healthy members', () => {
+describe('false positives', () => {
   const accusation = {
     member: 'b',
     by: 'a',
@@ -60,11 +60,11 @@ describe('accusations of healthy members', () => {
     outcome: 'refuted' as const,
   }
 
-  test('are said to be none', () => {
+  test('are reported as absent if there were none', () => {
     assert.equal(saidIn(holding(accusationBlocks(shownRun()))), 'No false positives were reported.')
   })
 
-  test('are counted, and told one by one', () => {
+  test('are counted and listed', () => {
     const open = { ...accusation, endedAtS: null, outcome: 'open' as const }
     const falsePositives = { suspicions: 2, deaths: 0 }
     const record = shownRun({ falsePositives, accusations: [accusation, open] })

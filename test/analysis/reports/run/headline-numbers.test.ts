@@ -5,10 +5,10 @@ import { sampleRun } from '../../../support/sample-run.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 import { untold } from '../../../support/untold-record.ts'
 
-describe('what a run is about', () => {
+describe('the headline of a run', () => {
   const { record } = sampleRun({ agents: 5, durationS: 60, crashes: 4 })
 
-  test('is how soon crashes were known, each time beside the theory, and who was accused', () => {
+  test('has detection times with their predictions, and false positives', () => {
     const numbers = headlineNumbers(record)
     assert.deepEqual(
       numbers.map(({ label }) => label),
@@ -26,11 +26,11 @@ describe('what a run is about', () => {
     }
   })
 
-  test('is round trips where nothing crashed', () => {
+  test('has RTT if no member crashed', () => {
     assert.equal(headlineNumbers(shownRun())[0]?.label, 'Samples (n)')
   })
 
-  test('says which crashes missed came so far', () => {
+  test('says how many crashes were missed', () => {
     const [first, ...others] = record.detection
     assert.ok(first !== undefined)
     const missed = { ...first, allDeadS: null }

@@ -24,8 +24,8 @@ function tablesIn(block: Block | undefined): Table[] {
   return block?.kind === 'part' ? block.blocks.flatMap(tablesIn) : []
 }
 
-describe('what a report says of hosts', () => {
-  test('is what each had and took, and the round trips between any two', () => {
+describe('the hosts section', () => {
+  test("shows each host's resources and the RTT between each pair", () => {
     const [table, square] = tablesIn(hostsPart(onHosts, moved))
     assert.deepEqual(
       table?.rows.map(([name = '']) => plainText(name)),
@@ -39,12 +39,12 @@ describe('what a report says of hosts', () => {
     )
   })
 
-  test('is nothing for one machine, and without round trips only the first', () => {
+  test('is omitted for one machine, and has only the host table without RTTs', () => {
     assert.equal(hostsPart(record, probes), undefined)
     assert.equal(tablesIn(hostsPart(onHosts, undefined)).length, 1)
   })
 
-  test('names who accuses whom, by host', () => {
+  test('counts false positives by the hosts of reporter and suspect', () => {
     const [by = '', member = ''] = perAgent.map(({ agent }) => agent)
     const accusation = { member, by, startedAtS: 1, endedAtS: 2, outcome: 'refuted' as const }
     const accused = { ...onHosts, accusations: [accusation, accusation] }

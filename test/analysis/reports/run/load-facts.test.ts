@@ -4,7 +4,7 @@ import { loadFacts } from '../../../../analysis/reports/run/load-facts.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
 describe('the load of a run', () => {
-  test('is what agents sent and used, and what held them up', () => {
+  test("covers the agents' messages, resource use and pauses", () => {
     assert.deepEqual(loadFacts(shownRun()), [
       ['sent per agent', '19.9 messages/s, 179 B/s'],
       ['by message type', '1,200 ping, 1 nack'],
@@ -21,7 +21,7 @@ describe('the load of a run', () => {
     ])
   })
 
-  test('leaves out what was not measured, and tells of what should not be', () => {
+  test('omits what was not measured, and reports anomalies', () => {
     const record = shownRun()
     const facts = loadFacts({
       ...record,

@@ -26,7 +26,7 @@ describe('the document of a run', () => {
   const run = sampleRun({ agents: 8, durationS: 60, crashes: 4, falseSuspicions: 1 })
   const document = runDocument(run.record, run)
 
-  test('says what the run was, how it went, and how to make it again', () => {
+  test('describes the run, its verdict and how to reproduce it', () => {
     assert.equal(document.title, '8 agents, crash, 1m, preset default')
     assert.match(document.verdict?.text ?? '', /all 4 crashes detected by every survivor/)
     assert.deepEqual(runDocument(shownRun()).about, [
@@ -40,7 +40,7 @@ describe('the document of a run', () => {
     ])
   })
 
-  test('has the figures first, then their doubts, then what explains them', () => {
+  test('has the metrics first, then warnings, then details', () => {
     assert.deepEqual(outlineOf(document), [
       'numbers',
       'warnings',
@@ -63,7 +63,7 @@ describe('the document of a run', () => {
     assert.deepEqual(ids.slice(0, 2), ['rtt-distribution', 'rtt-over-time'])
   })
 
-  test('has eleven charts, each told in words', () => {
+  test('has eleven charts, each with a caption', () => {
     const charts = allCharts(document.blocks)
     assert.equal(charts.length, 11)
     for (const { id, summary, option } of charts) {
@@ -72,14 +72,14 @@ describe('the document of a run', () => {
     }
   })
 
-  test('counts what became of every probe cycle', () => {
+  test('accounts for every probe cycle', () => {
     assert.equal(
       saidIn(partIn(runDocument(shownRun({ bareRtt: null })), 'latency')),
       `121 probe cycles intended = 120 sent + 1 skipped. 120 sent = 117 acked + 1 acked indirectly + 2 timed out + 0 in flight. 1 ack arrived after the timeout. Scheduling lag: probes were sent late by 400 µs (p50), 1.32 ms at most.`,
     )
   })
 
-  test('does without probes and views', () => {
+  test('works without probes and views', () => {
     const bare = runDocument(run.record)
     const ids = allCharts(bare.blocks).map(({ id }) => id)
     assert.ok(!ids.includes('rtt-over-time') && !ids.includes('member-views'))
@@ -87,7 +87,7 @@ describe('the document of a run', () => {
     assert.equal(rowsIn(bare, 'RTT and scheduling lag')[0]?.[0], 'samples')
   })
 
-  test('says nothing of what was not measured', () => {
+  test('omits what was not measured', () => {
     const { record } = run
     const slowest = record.slowest.map((cycle) => ({ ...cycle, blame: null }))
     const rtt = { ...record.rtt, segments: null }
@@ -96,7 +96,7 @@ describe('the document of a run', () => {
     assert.doesNotMatch(JSON.stringify(old), /be split|Baseline|garbage/)
   })
 
-  test('leaves out what an implementation does not tell, or says that it is not known', () => {
+  test('omits what an implementation does not report, or marks it as unknown', () => {
     const document = runDocument(untold(run.record), { changes: run.changes })
     assert.match(numberIn(document, 'RTT'), /^unknown/)
     assert.match(numberIn(document, 'Probes') ?? '', /^–/)
@@ -107,7 +107,7 @@ describe('the document of a run', () => {
     assert.doesNotMatch(text, /NaN|null|undefined|answered|sent per agent/)
   })
 
-  test('tells answers through relays apart from round trips', () => {
+  test('separates indirect acks from RTTs', () => {
     const relayed = { ...shownRun().rtt, count: 3, mean: 0.61, max: 0.75 }
     assert.match(
       saidIn(partIn(runDocument(shownRun({ relayed })), 'latency')),
@@ -125,7 +125,7 @@ describe('the document of a run', () => {
     assert.equal(numberIn(cut, 'Converged in'), '– (some members never saw the whole cluster)')
   })
 
-  test('has a part of system calls where a tool watched, and nowhere else', () => {
+  test('has a system calls section only if the run was traced', () => {
     assert.ok(!partIds(document).includes('syscalls'))
     const watched = runDocument(run.record, { ...run, syscalls: sampleCapture() })
     assert.ok(partIds(partIn(watched, 'syscalls')).includes('average-cycle'))
@@ -133,7 +133,7 @@ describe('the document of a run', () => {
     assert.equal(new Set(names).size, names.length)
   })
 
-  test('has what is to be looked up at its end', () => {
+  test('has the reference sections at the end', () => {
     const [environment, configuration] = ['environment', 'configuration'].map((id) => {
       assert.equal(partIn(document, id).weight, 'reference')
       return factsIn(partIn(document, id))
@@ -143,7 +143,7 @@ describe('the document of a run', () => {
   })
 })
 
-test('a record in which every text is an attack is a document like any other', () => {
+test('a record with hostile text in every field still produces a normal document', () => {
   const changes = [
     says(HOSTILE, 'b', 'alive', 0),
     says('b', HOSTILE, 'suspect', 1, { why: HOSTILE, by: HOSTILE }),

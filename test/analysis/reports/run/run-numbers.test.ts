@@ -10,7 +10,7 @@ const linesOf = (numbers: readonly HeadlineNumber[]) =>
   numbers.map(({ label, value, note }) => [label, value, note])
 
 describe('the numbers of a run', () => {
-  test('besides say what became of probes, and what it cost', () => {
+  test('include probe outcomes and resource use', () => {
     assert.deepEqual(linesOf(otherNumbers(shownRun(), headlineGroups(shownRun()))), [
       ['False suspicions', '0', ''],
       ['False deaths', '0', ''],
@@ -28,7 +28,7 @@ describe('the numbers of a run', () => {
     assert.deepEqual([suspicions.value, deaths.value], ['unknown', '0'])
   })
 
-  test('stand out when something is wrong, and not when it was meant to be', () => {
+  test('are highlighted for problems, unless a fault was injected', () => {
     const alarming = (changes: Parameters<typeof shownRun>[0]) =>
       otherNumbers(shownRun(changes), [])
         .filter((number) => number.alarming)

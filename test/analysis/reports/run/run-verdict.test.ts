@@ -22,7 +22,7 @@ describe('the verdict', () => {
     assert.equal(verdictOf({ ...steady, faults: [blocked] }).tone, 'attention')
   })
 
-  test('claims nothing of what nobody told', () => {
+  test('makes no claim about states that were not reported', () => {
     assert.equal(
       verdictOf(untold(steady)).text,
       'No healthy member reported dead (suspicions unknown).',
@@ -54,7 +54,7 @@ describe('the verdict', () => {
     )
   })
 
-  test('is not good where members never met, or wrote what nobody could read', () => {
+  test('is not good if the members never converged or their output was unreadable', () => {
     const warnings = [{ code: 'unreadable-events', message: '', advice: null }]
     assert.deepEqual(verdictOf({ ...steady, convergenceS: null, warnings }), {
       tone: 'attention',
@@ -62,7 +62,7 @@ describe('the verdict', () => {
     })
   })
 
-  test('of crashes that everybody noticed is good, although probes of the crashed timed out', () => {
+  test('is good if every survivor detected the crashes, although probes to the crashed members timed out', () => {
     assert.ok(crashed.probes.timedOut > 0)
     assert.deepEqual(verdictOf(crashed), {
       tone: 'good',

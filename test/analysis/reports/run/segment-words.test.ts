@@ -9,10 +9,10 @@ const wordsOf = (record: RunRecord) => ({
   blocks: segmentWords(record).filter((block) => block !== undefined),
 })
 
-describe('where the round trip goes, in words', () => {
+describe('the RTT breakdown as text', () => {
   const { record } = sampleRun({ agents: 4, durationS: 600 })
 
-  test('is a row for each segment, and what made the slowest cycle slow', () => {
+  test('has a row for each segment, and explains the slowest cycle', () => {
     const words = wordsOf(record)
     const rows = rowsIn(words, 'RTT segments')
     assert.deepEqual(
@@ -35,7 +35,7 @@ describe('where the round trip goes, in words', () => {
     assert.deepEqual(columnsByRank(table), ['segment', 'p50', 'p99', 'p90', 'max'])
   })
 
-  test('is nothing where no cycle could be split', () => {
+  test('is omitted if no cycle could be split', () => {
     assert.deepEqual(segmentWords({ ...record, rtt: { ...record.rtt, segments: null } }), [])
   })
 })

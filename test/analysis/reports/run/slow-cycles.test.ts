@@ -73,19 +73,19 @@ describe('the spans of a slow cycle', () => {
     assert.equal(timeline.note, 'trace 0af7651916cd43dd8448eb211c80319c')
   })
 
-  test('are all there once, whatever their parents claim', () => {
+  test('each appear once, whatever their parent ids', () => {
     const odd = [span('a', 'b', 0, 1), span('b', 'a', 0, 1), span('c', 'missing', 0, 1)]
     assert.deepEqual(labelsOf(timelineOf(odd)), ['c', 'a', 'b'])
     assert.deepEqual(labelsOf(timelineOf([span('a', 'a', 0, 1)])), ['a'])
   })
 
-  test('are told to be missing', () => {
+  test('are reported as missing if there are none', () => {
     assert.equal(timelineOf([]).note, 'No span of this cycle reached the receiver.')
   })
 })
 
 describe('the title of a slow cycle', () => {
-  test('says how long it took, between whom, and when', () => {
+  test('gives the duration, the two members and the time', () => {
     assert.equal(titleOf(timelineOf([])), '500 ms (indirect ack) :9000 → :9001 at 3.00 s')
   })
 
@@ -112,7 +112,7 @@ describe('the segments of a slow cycle', () => {
     })
   })
 
-  test('stand beside what is usual, each with whose thread it passed in', () => {
+  test('each show their median and their thread', () => {
     const [slowest] = split
     const [send, wakeUp] = timelines[0]?.bars ?? []
     assert.equal(send?.usualS, record.rtt.segments?.parts.send.p50)
@@ -133,6 +133,6 @@ test('cycles of a run without spans are not announced as spans', () => {
   assert.match(legendOf([span('a', null, 0, 1)]) ?? '', /show their spans/)
 })
 
-test('a run without slow cycles has no part of them', () => {
+test('a run without slow cycles has no section for them', () => {
   assert.equal(slowCycles(shownRun({ slowest: [] })), undefined)
 })

@@ -15,21 +15,21 @@ const record = shownRun({
 })
 
 describe('thresholds in a report', () => {
-  test('stand with their values, and say why there is none', () => {
+  test('are shown with their values, or the reason why there is none', () => {
     assert.deepEqual(thresholdTable(record)?.rows, [
       ['rtt.p99<1ms', '842 µs', { text: '✓ met', tone: 'good' }, 'RTT p99'],
       ['rtt.p99.9<1ms', 'too few samples', { text: '✗ missed', tone: 'bad' }, 'RTT p99'],
     ])
   })
 
-  test('make the verdict when one is missed', () => {
+  test('determine the verdict when one is missed', () => {
     assert.equal(verdictOf(record).tone, 'bad')
     assert.match(verdictOf(record).text, /1 of 2 thresholds missed/)
     const met = shownRun({ thresholds: record.thresholds.slice(0, 1) })
     assert.doesNotMatch(verdictOf(met).text, /threshold/)
   })
 
-  test('come right after the figures, and are nowhere when nothing was asked for', () => {
+  test('follow the headline metrics, and are omitted if none were set', () => {
     assert.deepEqual(outlineOf(runDocument(record)).slice(0, 2), ['numbers', 'table'])
     assert.equal(thresholdTable(shownRun()), undefined)
     assert.ok(!outlineOf(runDocument(shownRun())).includes('table'))

@@ -22,7 +22,7 @@ function cycle(segments: Partial<Blame['segments']>, some: Partial<SlowCycle> = 
   return { ...known, outcome: 'acked' as const, blame, ...some }
 }
 
-describe('what a slow cycle is blamed on', () => {
+describe('the explanation of a slow cycle', () => {
   const cases: readonly [text: string, cycle: SlowCycle][] = [
     ['1.50 ms waking up at the peer', cycle({ peerWakeUp: 0.0015, wakeUp: 0.0001 })],
     ['1.50 ms in the peer’s thread', cycle({ peerWakeUp: 0.0008, peerHandling: 0.0007 })],
@@ -46,10 +46,10 @@ describe('what a slow cycle is blamed on', () => {
     ['no breakdown: timestamps are missing', cycle({}, { blame: null })],
   ]
   for (const [text, of] of cases) {
-    test(`is said: ${text}`, () => assert.equal(blameText(of), text))
+    test(`reads: ${text}`, () => assert.equal(blameText(of), text))
   }
 
-  test('is said of the slowest that could be split', () => {
+  test('is given for the slowest cycle that could be split', () => {
     const slowest = [cycle({}, { blame: null }), cycle({ wakeUp: 0.0015 }), cycle({ send: 0.001 })]
     assert.equal(slowestText(slowest), '1.80 ms: 1.50 ms waking up for the ack')
     assert.equal(slowestText(slowest.slice(0, 1)), undefined)

@@ -12,8 +12,8 @@ const witnessed = {
   unread: {},
 }
 
-describe('what packets told of a run', () => {
-  test('is how long members took to answer', () => {
+describe('the packet statistics of a run', () => {
+  test('include ping response times', () => {
     assert.equal(
       answerTimeText(shownRun({ witnessed })),
       'Ping response time (from ping arrival to ack sent): 2.00 ms at the median (95 % CI 1.00 ms … 9.00 ms); at most 9.00 ms',
@@ -21,7 +21,7 @@ describe('what packets told of a run', () => {
     assert.equal(answerTimeText(shownRun()), '')
   })
 
-  test('is how old news was, where there was any', () => {
+  test('include the dissemination time of updates, if there were any', () => {
     const [table] = newsAgePart(shownRun({ witnessed }))?.blocks ?? []
     assert.ok(table?.kind === 'table')
     assert.deepEqual(table.rows, [

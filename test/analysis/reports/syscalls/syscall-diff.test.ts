@@ -16,12 +16,12 @@ const rowOf = (call: string) =>
   rowsIn(document, 'System calls in A and B').find(([name]) => name === call)
 
 describe('two captures side by side', () => {
-  test('say what they are', () => {
+  test('are both named', () => {
     assert.equal(document.title, 'before → after')
     assert.deepEqual(factsIn(document), { A: 'before', B: 'after' })
   })
 
-  test('say what vanished, with nothing in its place', () => {
+  test('show calls that vanished, without a value for them', () => {
     assert.deepEqual(rowOf('sendto'), [
       'sendto',
       '1.00',
@@ -33,18 +33,18 @@ describe('two captures side by side', () => {
     ])
   })
 
-  test('say of what did not change that it did not', () => {
+  test('show unchanged calls as unchanged', () => {
     assert.deepEqual(rowOf('recvfrom')?.slice(1, 5), ['2.00', '2.00', '0 %', ''])
     assert.match(saidIn(document), /100 µs in A, 100 µs in B, no significant difference/)
   })
 
-  test('warn of times by different tools', () => {
+  test('warn that times from different tools are not comparable', () => {
     const told = /written by strace and B by bpftrace: counts can be compared, times cannot/
     assert.match(saidIn(documentOf('bpftrace')), told)
     assert.doesNotMatch(saidIn(document), /cannot/)
   })
 
-  test('are never more than two captures', () => {
+  test('carry a caveat about having only one capture per side', () => {
     assert.match(saidIn(document), /one capture per side/)
   })
 })

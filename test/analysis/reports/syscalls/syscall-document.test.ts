@@ -18,7 +18,7 @@ import { sampleCapture } from '../../../support/sample-capture.ts'
 const document = syscallDocument(sampleCapture())
 
 describe('the document of captured system calls', () => {
-  test('has what a reader looks for first, then its doubts, then the rest', () => {
+  test('has the headline numbers first, then warnings, then details', () => {
     assert.deepEqual(outlineOf(document), [
       'numbers',
       'calls',
@@ -40,7 +40,7 @@ describe('the document of captured system calls', () => {
     assert.match(warningsIn(document).join('\n'), /^strace stops the process twice/m)
   })
 
-  test('of a capture that does not say how long calls took has no times, and no zeros for them', () => {
+  test('shows no times, rather than zeros, for a capture without durations', () => {
     const calls = [{ tookUs: Number.NaN, name: 'read', atUs: 1 }]
     const report = feed(new SyscallSummary(), calls).summary()
     const untimed = syscallDocument({ ...sampleCapture(), report, cost: null })
@@ -49,7 +49,7 @@ describe('the document of captured system calls', () => {
     assert.ok(cells.length > 0 && cells.every((cell) => !/^0 s$/.test(cell)), cells.join('|'))
   })
 
-  test('tells what became of the cycles, and what agents say of the same', () => {
+  test("reports the outcomes of probe cycles, and the agent's own RTT for them", () => {
     const told = saidIn(partIn(document, 'protocol'))
     assert.match(told, /^40 pings sent: 40 acked, 0 unanswered\. A cycle takes 3\.00 calls/)
     assert.match(told, /40 cycles .* p50 of 120 µs/)
@@ -61,7 +61,7 @@ describe('the document of captured system calls', () => {
     ])
   })
 
-  test('has the calls with the most working time first', () => {
+  test('sorts calls by active time', () => {
     const rows = rowsIn(document, 'System calls')
     assert.deepEqual(rows[0]?.slice(0, 5), ['recvfrom', '80', '2.00', '800 µs', '50.0 %'])
     assert.equal(rows[0]?.at(-1), 'EAGAIN 40')
@@ -76,14 +76,14 @@ describe('the document of captured system calls', () => {
     assert.deepEqual(rowsIn(document, 'Unrecognized lines'), [['7', 'what is this?']])
   })
 
-  test('has a picture of the busiest moment', () => {
+  test('has a chart of the busiest interval', () => {
     assert.deepEqual(
       allCharts(document.blocks).map(({ id }) => id),
       ['syscall-timeline'],
     )
   })
 
-  test('marks what it only infers', () => {
+  test('marks inferred values', () => {
     const foreign = syscallDocument(sampleCapture({ isForeign: true }))
     assert.equal(partIn(foreign, 'protocol').title, 'Inferred RTT')
     assert.match(numberIn(foreign, 'RTT p50, inferred'), /^100 µs /)
