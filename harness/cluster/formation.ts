@@ -10,8 +10,8 @@ import type { ClusterOptions } from './processes/cluster-options.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
 
 /**
- * `partial`: the members run, but not all see each other; the problem says who sees whom. An interrupted wait ends this
- * way too. `broken`: a member exited or never became ready, or the network failed; the problem says which, and why.
+ * `partial`: the members are running but have not converged, or the wait was interrupted. The problem describes their
+ * views. `broken`: a member exited or never became ready, or the network failed. The problem gives the cause.
  */
 export type Formation =
   | { readonly kind: 'converged'; readonly atNs: number; readonly problem?: undefined }

@@ -349,14 +349,14 @@ export class MeasuredRun {
       const startedAtNs = process.exit?.atNs ?? 0
       this.#faults.add({ kind: 'died', from: null, to: [member], amount: null, startedAtNs })
     }
-    const words = process.describeEnd()
+    const description = process.describeEnd()
     // If a host is lost, all of its members end for the same reason.
-    const isNew = !this.#ends.has(words)
+    const isNew = !this.#ends.has(description)
     // Before the measurement, the error or the record's warnings give the reason.
     if (isNew && this.measurement.beganAtNs !== undefined) {
-      note(`${process.name} exited unexpectedly: ${words}`)
+      note(`${process.name} exited unexpectedly: ${description}`)
     }
-    this.#ends.add(words)
+    this.#ends.add(description)
     if (this.#isFormed && this.#cluster?.running.length === 0) this.#broken.abort()
   }
 }

@@ -10,7 +10,7 @@ import { type PlannedScenario, plannedScenario } from './scenarios/planned-scena
 /** Members may probe more slowly than planned. A run then lasts up to this many times its planned duration. */
 const OVERRUN_MAX = 5
 
-/** For a run whose duration is not set: long enough for its thresholds. */
+/** Extends a run that has no explicit duration until it can collect the samples that its thresholds need. */
 export async function extendedForThresholds(
   options: RunOptions,
   observer: Pick<RunObserver, 'note'>,
@@ -32,12 +32,12 @@ export async function extendedForThresholds(
   return { ...options, durationMs, untilSamples }
 }
 
-/** While one member is down, another spends its probe on it. */
+/** The fewest answered probes per interval. A crashed member sends none, and the probe that goes to it is not answered. */
 function answeredMin(nodes: number, { crashMs }: PlannedScenario): number {
   return crashMs === undefined ? nodes : nodes - 2
 }
 
-/** `isPlayedWith`: members may be killed by hand. */
+/** `isPlayedWith` is set for an interactive run, in which the user may kill members. */
 export function refuseUndecidable(
   options: RunOptions,
   planned: PlannedScenario,
@@ -54,7 +54,7 @@ export function refuseUndecidable(
     probeIntervalS: protocol.probeIntervalMs / 1000,
     members: nodes,
     answeredMin: answeredMin(nodes, planned),
-    // Their probe interval is only assumed, or other requests count as probes too.
+    // For such programs the probe interval is only assumed, or other requests count as probes too.
     isRateUnknown: program?.isOurs === false && (preset === null || program.decoder === undefined),
     crashS,
     crashes,
@@ -89,7 +89,7 @@ function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedSc
   })
 }
 
-/** A crash that has begun is seen through, whatever the duration. */
+/** A crash that has begun is followed to its end, even beyond the planned duration. */
 function longestS(durationS: number, crashes: number | undefined, crashS: number | undefined) {
   if (crashS === undefined) return durationS
   return crashes === undefined ? durationS + crashS : crashes * crashS

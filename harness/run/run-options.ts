@@ -17,7 +17,7 @@ import type { Partner } from './rendezvous.ts'
 /** A program other than this build's agent, and its commit. */
 export type MeasuredProgram = MemberProgram & { readonly commit: RunRecord['commit'] }
 
-/** A day of four agents that probe once a second; at 400 probes a second, 40 minutes. */
+/** Enough for a day of four agents that probe once a second, or for 40 minutes at 400 probes a second. */
 export const TRACES_BYTES_MAX = 2 * 1024 ** 3
 
 const SEED_MAX = 2 ** 32 - 1
@@ -105,7 +105,7 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   /** Default: this machine. */
   readonly hosts?: HostsChoice | undefined
   readonly durationMs: number
-  /** Measure beyond `durationMs` until so many probes were answered, for `maxMs` in all. */
+  /** Measure beyond `durationMs` until this many probes were answered, for at most `maxMs` in total. */
   readonly untilSamples?: { readonly samples: number; readonly maxMs: number }
   readonly warmupMs: number
   /** Our agents skip their JIT warm-up, which is most of their start-up. For runs that time nothing below a second. */
@@ -138,7 +138,7 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly signal: AbortSignal
 }
 
-/** A moment of a run, for live display. */
+/** A snapshot of a run, for live display. */
 export type RunProgress = {
   readonly phase:
     | 'bare-rtt'

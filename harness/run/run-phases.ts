@@ -1,7 +1,7 @@
-/** Tells an observer four times a second how far a run is. */
+/** Reports a run's progress to an observer four times a second. */
 import type { RunObserver, RunProgress } from './run-options.ts'
 
-/** What is known of the run besides its phase. */
+/** The progress fields other than the phase and its timing. */
 export type RunState = Omit<RunProgress, 'phase' | 'elapsedMs' | 'plannedMs'>
 
 const INTERVAL_MS = 250
@@ -15,7 +15,7 @@ export class RunPhases implements Disposable {
   #timer: NodeJS.Timeout
   readonly #nowMs: () => number
 
-  /** `nowMs`: by the clock of the cluster, where that is another one. */
+  /** `nowMs` reads the cluster's clock, if that is not real time. */
   constructor(
     observer: RunObserver,
     state: () => RunState,
@@ -27,22 +27,22 @@ export class RunPhases implements Disposable {
     this.#beganAtMs = nowMs()
     this.#state = state
     this.#phase = phase
-    this.#timer = setInterval(() => this.#tell(), INTERVAL_MS)
-    this.#tell()
+    this.#timer = setInterval(() => this.#report(), INTERVAL_MS)
+    this.#report()
   }
 
   enter(phase: RunProgress['phase'], plannedMs?: number): void {
     this.#phase = phase
     this.#plannedMs = plannedMs
     this.#beganAtMs = this.#nowMs()
-    this.#tell()
+    this.#report()
   }
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer)
   }
 
-  #tell(): void {
+  #report(): void {
     this.#observer.progress({
       phase: this.#phase,
       elapsedMs: this.#nowMs() - this.#beganAtMs,

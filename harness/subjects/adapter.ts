@@ -66,7 +66,7 @@ export interface Traits {
   predictDetection?(protocol: ProtocolConfig, nodes: number, uptimeMs?: number): DetectionRange
   /** The actual suspicion timeout, if it does not follow from the settings as in memberlist. */
   suspicionTimeoutMs?(protocol: ProtocolConfig, nodes: number): number
-  /** What `swimbench check` holds it to. Default: derived from the protocol settings. */
+  /** The guarantees that `swimbench check` tests. Default: derived from the protocol settings. */
   guarantees?(protocol: ProtocolConfig): Guarantees
 }
 
@@ -116,7 +116,7 @@ export type Member = {
   readonly protocol: ProtocolConfig
   /** The settings that the user changed. */
   readonly changed: readonly Setting[]
-  /** Those given with `--set`, by the names of a built-in library. They override the others. */
+  /** Settings given with `--set`, under a built-in library's own names. They override the others. */
   readonly own?: OwnSettings | undefined
 }
 
@@ -152,7 +152,7 @@ export type Peer = {
   /** `host:port`, or the host alone. */
   readonly address?: string | undefined
   readonly name?: string | undefined
-  /** Tells the lives of a member apart. */
+  /** Distinguishes the lives of a member, for example before and after a restart. */
   readonly id?: string | undefined
 }
 

@@ -1,6 +1,6 @@
 /**
- * Any program that speaks the agent contract, as the command that starts one member:
- * `./mine --bind {address} --join {seeds}`. No shell reads it.
+ * The adapter for any program that follows the agent contract, given as the command that starts one member:
+ * `./mine --bind {address} --join {seeds}`. The command is not passed to a shell.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
@@ -13,30 +13,30 @@ import type { Member } from './adapter.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
 
-const PLACES = /\{(\w+)\}/g
+const PLACEHOLDER = /\{(\w+)\}/g
 const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
 const KEY_BYTES = 32
 
-/** `folder`: where members run, and where the files are that the command names; that of this process when left out. */
+/** Members run in `folder`, and relative paths in the command start there. The default is the working directory. */
 export function commandLine(text: string, folder?: string): Implementation {
   const words = commandWords(text).map((word) => inFolder(word, folder))
-  const places = [...text.matchAll(PLACES)].map(([, name = '']) => name)
-  const settings = places.filter((name): name is Setting => name in PRESETS.default)
-  refuseUnusable(text, places)
-  refuseUnfound(words[0] ?? '', folder)
+  const placeholders = [...text.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
+  const settings = placeholders.filter((name): name is Setting => name in PRESETS.default)
+  validatePlaceholders(text, placeholders)
+  requireOnPath(words[0] ?? '', folder)
   const name = basename(words[0] ?? '')
   const file = words.find((word) => word.includes('/') && existsSync(word))
   const clusterKey = randomBytes(KEY_BYTES).toString('base64')
   const implementation = fromAdapter({
     name,
     settings,
-    overridable: OVERRIDABLE.filter((setting) => places.includes(setting)),
+    overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
     prepare: () => ({
       program: words,
       cwd: folder,
       ...(file !== undefined && { files: [file], checkout: dirname(file) }),
     }),
-    command: (member) => filled(member, clusterKey),
+    command: (member) => fillPlaceholders(member, clusterKey),
   })
   return {
     ...implementation,
@@ -47,7 +47,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   }
 }
 
-/** A file there under its whole name, by which other hosts know it, too. */
+/** Makes the path of a file in `folder` absolute, so that it can be mapped to its copy on remote hosts. */
 function inFolder(word: string, folder: string | undefined): string {
   if (folder === undefined || !word.includes('/')) return word
   const path = resolve(folder, word)
@@ -55,7 +55,7 @@ function inFolder(word: string, folder: string | undefined): string {
 }
 
 /** A word with `{seeds}` or `{peers}` is repeated for each address, and so is an option before it. */
-function filled(member: Member, clusterKey: string): string[] {
+function fillPlaceholders(member: Member, clusterKey: string): string[] {
   const { program: words, seeds, peers, protocol, key = clusterKey } = member
   const lists = new Map([
     ['{seeds}', seeds],
@@ -63,7 +63,7 @@ function filled(member: Member, clusterKey: string): string[] {
   ])
   const values = new Map(Object.entries({ ...protocol, ...member, key }))
   const fill = (word: string, address = '') =>
-    word.replaceAll(PLACES, (place, name) =>
+    word.replaceAll(PLACEHOLDER, (place, name) =>
       lists.has(place) ? address : String(values.get(name)),
     )
   return words.flatMap((word, index) => {
@@ -76,15 +76,15 @@ function filled(member: Member, clusterKey: string): string[] {
   })
 }
 
-/** A file that lies here and not on the PATH, where a command without a folder is looked for. */
-function refuseUnfound(program: string, folder = '.'): void {
+/** Rejects a bare program name that is a file in `folder` but is not on the PATH, where it would be looked up. */
+function requireOnPath(program: string, folder = '.'): void {
   if (program.includes('/') || findProgram(program) !== undefined) return
   if (!existsSync(resolve(folder, program))) return
   const suggestion = `To run the file in this directory, write ./${program}.`
   throw new UserError(`${program} is not on the PATH`, { suggestion, exitCode: 2 })
 }
 
-function refuseUnusable(text: string, places: readonly string[]): void {
+function validatePlaceholders(text: string, placeholders: readonly string[]): void {
   const known = new Set([
     'address',
     'host',
@@ -95,11 +95,11 @@ function refuseUnusable(text: string, places: readonly string[]): void {
     ...OVERRIDABLE,
     ...Object.keys(PRESETS.default),
   ])
-  const unknown = places.find((name) => !known.has(name))
-  const hasAddress = places.includes('address') || places.includes('port')
+  const unknown = placeholders.find((name) => !known.has(name))
+  const hasAddress = placeholders.includes('address') || placeholders.includes('port')
   const problem = !hasAddress
     ? 'is missing {address}, the address to listen on'
-    : !places.includes('seeds') && !places.includes('peers')
+    : !placeholders.includes('seeds') && !placeholders.includes('peers')
       ? 'is missing {seeds}, the members to join through'
       : unknown && `has an unknown {${unknown}}`
   if (problem === undefined) return

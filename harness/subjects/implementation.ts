@@ -15,59 +15,59 @@ export type { Setting }
 
 export interface Implementation extends Traits {
   readonly name: string
-  /** The presets that it has as well; it comes with the first. None where its settings are its own. */
+  /** The presets that it supports, its default first. Empty if it has only its own settings. */
   readonly presets: readonly PresetName[]
-  /** Those of our settings that can be turned one by one. */
+  /** The protocol settings that can be changed individually. */
   readonly knobs: readonly Setting[]
   /** For a library with a simulator: the same implementation, with the simulator as its program. */
   readonly simulated?: {
     readonly simulator: LibrarySimulator
     readonly implementation: Implementation
   }
-  /** All settings, when some were turned; `configFrom` where left out. */
-  configure?(preset: PresetName, turned: Partial<ProtocolConfig>): ProtocolConfig
+  /** Derives all settings from the changed ones. Default: `configFrom`. */
+  configure?(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig
   /**
-   * Makes it ready to be started, which may mean to build it: `note` tells the person who waits. `turned`: what differs
-   * from its own defaults, because somebody wants that.
+   * Prepares the program, and builds it if necessary. `note` shows progress. `changed` lists the settings that were
+   * chosen in place of the implementation's defaults.
    */
   open(
     preset: PresetName,
     note: (text: string) => void,
-    turned?: readonly Setting[],
+    changed?: readonly Setting[],
     own?: OwnSettings,
   ): Promise<MemberProgram>
 }
 
-/** One that is known by its name. */
+/** A built-in implementation, which users select by name. */
 export interface KnownImplementation extends Implementation {
-  /** Undefined where it is not installed. */
+  /** Undefined if it is not installed. */
   findVersion(machine: Machine): Promise<string | undefined>
-  /** The Debian packages that it takes. */
+  /** The Debian packages that it needs. */
   readonly packages?: string
   /** Its line in `doctor`, if the version or the packages do not say enough. */
   examine?(machine: Machine): Promise<Finding>
-  /** The same, made of the source in a folder, or of a release or a commit. Left out where it cannot be built. */
+  /** The same implementation, built from a checkout, a release or a commit. Omitted if it cannot be built. */
   at?(place: string): KnownImplementation
-  /** Whether the folder has its source. */
+  /** Whether the folder is a checkout of this implementation. */
   isIn?(folder: string): Promise<boolean>
 }
 
-/** A program that is here. */
+/** A member program that is built or installed, and ready to start. */
 export interface MemberProgram extends Traits {
-  /** What it is called where its members do not say it. */
+  /** The name to record if its members report none. */
   readonly name: string
   readonly version?: string | undefined
-  /** One of our own agents, of whatever build: they need no host of their own, and report when they are asked. */
+  /** Whether it is a build of swimbench's own agent. Those can share a host, and report their counters on request. */
   readonly isOurs: boolean
-  /** Where the source is that it was built of, if that is in somebody's checkout. */
+  /** The checkout that it was built from, if any. */
   readonly checkout?: string | undefined
-  /** Those of our settings that are in force in it. Members may tell others, which are its own defaults. */
+  /** The protocol settings that apply to it. Members may report further ones, which are the program's own defaults. */
   readonly settings: readonly Setting[]
   /** The settings that were given by the library's own names. */
   readonly own?: OwnSettings | undefined
   /** The overrides that `start` applies; none if omitted. */
   readonly overridable?: readonly Overridable[]
-  /** Files of this machine that its command line names, and that other hosts need, too. */
+  /** Local files on its command line, which remote hosts need too. */
   readonly files?: readonly string[]
   /** Its adapter is swimbench's own, so it is known to print events whatever else it logs. */
   readonly isBuiltIn?: boolean
@@ -77,7 +77,7 @@ export interface MemberProgram extends Traits {
   readonly takesPeers?: boolean
   /** Other files that decide how it runs, such as its adapter. */
   readonly sources?: readonly string[]
-  /** The folder of a build of ours, which other hosts need whole. */
+  /** The folder of a build of our agent, which is copied to remote hosts as a whole. */
   readonly build?: string
   start(member: MemberOptions): CommandLine & { readonly cwd?: string }
   /** The adapter feature that keeps it from running on remote hosts, if any. */
@@ -85,8 +85,8 @@ export interface MemberProgram extends Traits {
   /** The adapter behind it, and the argument for that adapter's callbacks. */
   readonly adapted?: { readonly adapter: Adapter; member(options: MemberOptions): Member }
   /**
-   * Reads what its members say to each other: from their packets a packet observer tells what they do not say to us.
-   * Left out where those are words that we do not know.
+   * Decodes the packets between its members, so that the packet observer can report what the members do not print.
+   * Omitted if the wire format is unknown.
    */
   readonly decoder?: () => Decoder
   /** Better sources of probe cycles than this are ignored; see common-rtt-source.ts. */
@@ -104,7 +104,7 @@ export type MemberOverrides = {
 
 export type Overridable = keyof MemberOverrides
 
-/** What the members in a process are to be. */
+/** The options for the members of one process. */
 export type MemberOptions = {
   readonly addresses: readonly string[]
   /** The name of the process's only member; its address if omitted. */
@@ -116,15 +116,15 @@ export type MemberOptions = {
   /** All other running members. */
   readonly peers?: readonly string[] | undefined
   readonly clusterName: string
-  /** What only members can read; undefined for a cluster without a key, and for agents that know none. */
+  /** The file with the cluster key. Undefined if the cluster has no key, or the agent does not support one. */
   readonly keyFile?: string | undefined
   readonly overrides?: MemberOverrides | undefined
   readonly seed: number
   readonly protocol: ProtocolConfig
   readonly spans: boolean
   readonly transport: TransportChoice
-  /** SCHED_FIFO for its protocol thread. */
+  /** Runs the protocol thread under SCHED_FIFO. */
   readonly realtime?: boolean | undefined
-  /** How often agents report probe cycles; their default when left out. */
+  /** How often agents report probe cycles. If omitted, the agent's default applies. */
   readonly reportMs?: number | undefined
 }

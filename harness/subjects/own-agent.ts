@@ -97,7 +97,7 @@ function agentFlags(member: MemberOptions): string[] {
     '--config',
     JSON.stringify(member.protocol),
     ...(member.spans ? [] : ['--no-spans']),
-    // Builds from before there was a choice do not know this option.
+    // Older builds do not have this option.
     ...(member.transport === 'auto' ? [] : ['--transport', member.transport]),
     ...(member.realtime === true ? ['--realtime'] : []),
     ...(member.reportMs === undefined ? [] : ['--report-ms', String(member.reportMs)]),

@@ -1,4 +1,4 @@
-/** What can be measured: implementations that are known by name, adapter files, and commands. */
+/** Looks up a subject: a built-in implementation by name, an adapter file, or a command. */
 import { closest } from '../machine/closest.ts'
 import { UserError } from '../machine/errors.ts'
 import type { Adapter } from './adapter.ts'
@@ -19,30 +19,30 @@ export type SubjectSpec = string | Adapter | Implementation
 export const KNOWN: readonly KnownImplementation[] = [...LIBRARIES, consul, alertmanager, valkey]
 
 const ALL: readonly Implementation[] = [swimbench, ...KNOWN]
-/** No name has one of these. */
-const OF_COMMANDS = /[\s/{]/
+/** Characters that occur in commands but never in a name. */
+const COMMAND_CHARACTER = /[\s/{]/
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */
 const AT = /^([a-z]+)@(.+)$/
-const HAS_PLACES = /\{(?:address|port)\}/
+const ADDRESS_PLACEHOLDER = /\{(?:address|port)\}/
 
 /** By name, adapter file or command; undefined for anything else, such as a stored run or a commit. */
-export function implementationNamed(asked: string, folder?: string): Implementation | undefined {
-  const known = ALL.find(({ name }) => name === asked)
+export function implementationNamed(spec: string, folder?: string): Implementation | undefined {
+  const known = ALL.find(({ name }) => name === spec)
   if (known !== undefined) return known
-  if (HAS_PLACES.test(asked)) return commandLine(asked, folder)
-  const [, name, place] = AT.exec(asked) ?? []
+  if (ADDRESS_PLACEHOLDER.test(spec)) return commandLine(spec, folder)
+  const [, name, place] = AT.exec(spec) ?? []
   const versioned =
     place === undefined ? undefined : KNOWN.find((one) => one.name === name)?.at?.(place)
-  return versioned ?? userAdapter(asked, folder)
+  return versioned ?? userAdapter(spec, folder)
 }
 
-/** The one whose source a folder has. */
+/** The built-in implementation that the folder is a checkout of, built from that folder. */
 export async function implementationIn(folder: string): Promise<KnownImplementation | undefined> {
   for (const one of KNOWN) if (await one.isIn?.(folder)) return one.at?.(folder)
   return undefined
 }
 
-/** What is installed of it; undefined where nobody can say. */
+/** The installed version. Undefined if the implementation has no way to find it. */
 export async function versionOf(implementation: Implementation): Promise<string | undefined> {
   return 'findVersion' in implementation
     ? installedVersion(implementation as KnownImplementation)
@@ -50,14 +50,14 @@ export async function versionOf(implementation: Implementation): Promise<string 
 }
 
 /** Builds and starts nothing. Relative paths start in `folder`, by default the working directory. */
-export function findImplementation(asked: SubjectSpec, folder?: string): Implementation {
-  if (typeof asked !== 'string') return isImplementation(asked) ? asked : adapterObject(asked)
-  const named = implementationNamed(asked, folder)
+export function findImplementation(spec: SubjectSpec, folder?: string): Implementation {
+  if (typeof spec !== 'string') return isImplementation(spec) ? spec : adapterObject(spec)
+  const named = implementationNamed(spec, folder)
   if (named !== undefined) return named
-  if (OF_COMMANDS.test(asked)) return commandLine(asked, folder)
+  if (COMMAND_CHARACTER.test(spec)) return commandLine(spec, folder)
   const names = ALL.map(({ name }) => name)
-  const near = closest(asked, names)
-  throw new UserError(`unknown implementation ${asked}`, {
+  const near = closest(spec, names)
+  throw new UserError(`unknown implementation ${spec}`, {
     suggestion:
       near === undefined
         ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`

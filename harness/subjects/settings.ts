@@ -62,10 +62,10 @@ const SETTING_NAME = new RegExp(`\\b(?:${Object.keys(SETTING_FLAGS).join('|')})\
 
 export function chooseSettings(
   implementation: Implementation,
-  { preset: asked, changed = {}, preferred: wishes = {} }: SettingsRequest = {},
+  { preset: asked, changed = {}, preferred: preferences = {} }: SettingsRequest = {},
 ): Settings {
   const { presets, knobs } = implementation
-  const preferred = typeof wishes === 'function' ? wishes(implementation) : wishes
+  const preferred = typeof preferences === 'function' ? preferences(implementation) : preferences
   if (asked !== undefined && !presets.includes(asked)) {
     throw unsupported(implementation, `--preset ${asked}`)
   }

@@ -1,4 +1,7 @@
-/** How a library declares the program that runs its code on virtual time. The protocol is in ../simulator/README.md. */
+/**
+ * How a library declares the program that runs its code on virtual time. The protocol is described in
+ * harness/cluster/simulation/library/README.md.
+ */
 import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Member } from './adapter.ts'

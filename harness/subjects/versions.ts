@@ -1,22 +1,22 @@
-/** Which version of something is installed. */
+/** Finds the installed version of a program or package. */
 import { thisMachine } from '../machine/doctor/examine.ts'
 import type { Machine } from '../machine/doctor/finding.ts'
 import { installCommand } from '../machine/doctor/tools.ts'
 import { ToolUnavailableError } from '../machine/errors.ts'
 import type { KnownImplementation } from './implementation.ts'
 
-/** The first version that a text names. */
+/** The first version number in a text. */
 export function versionIn(text: string): string | undefined {
   return /\d+(?:\.\d+)+/.exec(text)?.[0]
 }
 
-/** That of a Debian package, without what Debian adds to it; undefined where it did not come as one. */
+/** The upstream version of a Debian package, without Debian's additions. Undefined if the package is not installed. */
 export async function debianVersion(machine: Machine, name: string): Promise<string | undefined> {
   const told = await machine.run('dpkg-query', ['--show', name])
   return told?.code === 0 ? versionIn(told.text) : undefined
 }
 
-/** The version that is installed here; where none is, an error that says how to get it. */
+/** The installed version. If there is none, throws an error that says how to install it. */
 export async function installedVersion(implementation: KnownImplementation): Promise<string> {
   const machine = thisMachine()
   const version = await implementation.findVersion(machine)

@@ -36,7 +36,7 @@ export class AdaptedMember implements AsyncDisposable {
   #id: string | undefined
   #hasJoined = false
   #acks = 0
-  #stranger: string | undefined
+  #unknownPeer: string | undefined
 
   constructor(
     adapter: Adapter,
@@ -116,8 +116,8 @@ export class AdaptedMember implements AsyncDisposable {
     return peers.flatMap((peer) => {
       const report = this.#reports.resolve(peer)
       if (report !== undefined) return [report]
-      this.#stranger = `a peer that is not in the cluster: ${JSON.stringify(peer)}`
-      this.#listener.problem(this.#stranger)
+      this.#unknownPeer = `a peer that is not in the cluster: ${JSON.stringify(peer)}`
+      this.#listener.problem(this.#unknownPeer)
       return []
     })
   }
@@ -140,15 +140,15 @@ export class AdaptedMember implements AsyncDisposable {
     })
     for (const report of early) this.#report(report, timeNs)
     if (seeds.length === 0) return
-    // One lonely member may be cut off. If no member ever sees a peer, the adapter is at fault.
+    // A single member may be cut off. If no member ever sees a peer, the adapter is at fault.
     this.watchdog.watch(patterns?.alive ? 'patterns.alive' : 'poll', () =>
       this.#directory.reportedStates.has('alive')
         ? undefined
-        : `the members reported ${this.#stranger ?? 'no peer. Either it does not fit their output, or they did not join'}`,
+        : `the members reported ${this.#unknownPeer ?? 'no peer. Either it does not fit their output, or they did not join'}`,
     )
   }
 
-  /** The line's arrival stands for the ack's. */
+  /** The time at which the line arrived is used as the time of the ack. */
   #reportRtt(logged: LoggedRtt, timeNs: number): void {
     if ('problem' in logged) {
       this.#listener.problem(logged.problem)

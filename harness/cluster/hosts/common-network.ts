@@ -1,19 +1,19 @@
-/** Chooses the addresses at which members on different hosts find each other. */
+/** Chooses the addresses at which members on different hosts reach each other. */
 import { UserError } from '../../machine/errors.ts'
 import type { HostAddress } from './messages.ts'
 
 /**
- * For each host the address that it has in a network that all are in. Addresses that several hosts have, as those of
- * container bridges, reach nobody. Where no network is common, the first address of each has to do.
+ * Returns each host's address in a network that all hosts share, or its first address if there is no such network.
+ * An address that several hosts have, such as that of a container bridge, is never chosen.
  */
 export function commonAddresses(
   hosts: ReadonlyMap<string, readonly HostAddress[]>,
 ): ReadonlyMap<string, string> {
-  const everybodys = [...hosts.values()].flat()
-  const isOwn = ({ address }: HostAddress) =>
-    everybodys.filter((other) => other.address === address).length === 1
-  const own = new Map([...hosts].map(([host, addresses]) => [host, addresses.filter(isOwn)]))
-  const networks = new Set(everybodys.map(({ network }) => network))
+  const allAddresses = [...hosts.values()].flat()
+  const isUnique = ({ address }: HostAddress) =>
+    allAddresses.filter((other) => other.address === address).length === 1
+  const own = new Map([...hosts].map(([host, addresses]) => [host, addresses.filter(isUnique)]))
+  const networks = new Set(allAddresses.map(({ network }) => network))
   const common = [...networks].find((network) =>
     [...own.values()].every((addresses) => addresses.some((one) => one.network === network)),
   )

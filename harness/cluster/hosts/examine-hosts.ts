@@ -1,25 +1,25 @@
-/** Finds out what each of many hosts can do, all at the same time. */
+/** Runs the checks of `swimbench doctor` on all hosts in parallel. */
 import { type Finding, finding } from '../../machine/doctor/finding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { commonAddresses } from './common-network.ts'
-import { deafHosts, UDP_ADVICE } from './deaf-hosts.ts'
+import { findUdpFailures, UDP_ADVICE } from './deaf-hosts.ts'
 import type { Host } from './host.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
 import { openLauncher } from './launchers/open-launcher.ts'
-import { HostReacher } from './reach-host.ts'
+import { HostConnector } from './reach-host.ts'
 
-/** By host. One that cannot be reached has that as its only finding. */
+/** Returns the findings by host. For a host that cannot be reached, that is the only finding. */
 export async function examineHosts(
   choice: HostsChoice,
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly Finding[]>> {
   await using launcher = await openLauncher(choice, signal)
-  await using reacher = new HostReacher(launcher, signal)
+  await using connector = new HostConnector(launcher, signal)
   await using stack = new AsyncDisposableStack()
   const reached: Host[] = []
   const examine = async (name: string): Promise<readonly Finding[]> => {
     try {
-      const host = stack.use(await reacher.reach(name))
+      const host = stack.use(await connector.connect(name))
       const found = await host.call('examine')
       reached.push(host)
       return [
@@ -28,17 +28,19 @@ export async function examineHosts(
       ]
     } catch (error) {
       signal.throwIfAborted()
-      return [needed('reached', error)]
+      return [requiredFailure('reached', error)]
     }
   }
   const all = launcher.hosts.map(async (name) => [name, await examine(name)] as const)
   const findings = await Promise.all(all)
-  const between = await examineBetween(reached)
+  const between = await examineConnectivity(reached)
   return new Map(findings.map(([name, found]) => [name, [...found, ...(between.get(name) ?? [])]]))
 }
 
-/** Members find each other only where the hosts hear each other. */
-async function examineBetween(hosts: readonly Host[]): Promise<ReadonlyMap<string, Finding[]>> {
+/** Checks UDP connectivity between the hosts, which members need in order to form a cluster. */
+async function examineConnectivity(
+  hosts: readonly Host[],
+): Promise<ReadonlyMap<string, Finding[]>> {
   const name = 'UDP between hosts'
   try {
     const addresses = commonAddresses(
@@ -49,19 +51,19 @@ async function examineBetween(hosts: readonly Host[]): Promise<ReadonlyMap<strin
       const [port = 0] = await host.call('takePorts', address, null, 1)
       return { host, address, port }
     })
-    const deaf = await deafHosts(await Promise.all(ends))
+    const failures = await findUdpFailures(await Promise.all(ends))
     return new Map(
-      deaf.map(({ host, problem }) => [
+      failures.map(({ host, problem }) => [
         host.name,
-        [needed(name, new UserError(problem, { suggestion: `${UDP_ADVICE}.` }))],
+        [requiredFailure(name, new UserError(problem, { suggestion: `${UDP_ADVICE}.` }))],
       ]),
     )
   } catch (error) {
-    return new Map(hosts.map((host) => [host.name, [needed(name, error)]]))
+    return new Map(hosts.map((host) => [host.name, [requiredFailure(name, error)]]))
   }
 }
 
-function needed(name: string, error: unknown): Finding {
+function requiredFailure(name: string, error: unknown): Finding {
   const advice = error instanceof UserError ? (error.suggestion ?? null) : null
   return { ...finding(name, 'missing', messageOf(error), advice), required: true }
 }

@@ -1,10 +1,10 @@
 /**
- * Connections from a host to a port of the harness's machine, through the stream between them: what members report to
- * the harness takes this way, so no port of it has to be open to anybody.
+ * Tunnels TCP connections from a host to a port on the harness's machine, through the stream between the two.
+ * Members send their telemetry this way, so the harness's machine needs no open port.
  */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
-import type { Told } from './messages.ts'
+import type { HostNotification } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 
 const LOOPBACK = '127.0.0.1'
@@ -37,14 +37,14 @@ export class ForwardedPorts {
     this.#sockets.set(connection, socket)
     try {
       for await (const data of socket as AsyncIterable<Buffer>) {
-        await this.#outbox.room()
-        this.#outbox.say({ connection, port, data: data.toString('base64') })
+        await this.#outbox.waitForRoom()
+        this.#outbox.send({ connection, port, data: data.toString('base64') })
       }
     } catch {
-      // Whoever reported is gone.
+      // The client has disconnected.
     }
     this.#sockets.delete(connection)
-    this.#outbox.say({ connection, port, data: null })
+    this.#outbox.send({ connection, port, data: null })
   }
 }
 
@@ -58,12 +58,12 @@ export class ForwardedConnections implements Disposable {
     this.#answer = answer
   }
 
-  /** From now on the host may reach this port, and no other. */
+  /** Allows the host to connect to this port. All ports are refused by default. */
   allow(port: number): void {
     this.#allowed.add(port)
   }
 
-  take({ connection, port, data }: Extract<Told, { connection: number }>): void {
+  take({ connection, port, data }: Extract<HostNotification, { connection: number }>): void {
     const known = this.#sockets.get(connection)
     if (data === null) known?.end()
     else if (this.#allowed.has(port)) {

@@ -1,55 +1,57 @@
 /**
- * From the clock of a host to ours. Each exchange says how far the two are apart, give or take half of the time that
- * it took. Clocks drift, so exchanges go on. What a time was translated to stays true: the difference is never set,
- * it only goes slowly to where the best exchange puts it. So nothing that happened on a host changes its order.
- */
+ * Converts a remote host's timestamps to the local clock. Each time exchange measures the offset between the clocks,
+ * to within half of its round trip. Exchanges are repeated because clocks drift. The offset in use is slewed towards
+ * the best estimate and never stepped, so earlier conversions stay valid and a host's events keep their order.
 
-/** Faster than any two clocks drift apart; measured were 5 to 30 µs a second. */
+/** An upper bound on the drift between two clocks. Measured drift was 5 to 30 µs per second. */
 const DRIFT_MAX = 50e-6
-/** Exchanges that are older say less than any new one, even a slow one. */
+/** Because of drift, an older exchange is less accurate than any new one, even a slow one. */
 const EXCHANGES_KEPT = 60
-const TURNS_KEPT = 600
+const ADJUSTMENTS_KEPT = 600
 
 type Exchange = { readonly theirsNs: number; readonly aheadNs: number; readonly boundNs: number }
-/** From `fromNs` of the host's clock on, it is `aheadNs` ahead of ours, and `slope` more with each nanosecond. */
-type Turn = { readonly fromNs: number; readonly aheadNs: number; readonly slope: number }
+/** At `fromNs` on the host's clock, it is `aheadNs` ahead of ours. The offset then grows by `slope` per nanosecond. */
+type Adjustment = { readonly fromNs: number; readonly aheadNs: number; readonly slope: number }
 
 export class HostClock {
-  /** No time that was translated is further off than this. */
+  /** An upper bound on the error of all times converted so far. */
   boundNs = 0
   #exchanges: Exchange[] = []
-  #turns: Turn[] = []
+  #adjustments: Adjustment[] = []
 
-  /** We asked at `askedNs` and had the answer `theirsNs` at `heardNs`. */
-  take(askedNs: number, theirsNs: number, heardNs: number): void {
-    const boundNs = (heardNs - askedNs) / 2
-    this.#exchanges.push({ theirsNs, aheadNs: theirsNs - (askedNs + heardNs) / 2, boundNs })
+  /** Records an exchange: the request left at `requestNs`, and the reply with `theirsNs` arrived at `replyNs`. */
+  take(requestNs: number, theirsNs: number, replyNs: number): void {
+    const boundNs = (replyNs - requestNs) / 2
+    this.#exchanges.push({ theirsNs, aheadNs: theirsNs - (requestNs + replyNs) / 2, boundNs })
     if (this.#exchanges.length > EXCHANGES_KEPT) this.#exchanges.shift()
   }
 
-  /** Turns to what the exchanges say by now; until `nextNs` later there will be no other turn. */
-  turn(nextNs: number): void {
+  /** Starts slewing towards the best current estimate. `nextNs` is the time until the next adjustment. */
+  adjust(nextNs: number): void {
     const nowNs = this.#exchanges.at(-1)?.theirsNs
     if (nowNs === undefined) return
-    const offAt = ({ theirsNs, boundNs }: Exchange) => boundNs + (nowNs - theirsNs) * DRIFT_MAX
-    const best = this.#exchanges.reduce((one, other) => (offAt(other) <= offAt(one) ? other : one))
-    const last = this.#turns.at(-1)
+    const errorOf = ({ theirsNs, boundNs }: Exchange) => boundNs + (nowNs - theirsNs) * DRIFT_MAX
+    const best = this.#exchanges.reduce((one, other) =>
+      errorOf(other) <= errorOf(one) ? other : one,
+    )
+    const last = this.#adjustments.at(-1)
     const aheadNs = last === undefined ? best.aheadNs : aheadAt(last, nowNs)
     const wanted = (best.aheadNs - aheadNs) / nextNs
     const slope = Math.max(-DRIFT_MAX, Math.min(DRIFT_MAX, wanted))
-    this.#turns.push({ fromNs: nowNs, aheadNs, slope })
-    if (this.#turns.length > TURNS_KEPT) this.#turns.shift()
-    const offNs = offAt(best) + Math.abs(best.aheadNs - aheadNs) + nextNs * DRIFT_MAX
-    this.boundNs = Math.max(this.boundNs, offNs)
+    this.#adjustments.push({ fromNs: nowNs, aheadNs, slope })
+    if (this.#adjustments.length > ADJUSTMENTS_KEPT) this.#adjustments.shift()
+    const errorNs = errorOf(best) + Math.abs(best.aheadNs - aheadNs) + nextNs * DRIFT_MAX
+    this.boundNs = Math.max(this.boundNs, errorNs)
   }
 
-  /** What our clock showed when the host's showed `theirsNs`. */
+  /** The local time at which the host's clock showed `theirsNs`. */
   toOurs(theirsNs: number): number {
-    const turn = this.#turns.findLast(({ fromNs }) => fromNs <= theirsNs) ?? this.#turns[0]
-    return turn === undefined ? theirsNs : Math.round(theirsNs - aheadAt(turn, theirsNs))
+    const adjust =
+      this.#adjustments.findLast(({ fromNs }) => fromNs <= theirsNs) ?? this.#adjustments[0]
+    return adjust === undefined ? theirsNs : Math.round(theirsNs - aheadAt(adjust, theirsNs))
   }
 }
 
-function aheadAt({ fromNs, aheadNs, slope }: Turn, theirsNs: number): number {
+function aheadAt({ fromNs, aheadNs, slope }: Adjustment, theirsNs: number): number {
   return aheadNs + Math.max(0, theirsNs - fromNs) * slope
 }

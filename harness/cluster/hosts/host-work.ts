@@ -1,4 +1,4 @@
-/** Carries out on a host what the harness asks for. */
+/** Implements the services that the harness calls on a remote host. */
 import { createSocket, type Socket } from 'node:dgram'
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
@@ -25,20 +25,20 @@ import type { Program } from '../members/member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
 import type { HostAddress, HostServices, Introduction } from './messages.ts'
 import type { Outbox } from './outbox.ts'
-import { WireHere } from './wires.ts'
+import { HostSwitch } from './wires.ts'
 
-const KNOCKS = 5
-const KNOCK_EVERY_MS = 200
+const ECHO_ATTEMPTS = 5
+const ECHO_RETRY_MS = 200
 
-export class HostWork implements HostServices, AsyncDisposable {
+export class HostServiceHandler implements HostServices, AsyncDisposable {
   readonly #outbox: Outbox
   readonly #ports: ForwardedPorts
   readonly #commands = new Map<number, RunningCommand>()
-  /** Nobody else may enter it. */
+  /** A temporary folder that only this user can access. */
   #scratch: ReturnType<typeof temporaryFolder> | undefined
   #sampler: ProcessSampler | undefined
   #echo: Socket | undefined
-  #wire: WireHere | undefined
+  #switch: HostSwitch | undefined
 
   constructor(outbox: Outbox) {
     this.#outbox = outbox
@@ -73,7 +73,7 @@ export class HostWork implements HostServices, AsyncDisposable {
 
   async openEcho(address: string, port: number): Promise<void> {
     const echo = createSocket('udp4')
-    // Where an answer may not be sent, the other side misses it, and says so.
+    // A failed send is ignored here: the other host gets no reply, and reports that.
     echo.on('message', (data, from) => echo.send(data, from.port, from.address, () => {}))
     this.#echo = echo
     echo.bind({ address, port })
@@ -88,19 +88,19 @@ export class HostWork implements HostServices, AsyncDisposable {
     const socket = createSocket('udp4')
     const { promise, resolve } = Promise.withResolvers<boolean>()
     socket.once('message', () => resolve(true))
-    // Nobody listens there, or no way leads there.
+    // A closed port or a missing route counts as no reply.
     socket.on('error', () => {})
-    let knocks = 0
-    const knock = () => {
-      if (knocks++ === KNOCKS) resolve(false)
+    let attempts = 0
+    const attempt = () => {
+      if (attempts++ === ECHO_ATTEMPTS) resolve(false)
       else socket.send('?', port, address, () => {})
     }
-    knock()
-    const knocking = setInterval(knock, KNOCK_EVERY_MS)
+    attempt()
+    const retryTimer = setInterval(attempt, ECHO_RETRY_MS)
     try {
       return await promise
     } finally {
-      clearInterval(knocking)
+      clearInterval(retryTimer)
       socket.close()
     }
   }
@@ -131,7 +131,7 @@ export class HostWork implements HostServices, AsyncDisposable {
       wholeTree: true,
     })
     this.#commands.set(number, command)
-    void this.#listen(number, command)
+    void this.#relayOutput(number, command)
     return command.pid
   }
 
@@ -163,33 +163,33 @@ export class HostWork implements HostServices, AsyncDisposable {
     return Object.fromEntries(used)
   }
 
-  async openWire(number: number, options: SwitchProcessOptions): Promise<void> {
-    this.#wire = await WireHere.open(number, options, this.#outbox)
+  async openSwitch(number: number, options: SwitchProcessOptions): Promise<void> {
+    this.#switch = await HostSwitch.open(number, options, this.#outbox)
   }
 
-  async askWire(request: Request): Promise<unknown> {
-    return await this.#wire?.ask(request)
+  async askSwitch(request: Request): Promise<unknown> {
+    return await this.#switch?.ask(request)
   }
 
-  async forwardToWire(port: number, network: string): Promise<string> {
-    return (await this.#wire?.forward(port, network)) ?? ''
+  async forwardToSwitch(port: number, network: string): Promise<string> {
+    return (await this.#switch?.forward(port, network)) ?? ''
   }
 
-  async closeWire(): Promise<void> {
-    await this.#wire?.close()
+  async closeSwitch(): Promise<void> {
+    await this.#switch?.close()
   }
 
-  /** Leaves no process and no file. */
+  /** Kills all processes and removes all temporary files. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const command of this.#commands.values()) command.signal('SIGKILL')
     await (await this.#scratch)?.[Symbol.asyncDispose]()
   }
 
-  async #listen(number: number, command: RunningCommand): Promise<void> {
+  async #relayOutput(number: number, command: RunningCommand): Promise<void> {
     for await (const line of command.lines()) this.#outbox.line(number, line, this.nowNs())
     const exit = await command.exited
     this.#outbox.end(number)
-    this.#outbox.say({ process: number, exit, lastWords: await command.lastWords() })
+    this.#outbox.send({ process: number, exit, lastWords: await command.lastWords() })
   }
 }
 

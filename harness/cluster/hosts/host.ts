@@ -1,6 +1,6 @@
 /**
- * A host, as the harness sees it: asks it for services, hears its members, keeps their times in step with ours, and
- * notices when it is gone.
+ * The harness's connection to one remote host. It calls the host's services, receives its members' output, tracks
+ * its clock offset, and detects when the host is lost.
  */
 import { findPackageJSON } from 'node:module'
 import { dirname } from 'node:path'
@@ -10,56 +10,56 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { ForwardedConnections } from './forwarding.ts'
 import { HostClock } from './host-clock.ts'
 import {
+  type HostNotification,
   type HostServices,
   type Introduction,
   messageIn,
   type Reply,
   type ServiceName,
-  type Told,
 } from './messages.ts'
 
-/** So many exchanges take some tens of milliseconds, and the fastest of them says when the two clocks agree. */
+/** These take some tens of milliseconds in total. The fastest one gives the initial clock offset. */
 const FIRST_EXCHANGES = 100
 const EXCHANGE_EVERY_MS = 500
-/** With no word from a host for so long, it is out of reach; after the second it is lost. */
+/** After the first of these silences a host counts as unreachable, and after the second as lost. */
 const SILENCE_MS = 2000
 const SILENCE_MS_MAX = 15_000
 
-/** A time in which nothing came from a host. */
+/** A period in which nothing arrived from a host. */
 export type Gap = { readonly fromNs: number; readonly toNs: number }
 
-/** Hears what the host says of one process. */
+/** Receives the host's notifications about one process. */
 export interface HostedProcess {
-  /** When that cannot be kept for now, resolves as soon as it can. */
-  take(told: Extract<Told, { process: number }>): Promise<void> | undefined
-  /** Nothing was heard of the host since then. Its processes are gone, or soon: they end when it hears nothing of us. */
+  /** Returns a promise if its buffer is full, which resolves when there is room again. */
+  take(message: Extract<HostNotification, { process: number }>): Promise<void> | undefined
+  /** The host has been silent since `atNs`. Its runner kills its processes once it stops hearing from the harness. */
   lose(reason: string, atNs: number): void
 }
 
-type Answer = { resolve(value: never): void; reject(error: Error): void }
+type PendingCall = { resolve(value: never): void; reject(error: Error): void }
 
 export class Host implements AsyncDisposable {
   readonly name: string
   readonly clock = new HostClock()
-  /** When it was out of reach, and came back. */
+  /** The periods in which it was unreachable and then came back. */
   readonly gaps: Gap[] = []
   readonly #command: RunningCommand
-  readonly #answers = new Map<number, Answer>()
+  readonly #pendingCalls = new Map<number, PendingCall>()
   readonly #processes = new Map<number, HostedProcess>()
   readonly #connections = new ForwardedConnections(
     (connection, data) => void this.call('answer', connection, data).catch(() => {}),
   )
-  /** What has another name on the host than here. */
-  readonly #names = new Map<string, string>()
-  /** When it was last heard of, if it is lost. */
+  /** Maps local paths and addresses to their equivalents on the host. */
+  readonly #aliases = new Map<string, string>()
+  /** If the host is lost: the time of its last message. */
   lostAtNs: number | undefined
   #introduction: Introduction | undefined
   #calls = 0
-  #heardAtNs = nowNs()
-  #lookedAtNs = nowNs()
+  #lastMessageAtNs = nowNs()
+  #lastCheckAtNs = nowNs()
   #isSilent = false
-  #exchanging: NodeJS.Timeout | undefined
-  #isLetGo = false
+  #syncTimer: NodeJS.Timeout | undefined
+  #isDisposed = false
 
   private constructor(name: string, command: RunningCommand, lines: AsyncGenerator<string>) {
     this.name = name
@@ -67,7 +67,7 @@ export class Host implements AsyncDisposable {
     void this.#listen(lines)
   }
 
-  /** `command` is this program on that host, and has greeted us. */
+  /** `command` is the runner on that host, which has already sent its greeting. */
   static async open(name: string, command: RunningCommand, lines: AsyncGenerator<string>) {
     const host = new Host(name, command, lines)
     host.#introduction = await host.call('introduce')
@@ -75,8 +75,8 @@ export class Host implements AsyncDisposable {
     host.alias(dirname(findPackageJSON(import.meta.url) ?? ''), program)
     host.alias(process.execPath, node)
     for (let count = 0; count < FIRST_EXCHANGES; count++) await host.#exchange()
-    host.clock.turn(EXCHANGE_EVERY_MS * 1e6)
-    host.#exchanging = setInterval(() => void host.#keepInStep(), EXCHANGE_EVERY_MS)
+    host.clock.adjust(EXCHANGE_EVERY_MS * 1e6)
+    host.#syncTimer = setInterval(() => void host.#checkAndSync(), EXCHANGE_EVERY_MS)
     return host
   }
 
@@ -92,7 +92,7 @@ export class Host implements AsyncDisposable {
   ): Promise<Awaited<ReturnType<HostServices[Name]>>> {
     const call = this.#calls++
     const { promise, resolve, reject } = Promise.withResolvers<never>()
-    this.#answers.set(call, { resolve, reject })
+    this.#pendingCalls.set(call, { resolve, reject })
     if (this.#command.exit !== undefined) reject(this.#failure())
     this.#command.stdin?.write(`${JSON.stringify({ call, service, parameters })}\n`)
     return promise
@@ -104,21 +104,21 @@ export class Host implements AsyncDisposable {
     return this.call('forward', port)
   }
 
-  /** From now on what the process says goes there; returns its number. */
+  /** Registers a receiver for a process's notifications, and returns the number that identifies the process. */
   adopt(process: HostedProcess): number {
     const number = this.#processes.size
     this.#processes.set(number, process)
     return number
   }
 
-  /** What is called `here` on this machine is called `there` on the host. */
+  /** Registers `there` as the host's equivalent of the local path or address `here`. */
   alias(here: string, there: string): void {
-    this.#names.set(here, there)
+    this.#aliases.set(here, there)
   }
 
-  /** The same text with everything called as on the host. */
+  /** Replaces local paths and addresses in the text with their equivalents on the host. */
   localized(text: string): string {
-    const longestFirst = [...this.#names].sort(([one], [other]) => other.length - one.length)
+    const longestFirst = [...this.#aliases].sort(([one], [other]) => other.length - one.length)
     return longestFirst.reduce(
       (sum, [here, there]) =>
         sum.replaceAll(new RegExp(`${escapeRegExp(here)}(?![\\w.-])`, 'g'), () => there),
@@ -126,65 +126,66 @@ export class Host implements AsyncDisposable {
     )
   }
 
-  /** Ends everything that runs there. */
+  /** Closes the connection, which stops everything that was started on the host. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#isLetGo = true
-    clearInterval(this.#exchanging)
+    this.#isDisposed = true
+    clearInterval(this.#syncTimer)
     this.#connections[Symbol.dispose]()
     this.#command.stdin?.end()
     await this.#command.endWithin(2000)
   }
 
   async #exchange(): Promise<void> {
-    const askedNs = nowNs()
+    const requestNs = nowNs()
     const theirsNs = await this.call('nowNs')
-    this.clock.take(askedNs, theirsNs, nowNs())
+    this.clock.take(requestNs, theirsNs, nowNs())
   }
 
-  async #keepInStep(): Promise<void> {
+  async #checkAndSync(): Promise<void> {
     const atNs = nowNs()
-    const silentMs = (atNs - this.#heardAtNs) / 1e6
-    // Where this process had to wait itself, answers may lie there unread.
-    const wasLate = (atNs - this.#lookedAtNs) / 1e6 > SILENCE_MS / 2
-    this.#lookedAtNs = atNs
+    const silentMs = (atNs - this.#lastMessageAtNs) / 1e6
+    // If this process was itself delayed, the host's messages may be waiting unread.
+    const wasLate = (atNs - this.#lastCheckAtNs) / 1e6 > SILENCE_MS / 2
+    this.#lastCheckAtNs = atNs
     if (!wasLate) {
       this.#isSilent ||= silentMs > SILENCE_MS
       if (silentMs > SILENCE_MS_MAX) this.#command.signal('SIGKILL')
     }
     await this.#exchange().catch(() => {})
-    this.clock.turn(EXCHANGE_EVERY_MS * 1e6)
+    this.clock.adjust(EXCHANGE_EVERY_MS * 1e6)
   }
 
-  #hear(): void {
+  #noteMessage(): void {
     const atNs = nowNs()
-    if (this.#isSilent) this.gaps.push({ fromNs: this.#heardAtNs, toNs: atNs })
+    if (this.#isSilent) this.gaps.push({ fromNs: this.#lastMessageAtNs, toNs: atNs })
     this.#isSilent = false
-    this.#heardAtNs = atNs
+    this.#lastMessageAtNs = atNs
   }
 
   async #listen(lines: AsyncGenerator<string>): Promise<void> {
     for await (const line of lines) {
-      this.#hear()
-      const message = messageIn<Reply | Told>(line)
+      this.#noteMessage()
+      const message = messageIn<Reply | HostNotification>(line)
       if (message !== undefined) await this.#take(message)
     }
     await this.#command.exited
-    clearInterval(this.#exchanging)
+    clearInterval(this.#syncTimer)
     const failure = this.#failure()
-    for (const { reject } of this.#answers.values()) reject(failure)
-    for (const process of this.#processes.values()) process.lose(failure.message, this.#heardAtNs)
-    if (!this.#isLetGo) this.lostAtNs = this.#heardAtNs
+    for (const { reject } of this.#pendingCalls.values()) reject(failure)
+    for (const process of this.#processes.values())
+      process.lose(failure.message, this.#lastMessageAtNs)
+    if (!this.#isDisposed) this.lostAtNs = this.#lastMessageAtNs
   }
 
-  #take(message: Reply | Told): Promise<void> | undefined {
+  #take(message: Reply | HostNotification): Promise<void> | undefined {
     if ('isHere' in message) return undefined
     if ('process' in message) return this.#processes.get(message.process)?.take(message)
     if ('connection' in message) {
       this.#connections.take(message)
       return undefined
     }
-    const answer = this.#answers.get(message.call)
-    this.#answers.delete(message.call)
+    const answer = this.#pendingCalls.get(message.call)
+    this.#pendingCalls.delete(message.call)
     if ('value' in message) answer?.resolve(message.value as never)
     else {
       const { problem, suggestion } = message
@@ -194,8 +195,8 @@ export class Host implements AsyncDisposable {
   }
 
   #failure(): UserError {
-    const words = this.#command.stderrTail.trim().split('\n').at(-1) ?? ''
-    return new UserError(`host ${this.name} was lost${words === '' ? '' : `: ${words}`}`)
+    const lastLine = this.#command.stderrTail.trim().split('\n').at(-1) ?? ''
+    return new UserError(`host ${this.name} was lost${lastLine === '' ? '' : `: ${lastLine}`}`)
   }
 }
 

@@ -1,4 +1,4 @@
-/** What members cost on their hosts: each host looks after those that run there. */
+/** Collects the resource usage of remote members. Each host samples its own processes. */
 import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
 import type { Host } from './host.ts'
 import type { Hosts } from './hosts.ts'
@@ -16,12 +16,12 @@ export class HostsSampler implements CostSampler {
     await Promise.allSettled(this.#hosts.all.map((host) => host.call('beginWatch')))
   }
 
-  /** Of a host that is lost by now nothing is known. */
+  /** The usage on a host that has been lost stays unknown. */
   async stop(): Promise<void> {
-    const asked = this.#hosts.all.map(async (host) => {
+    const requests = this.#hosts.all.map(async (host) => {
       this.#usages.set(host, await host.call('endWatch'))
     })
-    await Promise.allSettled(asked)
+    await Promise.allSettled(requests)
   }
 
   usageOf({ pid, addresses }: Parameters<CostSampler['usageOf']>[0]): ProcessUsage | undefined {

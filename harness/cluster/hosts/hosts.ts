@@ -1,6 +1,6 @@
 /**
- * The hosts of a run, as one place for its members. All are reached at the same time; none of them starts anything
- * before every one is ready and they have heard each other.
+ * The remote hosts of a run, and the placement of members on them. Hosts are connected in parallel. No member starts
+ * until all hosts are ready and UDP between them has been checked.
  */
 import { randomBytes } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
@@ -11,17 +11,17 @@ import { type NetworkOptions, VirtualNetwork } from '../../network/virtual-netwo
 import type { StartProgram } from '../members/member-process.ts'
 import { type Place, portsFrom, virtualHosts } from '../members/place.ts'
 import { commonAddresses } from './common-network.ts'
-import { deafHosts, UDP_ADVICE } from './deaf-hosts.ts'
+import { findUdpFailures, UDP_ADVICE } from './deaf-hosts.ts'
 import type { Host } from './host.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
 import { openLauncher } from './launchers/open-launcher.ts'
 import { programIn } from './own-program.ts'
-import { HostReacher } from './reach-host.ts'
+import { HostConnector } from './reach-host.ts'
 import { RemoteProcess } from './remote-process.ts'
-import { RemoteWire } from './wires.ts'
+import { RemoteSwitch } from './wires.ts'
 
-/** A host, the address at which others find it, and the ports that its members take. */
-type Reached = {
+/** A connected host, the address at which other hosts reach it, and the allocator of its members' ports. */
+type ConnectedHost = {
   readonly host: Host
   readonly address: string
   readonly ports: (count: number) => Promise<number[]>
@@ -30,13 +30,13 @@ type Reached = {
 type HostEnd = { readonly host: string; readonly run: StartProgram }
 
 export class Hosts implements AsyncDisposable {
-  readonly #reached: readonly Reached[]
-  readonly #reacher: HostReacher
+  readonly #connected: readonly ConnectedHost[]
+  readonly #connector: HostConnector
   readonly #stack: AsyncDisposableStack
-  /** Where members are in one that we have made. */
+  /** Set if the members run in a virtual network. */
   #network: VirtualNetwork | undefined
 
-  /** `basePort` is that of the first member on each. */
+  /** `basePort` is the port of the first member on each host. */
   static async open(
     choice: HostsChoice,
     basePort: number | undefined,
@@ -44,37 +44,37 @@ export class Hosts implements AsyncDisposable {
   ): Promise<Hosts> {
     await using stack = new AsyncDisposableStack()
     const launcher = stack.use(await openLauncher(choice, signal))
-    const reacher = stack.use(new HostReacher(launcher, signal))
+    const connector = stack.use(new HostConnector(launcher, signal))
     const hosts = await allOf(
-      launcher.hosts.map(async (name) => stack.use(await reacher.reach(name))),
+      launcher.hosts.map(async (name) => stack.use(await connector.connect(name))),
     )
     const addresses = commonAddresses(
       new Map(hosts.map(({ name, introduction }) => [name, introduction.addresses])),
     )
-    const reached = hosts.map((host) => {
+    const connected = hosts.map((host) => {
       const address = addresses.get(host.name) ?? ''
       const take = (first: number | undefined, count: number) =>
         host.call('takePorts', address, first ?? null, count)
       return { host, address, ports: portsFrom(basePort, take) }
     })
-    return new Hosts(reached, reacher, stack.move())
+    return new Hosts(connected, connector, stack.move())
   }
 
   private constructor(
-    reached: readonly Reached[],
-    reacher: HostReacher,
+    connected: readonly ConnectedHost[],
+    connector: HostConnector,
     stack: AsyncDisposableStack,
   ) {
-    this.#reached = reached
-    this.#reacher = reacher
+    this.#connected = connected
+    this.#connector = connector
     this.#stack = stack
   }
 
   get all(): readonly Host[] {
-    return this.#reached.map(({ host }) => host)
+    return this.#connected.map(({ host }) => host)
   }
 
-  /** What is told of clocks and of hosts out of reach is of the time from now on. */
+  /** Resets the clock error bounds and the gaps, so that the record covers only the time from now on. */
   begin(): void {
     for (const { clock, gaps } of this.all) {
       clock.boundNs = 0
@@ -82,22 +82,22 @@ export class Hosts implements AsyncDisposable {
     }
   }
 
-  /** Two of them, the same one where there is no other: what lies between them is what members have between them. */
+  /** The first two hosts, or the only one twice. The path between them represents the path between members. */
   get ends(): [HostEnd, HostEnd] {
-    const endOf = ({ host, address }: Reached): HostEnd => ({
+    const endOf = ({ host, address }: ConnectedHost): HostEnd => ({
       host: address,
       run: startOnHost(host),
     })
-    const [first, second = first] = this.#reached as readonly [Reached]
+    const [first, second = first] = this.#connected as readonly [ConnectedHost]
     return [endOf(first), endOf(second)]
   }
 
-  /** As they stand in a record; `secondsAt` counts from the start of the measured part. */
+  /** The hosts' entries in the run record. `secondsAt` counts from the start of the measurement. */
   recorded(
     members: readonly string[],
     secondsAt: (atNs: number) => number,
   ): NonNullable<RunRecord['hosts']> {
-    return this.#reached.map(({ host, address }) => ({
+    return this.#connected.map(({ host, address }) => ({
       name: host.name,
       address,
       members: members.filter((member) => this.hostOf(member) === host),
@@ -107,27 +107,27 @@ export class Hosts implements AsyncDisposable {
     }))
   }
 
-  /** The one that has this address, or another port of it. */
+  /** The host that has this address. The port is ignored. */
   hostOf(address: string): Host | undefined {
     const ip = address.slice(0, address.lastIndexOf(':'))
-    const reached = this.#network
-      ? this.#reached[this.#network.switchOf(ip) ?? -1]
-      : this.#reached.find((one) => one.address === ip)
-    return reached?.host
+    const connected = this.#network
+      ? this.#connected[this.#network.switchOf(ip) ?? -1]
+      : this.#connected.find((one) => one.address === ip)
+    return connected?.host
   }
 
-  /** Makes a virtual network that lies across all hosts. From now on it is the place for members. */
+  /** Opens a virtual network that spans all hosts. Members are placed in it from now on. */
   async openNetwork(options: NetworkOptions): Promise<VirtualNetwork> {
     const ports = new Map(
-      await allOf(this.#reached.map(async (one) => [one, await one.ports(1)] as const)),
+      await allOf(this.#connected.map(async (one) => [one, await one.ports(1)] as const)),
     )
-    await hearEachOther(ports)
+    await requireUdpBetween(ports)
     const wires = [...ports].map(([{ address }, [port = 0]]) => ({ address, port }))
     const key = randomBytes(16).toString('hex')
-    this.#network = await VirtualNetwork.open(options, async (wireOptions) => {
+    this.#network = await VirtualNetwork.open(options, async (switchOptions) => {
       const started = await allOf(
         wires.map((listensAt, own) =>
-          RemoteWire.start(this.all[own] as Host, { ...wireOptions, listensAt }),
+          RemoteSwitch.start(this.all[own] as Host, { ...switchOptions, listensAt }),
         ),
       ).catch(adviseRealNetwork)
       await allOf(started.map((wire, own) => wire.ask({ ask: 'join', wires, own, key })))
@@ -136,21 +136,21 @@ export class Hosts implements AsyncDisposable {
     return this.#network
   }
 
-  /** Has a build of ours on every host, under another name, by which programs there are told of it. */
+  /** Copies a build of our agent to every host that lacks it, and maps its local path to the copy. */
   async bringBuild(folder: string): Promise<void> {
     const program = programIn(folder, ['dist'])
     const { digest } = program
     await allOf(
       this.all.map(async (host) => {
         if ((await host.call('findProgram', digest)) === null) {
-          await this.#reacher.bring(host.name, program)
+          await this.#connector.install(host.name, program)
         }
         host.alias(folder, (await host.call('findProgram', digest)) ?? folder)
       }),
     )
   }
 
-  /** The same of single files. */
+  /** Copies single files to every host, and maps their local paths to the copies. */
   async bringFiles(files: readonly string[]): Promise<void> {
     for (const file of files) {
       const content = (await readFile(file)).toString('base64')
@@ -163,29 +163,29 @@ export class Hosts implements AsyncDisposable {
     }
   }
 
-  /** Members are dealt out to the hosts in turn. `port` is that of each in a virtual network. */
+  /** Assigns members to hosts round-robin. In a virtual network, all members listen on `port`. */
   place(port: number | undefined): Place {
     if (this.#network !== undefined) {
       const startOn = (wire: number) => startOnHost(this.all[wire] as Host)
       const { startsAtOnce } = this
       return { ...virtualHosts(this.#network, port, startOn), startsAtOnce }
     }
-    let turn = 0
+    let nextHost = 0
     return {
       take: async (count, together = 1) => {
-        const isFirst = turn === 0
+        const isFirst = nextHost === 0
         const order = Array.from({ length: count }, (_, index) => {
-          const number = turn + Math.floor(index / together)
-          return this.#reached[number % this.#reached.length] as Reached
+          const number = nextHost + Math.floor(index / together)
+          return this.#connected[number % this.#connected.length] as ConnectedHost
         })
-        turn += Math.ceil(count / together)
+        nextHost += Math.ceil(count / together)
         const shares = [...Map.groupBy(order, (one) => one)]
         const ports = new Map(
           await allOf(
             shares.map(async ([one, { length }]) => [one, await one.ports(length)] as const),
           ),
         )
-        if (isFirst) await hearEachOther(ports)
+        if (isFirst) await requireUdpBetween(ports)
         return order.map((one) => `${one.address}:${ports.get(one)?.shift()}`)
       },
       at: (address) => {
@@ -223,12 +223,14 @@ function startOnHost(host: Host): StartProgram {
   return (program, environment) => RemoteProcess.start(host, program, environment)
 }
 
-/** What keeps datagrams from one host to the next is found out before anybody blames a failure detector for it. */
-async function hearEachOther(ports: ReadonlyMap<Reached, readonly number[]>): Promise<void> {
+/** Checks UDP between the hosts up front, so that a firewall is not mistaken for a fault of the failure detector. */
+async function requireUdpBetween(
+  ports: ReadonlyMap<ConnectedHost, readonly number[]>,
+): Promise<void> {
   const ends = [...ports].map(([{ host, address }, [port = 0]]) => ({ host, address, port }))
-  const [deaf] = await deafHosts(ends)
-  if (deaf === undefined) return
-  throw new UserError(`${deaf.host.name} ${deaf.problem}`, {
+  const [failure] = await findUdpFailures(ends)
+  if (failure === undefined) return
+  throw new UserError(`${failure.host.name} ${failure.problem}`, {
     suggestion: `${UDP_ADVICE}, or choose other ports with --base-port.`,
   })
 }
@@ -241,7 +243,7 @@ function adviseRealNetwork(error: unknown): never {
   })
 }
 
-/** Waits for all, also when one has failed, and then says what went wrong everywhere. */
+/** Waits for all promises even if some fail, and then reports the failures together. */
 async function allOf<T>(work: readonly Promise<T>[]): Promise<T[]> {
   const outcomes = await Promise.allSettled(work)
   const failures = outcomes.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []))

@@ -1,6 +1,6 @@
 /**
- * What the harness and its process on a host say to each other, as lines of JSON. The harness calls services by their
- * names, and hears what the members there do. Times are the host's own.
+ * The JSON Lines protocol between the harness and its runner on a host. The harness calls services by name, and the
+ * runner sends replies and notifications about its members. Timestamps are on the host's clock.
  */
 import type { Environment } from '../../../analysis/records/environment.ts'
 import type { Exit } from '../../machine/command.ts'
@@ -15,47 +15,47 @@ export type HostAddress = { readonly address: string; readonly network: string }
 export type Introduction = {
   readonly environment: Environment
   readonly addresses: readonly HostAddress[]
-  /** Where this program and its Node are on the host. */
+  /** The paths of swimbench and its Node binary on the host. */
   readonly program: string
   readonly node: string
 }
 
-/** What a host does when it is asked. */
+/** The services that the harness can call on a host. */
 export type HostServices = {
   introduce(): Promise<Introduction>
   nowNs(): number
-  /** Where the program with this digest is; null when it was never brought here. */
+  /** The path of the build with this digest. Null if it has not been copied to the host. */
   findProgram(digest: string): string | null
   examine(): Promise<Finding[]>
-  /** As `takePorts`; null leaves the first one open. */
+  /** See `takePorts`. With null, the host chooses the first port. */
   takePorts(address: string, basePort: number | null, count: number): Promise<number[]>
-  /** Answers datagrams there, until `closeEcho`. */
+  /** Echoes datagrams at this address until `closeEcho`. */
   openEcho(address: string, port: number): Promise<void>
   closeEcho(): void
-  /** Whether datagrams from here to there are answered. */
+  /** Whether a datagram from the host to this address gets a reply. */
   reaches(address: string, port: number): Promise<boolean>
-  /** Keeps a file that only this user can read, until the end. Its content comes as base64. Returns where it is. */
+  /** Writes base64 content to a temporary file that only this user can read, and returns its path. */
   keepFile(name: string, content: string, isProgram: boolean): Promise<string>
-  /** What connects to the port that it returns is connected to `port` of the harness's machine. */
+  /** Returns a port on the host that is tunnelled to `port` on the harness's machine. */
   forward(port: number): Promise<number>
   /** Returns the process's id. */
   start(number: number, program: Program, environment: Record<string, string>): Promise<number>
   write(number: number, text: string): void
   endInput(number: number): void
-  /** When it was sent; null when the process was gone. */
+  /** Returns when the signal was sent, or null if the process had already exited. */
   signal(number: number, signal: NodeJS.Signals): number | null
   beginWatch(): Promise<void>
-  /** What each process has used since then, by its id. */
+  /** The resource usage of each process since `beginWatch`, by pid. */
   endWatch(): Record<number, ProcessUsage>
-  /** Starts what carries the packets of members here, if the host allows it; it is told of by that number. */
-  openWire(number: number, options: SwitchProcessOptions): Promise<void>
-  /** As `Wire.ask`. */
-  askWire(request: Request): Promise<unknown>
-  /** As `Wire.forward`. */
-  forwardToWire(port: number, network: string): Promise<string>
-  /** Returns when all of its packets have been told. */
-  closeWire(): Promise<void>
-  /** What came for a connection that was forwarded, as base64; null at its end. */
+  /** Starts the host's virtual switch, if the host permits it. Its notifications carry `number`. */
+  openSwitch(number: number, options: SwitchProcessOptions): Promise<void>
+  /** See `VirtualSwitch.ask`. */
+  askSwitch(request: Request): Promise<unknown>
+  /** See `VirtualSwitch.forward`. */
+  forwardToSwitch(port: number, network: string): Promise<string>
+  /** Returns once all of the switch's packet records have been sent. */
+  closeSwitch(): Promise<void>
+  /** Writes base64 data to a tunnelled connection. Null closes it. */
   answer(connection: number, data: string | null): void
 }
 
@@ -71,24 +71,26 @@ export type Reply =
   | { readonly call: number; readonly value: unknown }
   | { readonly call: number; readonly problem: string; readonly suggestion?: string | undefined }
 
-export type Told =
-  /** Said again and again: a host that is silent is out of reach. */
+export type HostNotification =
+  /** A heartbeat. A host that sends nothing counts as unreachable. */
   | { readonly isHere: true }
   | { readonly process: number; readonly line: string; readonly atNs: number }
-  /** Lines that were too many for the connection. */
+  /** The number of lines that were dropped because the connection was too slow. */
   | { readonly process: number; readonly leftOut: number }
   | { readonly process: number; readonly exit: Exit; readonly lastWords: string }
-  /** What a wire tells of its packets, as base64. */
+  /** Packet records from a virtual switch, as base64. */
   | { readonly process: number; readonly packets: string }
-  /** Why a wire has ended. */
+  /** The reason why a virtual switch failed. */
   | { readonly process: number; readonly broken: string }
   | { readonly connection: number; readonly port: number; readonly data: string | null }
 
-/** Older and younger programs than this one would misunderstand it. */
+/** The runner's first line. It includes the protocol version. */
 export const GREETING = 'swimbench host 1'
 
-/** Undefined for the last line of a stream that was cut off within it. */
-export function messageIn<Message extends Call | Reply | Told>(line: string): Message | undefined {
+/** Undefined if the line is not valid JSON, as when the stream was cut off in the middle of it. */
+export function messageIn<Message extends Call | Reply | HostNotification>(
+  line: string,
+): Message | undefined {
   try {
     return JSON.parse(line) as Message
   } catch {

@@ -1,47 +1,47 @@
 /**
- * What a host has to say, on its way to the harness. Members never wait for a slow connection: when too much is held
- * back, lines of theirs are left out, and how many is said as soon as there is room.
+ * A host's outgoing messages to the harness. Members never wait for a slow connection: if too much is buffered, their
+ * lines are dropped, and the number of dropped lines is sent as soon as there is room.
  */
 import { once } from 'node:events'
 import type { Writable } from 'node:stream'
-import type { Reply, Told } from './messages.ts'
+import type { HostNotification, Reply } from './messages.ts'
 
-const HELD_BYTES_MAX = 64 * 1024 * 1024
-const PATIENT_BYTES_MAX = 1024 * 1024
+const BUFFERED_BYTES_MAX = 64 * 1024 * 1024
+const BACKPRESSURE_BYTES = 1024 * 1024
 
 export class Outbox {
   readonly #stream: Writable
   readonly #bytesMax: number
-  readonly #leftOut = new Map<number, number>()
+  readonly #droppedLines = new Map<number, number>()
 
-  constructor(stream: Writable, bytesMax = HELD_BYTES_MAX) {
+  constructor(stream: Writable, bytesMax = BUFFERED_BYTES_MAX) {
     this.#stream = stream
     this.#bytesMax = bytesMax
   }
 
-  say(message: Reply | Told): void {
+  send(message: Reply | HostNotification): void {
     this.#stream.write(`${JSON.stringify(message)}\n`)
   }
 
   line(number: number, line: string, atNs: number): void {
     if (this.#isFull) {
-      this.#leftOut.set(number, (this.#leftOut.get(number) ?? 0) + 1)
+      this.#droppedLines.set(number, (this.#droppedLines.get(number) ?? 0) + 1)
       return
     }
-    for (const process of this.#leftOut.keys()) this.end(process)
-    this.say({ process: number, line, atNs })
+    for (const process of this.#droppedLines.keys()) this.end(process)
+    this.send({ process: number, line, atNs })
   }
 
-  /** There will be no more lines of this process, or there is room for them: says how many were left out. */
+  /** Reports how many lines of this process were dropped. Called when it has exited, or when there is room again. */
   end(process: number): void {
-    const leftOut = this.#leftOut.get(process)
-    if (leftOut !== undefined) this.say({ process, leftOut })
-    this.#leftOut.delete(process)
+    const leftOut = this.#droppedLines.get(process)
+    if (leftOut !== undefined) this.send({ process, leftOut })
+    this.#droppedLines.delete(process)
   }
 
-  /** For senders that can wait: what cannot goes first. */
-  async room(): Promise<void> {
-    while (this.#stream.writableLength > PATIENT_BYTES_MAX && !this.#stream.destroyed) {
+  /** Backpressure for senders that can wait, which gives priority to member output. */
+  async waitForRoom(): Promise<void> {
+    while (this.#stream.writableLength > BACKPRESSURE_BYTES && !this.#stream.destroyed) {
       await once(this.#stream, 'drain')
     }
   }

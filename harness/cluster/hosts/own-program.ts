@@ -1,6 +1,6 @@
 /**
- * This program, or another build of it, with its packages and its Node, as one archive for hosts that have none of them. It is known by what
- * is in it, so a host that has had it keeps it, and two that have the same name are the same.
+ * Packs this build of swimbench, or another one, with its packages and the Node binary into an archive for remote
+ * hosts. The archive is identified by a digest of its content, so hosts can cache it.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs'
@@ -10,8 +10,8 @@ import { fileURLToPath } from 'node:url'
 import { runCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 
-/** Of what is not needed to run. */
-const LEFT_OUT = ['*.map', '*.d.ts', '*.d.mts', '*.d.cts', 'dist/test']
+/** Files that are not needed at run time. */
+const EXCLUDED = ['*.map', '*.d.ts', '*.d.mts', '*.d.cts', 'dist/test']
 
 /** Sources of the member programs, which are built where they run. */
 const MEMBER_SOURCES = 'harness/subjects'
@@ -24,13 +24,13 @@ type Manifest = {
 }
 
 export type PackedProgram = {
-  /** Made of all that is in it. */
+  /** A hash of the archive's content. */
   readonly digest: string
   /** Writes the compressed archive. `extraFolder` is added to its root. */
   pack(path: string, extraFolder?: string): Promise<void>
 }
 
-/** This very program, and the file of it that runs on hosts, from the root of the archive. */
+/** The running build. `runner` is the path of the hosts' entry point, relative to the root of the archive. */
 export function ownProgram(): PackedProgram & { readonly runner: string } {
   const root = dirname(findPackageJSON(import.meta.url) ?? '')
   const runner = fileURLToPath(new URL(`./runner${extname(import.meta.url)}`, import.meta.url))
@@ -72,12 +72,12 @@ export function programIn(
       const { exit, stderr } = await runCommand(
         'tar',
         [
-          // Some package managers keep links there.
+          // Some package managers put symbolic links in node_modules.
           ...['--create', '--dereference', '--use-compress-program=gzip -1', `--file=${path}`],
-          ...LEFT_OUT.map((pattern) => `--exclude=${pattern}`),
+          ...EXCLUDED.map((pattern) => `--exclude=${pattern}`),
           `--transform=s|^${node}$|bin/node|`,
           ...['-C', dirname(process.execPath), node, '-C', root, ...files],
-          ...[...packages.keys()].flatMap(placeInArchive),
+          ...[...packages.keys()].flatMap(tarArguments),
           ...(extraFolder ? ['-C', dirname(extraFolder), basename(extraFolder)] : []),
         ],
         { install: 'sudo apt-get install tar' },
@@ -87,7 +87,7 @@ export function programIn(
   }
 }
 
-/** The folders of all packages that it needs when it runs, and their versions. */
+/** The version of each package that is needed at run time, by folder. */
 function packagesOf(root: string, extra: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   const visit = (folder: string) => {
@@ -104,15 +104,15 @@ function packagesOf(root: string, extra: readonly string[]): ReadonlyMap<string,
   return found
 }
 
-/** As Node looks for it. Undefined for what only other platforms need. */
+/** Resolves a package as Node does. Undefined if it is not installed, as with packages for other platforms. */
 function folderOf(name: string, from: string): string | undefined {
   const folder = join(from, 'node_modules', name)
   if (existsSync(join(folder, 'package.json'))) return folder
   return dirname(from) === from ? undefined : folderOf(name, dirname(from))
 }
 
-/** Every package stands beside its `node_modules` as it stands here; those inside others come with them. */
-function placeInArchive(folder: string, _: number, all: readonly string[]): string[] {
+/** The tar arguments that put a package under `node_modules`. A nested package is packed with its parent. */
+function tarArguments(folder: string, _: number, all: readonly string[]): string[] {
   if (all.some((other) => folder.startsWith(`${other}${sep}`))) return []
   const place = folder.lastIndexOf(`${sep}node_modules${sep}`)
   return ['-C', folder.slice(0, place), folder.slice(place + 1)]

@@ -1,4 +1,4 @@
-/** Has this program run on a host, and brings it there first when the host has never had it. */
+/** Starts the runner on a host, and first installs swimbench there if this build is missing. */
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
@@ -13,43 +13,43 @@ import type { Launcher } from './launchers/launcher.ts'
 import { GREETING } from './messages.ts'
 import { ownProgram, type PackedProgram } from './own-program.ts'
 
-const REACH_MS_MAX = 30_000
-const BRING_MS_MAX = 600_000
+const CONNECT_MS_MAX = 30_000
+const INSTALL_MS_MAX = 600_000
 
-/** What a host said first, and what it goes on to say. */
+/** A started command, with its greeting (or its last line, if it sent none) and its further output. */
 type Greeted = {
   readonly command: RunningCommand
   readonly lines: AsyncGenerator<string>
-  readonly said: string
+  readonly greeting: string
 }
 
-export class HostReacher implements AsyncDisposable {
+export class HostConnector implements AsyncDisposable {
   readonly #launcher: Launcher
   readonly #signal: AbortSignal
   readonly #program = ownProgram()
   readonly #stack = new AsyncDisposableStack()
-  /** By digest: each is packed once, however many hosts need it. */
+  /** By digest. Each build is packed once, however many hosts need it. */
   readonly #archives = new Map<string, Promise<string>>()
-  /** When the first host has this program that had not. */
-  #first: Promise<void> | undefined
+  /** The installation on the first host that lacked this build. */
+  #firstInstall: Promise<void> | undefined
 
-  /** With the signal, whatever is being reached is given up. */
+  /** Aborting the signal cancels all pending connections. */
   constructor(launcher: Launcher, signal: AbortSignal) {
     this.#launcher = launcher
     this.#signal = signal
   }
 
-  /** Resolves when this program runs there, and our clocks are in step. */
-  async reach(name: string): Promise<Host> {
+  /** Resolves when the runner has started on the host and its clock offset is known. */
+  async connect(name: string): Promise<Host> {
     let greeted = await this.#run(name)
-    if (greeted.said.startsWith(MISSING)) {
-      requireSamePlatform(name, greeted.said.slice(MISSING.length + 1))
-      greeted = await this.#bringOwn(name)
+    if (greeted.greeting.startsWith(MISSING)) {
+      requireSamePlatform(name, greeted.greeting.slice(MISSING.length + 1))
+      greeted = await this.#installAndRun(name)
     }
-    const { command, lines, said } = greeted
+    const { command, lines, greeting } = greeted
     try {
-      if (said === GREETING) {
-        return await this.#within(REACH_MS_MAX, command, () => Host.open(name, command, lines))
+      if (greeting === GREETING) {
+        return await this.#within(CONNECT_MS_MAX, command, () => Host.open(name, command, lines))
       }
     } catch (error) {
       await command.stop()
@@ -58,8 +58,8 @@ export class HostReacher implements AsyncDisposable {
     }
     await command.stop()
     this.#signal.throwIfAborted()
-    const words = command.stderrTail.trim() || said
-    throw new UserError(`host ${name} cannot be reached: ${words || 'no output'}`, {
+    const output = command.stderrTail.trim() || greeting
+    throw new UserError(`host ${name} cannot be reached: ${output || 'no output'}`, {
       suggestion:
         'Check that you can run a command on this host without a password or host key prompt.',
     })
@@ -69,17 +69,17 @@ export class HostReacher implements AsyncDisposable {
     await this.#stack.disposeAsync()
   }
 
-  /** Puts it where hosts look for programs. */
-  async bring(host: string, program: PackedProgram): Promise<void> {
+  /** Installs a build in the host's cache. */
+  async install(host: string, program: PackedProgram): Promise<void> {
     const { digest } = program
     const packed = this.#archives.get(digest) ?? this.#pack(program)
     this.#archives.set(digest, packed)
     const archive = await packed
     const command = await this.#start(host, ['sh', '-c', UNPACK, 'sh', digest])
     command.stdout.resume()
-    const { code } = await this.#within(BRING_MS_MAX, command, async () => {
+    const { code } = await this.#within(INSTALL_MS_MAX, command, async () => {
       const stdin = command.stdin as Writable
-      // When the other side gives up, its words say why.
+      // If the remote command fails, its stderr gives the reason.
       await pipeline(createReadStream(archive), stdin).catch(() => {})
       return command.exited
     })
@@ -91,27 +91,27 @@ export class HostReacher implements AsyncDisposable {
     })
   }
 
-  /** One host gets it first: others may have the same home, and find it there. */
-  async #bringOwn(name: string): Promise<Greeted> {
-    if (this.#first === undefined) {
-      this.#first = this.bring(name, this.#program)
-      await this.#first
+  /** Installs on one host first, because the others may share its home directory and need no copy. */
+  async #installAndRun(name: string): Promise<Greeted> {
+    if (this.#firstInstall === undefined) {
+      this.#firstInstall = this.install(name, this.#program)
+      await this.#firstInstall
       return this.#run(name)
     }
-    await this.#first.catch(() => {})
+    await this.#firstInstall.catch(() => {})
     const greeted = await this.#run(name)
-    if (!greeted.said.startsWith(MISSING)) return greeted
-    await this.bring(name, this.#program)
+    if (!greeted.greeting.startsWith(MISSING)) return greeted
+    await this.install(name, this.#program)
     return this.#run(name)
   }
 
-  /** Starts this program there, and waits for its greeting, or for the word that it is missing. */
+  /** Starts the runner, and waits for its greeting or for the message that swimbench is missing. */
   async #run(host: string): Promise<Greeted> {
     const { digest, runner } = this.#program
     const command = await this.#start(host, ['sh', '-c', RUN, 'sh', digest, runner])
     const lines = command.lines()
-    const said = await this.#within(REACH_MS_MAX, command, async () => {
-      // Some hosts greet whoever logs in.
+    const greeting = await this.#within(CONNECT_MS_MAX, command, async () => {
+      // Some hosts print a login banner first.
       for (let last = ''; ; ) {
         const { value, done } = await lines.next()
         if (done === true) return last
@@ -119,10 +119,10 @@ export class HostReacher implements AsyncDisposable {
         if (last === GREETING || last.startsWith(MISSING)) return last
       }
     })
-    return { command, lines, said }
+    return { command, lines, greeting }
   }
 
-  /** When it takes too long, or somebody interrupts, the command ends, and whatever waits for it. */
+  /** Kills the command on timeout or interruption, which also ends the work that is waiting for it. */
   async #within<T>(ms: number, command: RunningCommand, work: () => Promise<T>): Promise<T> {
     const giveUp = () => void command.signal('SIGKILL')
     const timer = setTimeout(giveUp, ms)

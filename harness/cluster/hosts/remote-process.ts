@@ -1,14 +1,14 @@
-/** A process with members on another host, driven as if it ran here. All times that it tells are of our clock. */
+/** A member process on a remote host, with the same interface as a local one. All its times are on the local clock. */
 import { Readable } from 'node:stream'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { Exit } from '../../machine/command.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import type { Heard, MemberProcess, Program } from '../members/member-process.ts'
 import type { Host } from './host.ts'
-import type { Told } from './messages.ts'
+import type { HostNotification } from './messages.ts'
 import { translateTimes } from './translate-times.ts'
 
-/** Lines that nobody has read yet. With more, the host has to hold them back. */
+/** The limit on unread lines. Beyond it, the host has to buffer them. */
 const UNREAD_MAX = 10_000
 
 export class RemoteProcess implements MemberProcess {
@@ -18,7 +18,7 @@ export class RemoteProcess implements MemberProcess {
   readonly exited: Promise<Exit>
   readonly #host: Host
   readonly #number: number
-  readonly #heard: Readable
+  readonly #output: Readable
   #end: (exit: Exit) => void
   #room = Promise.withResolvers<void>()
 
@@ -39,7 +39,7 @@ export class RemoteProcess implements MemberProcess {
 
   private constructor(host: Host) {
     this.#host = host
-    this.#heard = new Readable({
+    this.#output = new Readable({
       objectMode: true,
       highWaterMark: UNREAD_MAX,
       read: () => this.#room.resolve(),
@@ -51,19 +51,19 @@ export class RemoteProcess implements MemberProcess {
   }
 
   lines(): AsyncIterable<Heard> {
-    return this.#heard
+    return this.#output
   }
 
   write(text: string): void {
-    tell(this.#host.call('write', this.#number, text))
+    ignoreFailure(this.#host.call('write', this.#number, text))
   }
 
   endInput(): void {
-    tell(this.#host.call('endInput', this.#number))
+    ignoreFailure(this.#host.call('endInput', this.#number))
   }
 
   signal(signal: NodeJS.Signals): boolean {
-    if (this.exit === undefined) tell(this.#host.call('signal', this.#number, signal))
+    if (this.exit === undefined) ignoreFailure(this.#host.call('signal', this.#number, signal))
     return this.exit === undefined
   }
 
@@ -72,22 +72,22 @@ export class RemoteProcess implements MemberProcess {
     return atNs === null ? nowNs() : this.#host.clock.toOurs(atNs)
   }
 
-  take(told: Extract<Told, { process: number }>): Promise<void> | undefined {
-    if ('exit' in told) {
-      this.stderrTail = told.lastWords
-      this.#finish({ ...told.exit, atNs: this.#host.clock.toOurs(told.exit.atNs) })
+  take(message: Extract<HostNotification, { process: number }>): Promise<void> | undefined {
+    if ('exit' in message) {
+      this.stderrTail = message.lastWords
+      this.#finish({ ...message.exit, atNs: this.#host.clock.toOurs(message.exit.atNs) })
       return undefined
     }
-    if ('packets' in told || 'broken' in told) return undefined
-    // Nobody wants to know any more.
-    if (this.#heard.destroyed || this.exit !== undefined) return undefined
+    if ('packets' in message || 'broken' in message) return undefined
+    // The reader has stopped, or the process has ended.
+    if (this.#output.destroyed || this.exit !== undefined) return undefined
     const text =
-      'line' in told
-        ? this.#onOurClock(told.line)
-        : `${told.leftOut} lines were dropped because the connection to the host was too slow`
+      'line' in message
+        ? this.#onOurClock(message.line)
+        : `${message.leftOut} lines were dropped because the connection to the host was too slow`
     if (text === undefined) return undefined
-    const atNs = 'line' in told ? this.#host.clock.toOurs(told.atNs) : 0
-    if (this.#heard.push({ text, atNs } satisfies Heard)) return undefined
+    const atNs = 'line' in message ? this.#host.clock.toOurs(message.atNs) : 0
+    if (this.#output.push({ text, atNs } satisfies Heard)) return undefined
     this.#room = Promise.withResolvers()
     return this.#room.promise
   }
@@ -100,11 +100,11 @@ export class RemoteProcess implements MemberProcess {
 
   #finish(exit: Exit): void {
     this.exit = exit
-    this.#heard.push(null)
+    this.#output.push(null)
     this.#end(exit)
   }
 
-  /** Lines that are no events stay as they are; whoever reads them says what is wrong. */
+  /** Lines that are not events pass through unchanged, so that the parser can report the problem. */
   #onOurClock(line: string): string | undefined {
     if (!line.startsWith('{')) return line
     try {
@@ -118,7 +118,7 @@ export class RemoteProcess implements MemberProcess {
   }
 }
 
-/** What a host that is gone cannot be told any more shows elsewhere. */
-function tell(call: Promise<unknown>): void {
+/** A call fails if the host is lost, which is reported elsewhere. */
+function ignoreFailure(call: Promise<unknown>): void {
   call.catch(() => {})
 }

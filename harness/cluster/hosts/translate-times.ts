@@ -1,9 +1,9 @@
-/** Puts the times of a contract line, which are of the clock of the member's host, onto another clock. */
+/** Converts the timestamps in a contract event from the clock of the member's host to another clock. */
 import type { AgentEvent } from '../../../agent/contract.ts'
 
 /**
- * Undefined for what cannot be said on another clock: when a ping was answered is only of use beside the times of who
- * sent it, and two clocks are never as exact.
+ * Returns undefined for `answers` events. Their times are only useful next to those of the ping's sender, and two
+ * clocks are never synchronized closely enough for that.
  */
 export function translateTimes(
   event: AgentEvent,

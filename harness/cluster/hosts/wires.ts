@@ -1,6 +1,6 @@
 /**
- * Wires of a virtual network that lies across hosts: each host has one, which carries the packets of its members and
- * hands those for other hosts to their wires. The harness asks it, and hears of its packets, through the host's stream.
+ * The virtual switches of a network that spans hosts. Each host's switch carries its members' packets, and forwards
+ * those for other hosts to their switches. Requests and packet records travel through the host's stream.
  */
 import { Readable } from 'node:stream'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -8,53 +8,55 @@ import type { Replies, Request, SwitchProcessOptions } from '../../network/messa
 import { SwitchProcess } from '../../network/switch-process.ts'
 import type { VirtualSwitch } from '../../network/virtual-switch.ts'
 import type { Host, HostedProcess } from './host.ts'
-import type { Told } from './messages.ts'
+import type { HostNotification } from './messages.ts'
 import type { Outbox } from './outbox.ts'
 
 /** The host's end. */
-export class WireHere {
-  readonly #wire: SwitchProcess
-  /** When the harness has been told of all packets. */
-  readonly #told: Promise<void>
+export class HostSwitch {
+  readonly #switch: SwitchProcess
+  /** Resolves when all packet records have been sent to the harness. */
+  readonly #relayed: Promise<void>
 
   static async open(
     number: number,
     options: SwitchProcessOptions,
     outbox: Outbox,
-  ): Promise<WireHere> {
-    return new WireHere(await SwitchProcess.start(options), number, outbox)
+  ): Promise<HostSwitch> {
+    return new HostSwitch(await SwitchProcess.start(options), number, outbox)
   }
 
-  private constructor(wire: SwitchProcess, number: number, outbox: Outbox) {
-    this.#wire = wire
-    wire.failed.catch((error) => outbox.say({ process: number, broken: messageOf(error) }))
-    this.#told = this.#tell(number, outbox)
+  private constructor(virtualSwitch: SwitchProcess, number: number, outbox: Outbox) {
+    this.#switch = virtualSwitch
+    virtualSwitch.failed.catch((error) =>
+      outbox.send({ process: number, broken: messageOf(error) }),
+    )
+    this.#relayed = this.#relayPackets(number, outbox)
   }
 
   ask(request: Request): Promise<Replies[Request['ask']]> {
-    return this.#wire.ask(request)
+    return this.#switch.ask(request)
   }
 
   forward(port: number, network: string): Promise<string> {
-    return this.#wire.forward(port, network)
+    return this.#switch.forward(port, network)
   }
 
   async close(): Promise<void> {
-    await this.#wire[Symbol.asyncDispose]()
-    await this.#told
+    await this.#switch[Symbol.asyncDispose]()
+    await this.#relayed
   }
 
-  /** What the harness takes too slowly the wire leaves out, and counts. */
-  async #tell(number: number, outbox: Outbox): Promise<void> {
-    for await (const piece of this.#wire.packets as AsyncIterable<Buffer>) {
-      await outbox.room()
-      outbox.say({ process: number, packets: piece.toString('base64') })
+  /** If the harness reads too slowly, the switch drops records and counts them. */
+  async #relayPackets(number: number, outbox: Outbox): Promise<void> {
+    for await (const piece of this.#switch.packets as AsyncIterable<Buffer>) {
+      await outbox.waitForRoom()
+      outbox.send({ process: number, packets: piece.toString('base64') })
     }
   }
 }
 
 /** The harness's end. */
-export class RemoteWire implements VirtualSwitch, HostedProcess {
+export class RemoteSwitch implements VirtualSwitch, HostedProcess {
   readonly failed: Promise<never>
   readonly packets = new Readable({ read: () => this.#room.resolve() })
   readonly isHere = false
@@ -64,10 +66,10 @@ export class RemoteWire implements VirtualSwitch, HostedProcess {
   readonly #fail: (error: Error) => void
   #room = Promise.withResolvers<void>()
 
-  static async start(host: Host, options: SwitchProcessOptions): Promise<RemoteWire> {
-    const wire = new RemoteWire(host)
-    await host.call('openWire', wire.#number, options)
-    return wire
+  static async start(host: Host, options: SwitchProcessOptions): Promise<RemoteSwitch> {
+    const virtualSwitch = new RemoteSwitch(host)
+    await host.call('openSwitch', virtualSwitch.#number, options)
+    return virtualSwitch
   }
 
   private constructor(host: Host) {
@@ -80,13 +82,13 @@ export class RemoteWire implements VirtualSwitch, HostedProcess {
   }
 
   ask<Ask extends Request['ask']>(request: Extract<Request, { ask: Ask }>): Promise<Replies[Ask]> {
-    return this.#host.call('askWire', request) as Promise<Replies[Ask]>
+    return this.#host.call('askSwitch', request) as Promise<Replies[Ask]>
   }
 
   async forward(port: number, network: string): Promise<string> {
     const here = `127.0.0.1:${port}`
     const there = await this.#host.forward(port)
-    this.#host.alias(here, await this.#host.call('forwardToWire', there, network))
+    this.#host.alias(here, await this.#host.call('forwardToSwitch', there, network))
     return here
   }
 
@@ -98,23 +100,23 @@ export class RemoteWire implements VirtualSwitch, HostedProcess {
     return this.#host.clock.boundNs
   }
 
-  take(told: Extract<Told, { process: number }>): Promise<void> | undefined {
-    if ('broken' in told) this.#fail(new UserError(`${this.#host.name}: ${told.broken}`))
-    if (!('packets' in told) || this.packets.destroyed) return undefined
-    if (this.packets.push(Buffer.from(told.packets, 'base64'))) return undefined
+  take(message: Extract<HostNotification, { process: number }>): Promise<void> | undefined {
+    if ('broken' in message) this.#fail(new UserError(`${this.#host.name}: ${message.broken}`))
+    if (!('packets' in message) || this.packets.destroyed) return undefined
+    if (this.packets.push(Buffer.from(message.packets, 'base64'))) return undefined
     this.#room = Promise.withResolvers()
     return this.#room.promise
   }
 
-  /** The others go on. */
+  /** The switches on the other hosts keep running. */
   lose(): void {
     this.isLost = true
     this.packets.push(null)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // Of a host that is lost by now there is nothing to close.
-    await this.#host.call('closeWire').catch(() => {})
+    // The call fails if the host is lost, and then there is nothing to close.
+    await this.#host.call('closeSwitch').catch(() => {})
     if (!this.isLost) this.packets.push(null)
   }
 }

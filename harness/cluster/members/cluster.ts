@@ -1,6 +1,6 @@
 /**
- * What a run and its scenario do with a cluster, whatever its members are made of. A cluster has a clock of its own:
- * whoever acts on it waits through it, and never by the machine's time.
+ * The interface through which a run and its scenario control a cluster on any backend. A cluster has its own clock,
+ * which may be virtual, so callers must wait through the cluster and never on real timers.
  */
 import type { MemberTraffic } from '../../../analysis/records/traffic.ts'
 import type { Exit } from '../../machine/command.ts'
@@ -11,7 +11,7 @@ import type { ProcessCondition } from './member-process.ts'
 import type { PeerView } from './reported-views.ts'
 import type { MemberViews } from './views.ts'
 
-/** One member in one process. */
+/** One life of a member, from the start of its process to its exit. */
 export type MemberLife = {
   readonly member: string
   readonly name: string
@@ -27,19 +27,19 @@ export type JoinOptions = {
   readonly onStart?: (address: string) => void
 }
 
-/** Members go by their addresses. */
+/** Members are identified by their addresses. */
 export interface Cluster extends AsyncDisposable {
-  /** Of all members that there ever were, in the order of their start. */
+  /** All members that were ever started, in the order of their start. */
   readonly addresses: readonly string[]
-  /** Of those that run and have not left. */
+  /** The members that are running and have not left. */
   readonly running: readonly string[]
   /** In the order of their starts. */
   readonly lives: readonly MemberLife[]
-  /** What every member thinks of every other. */
+  /** Each member's view of every other. */
   readonly views: MemberViews
   /** Since when all running members see each other alive; undefined while they do not. */
   readonly convergedAtNs: number | undefined
-  /** Of the processes that run and are ready, where members are some. */
+  /** The processes that are running and ready. Empty if the members are not processes. */
   readonly pids: readonly number[]
 
   /** What the member has reported to its application. */
@@ -48,27 +48,27 @@ export interface Cluster extends AsyncDisposable {
   readonly traffic?: (() => Promise<readonly MemberTraffic[]>) | undefined
 
   nowNs(): number
-  /** Resolves after `durationMs`, or as soon as the signal says so. */
+  /** Resolves after `durationMs`, or as soon as the signal is aborted. */
   wait(durationMs: number, signal: AbortSignal): Promise<void>
   /**
-   * Waits until `condition` holds; it is looked at again when a member has come, gone, reported or changed its mind.
-   * False when time ran out.
+   * Waits until `condition` holds, and returns false on timeout. The condition is checked whenever a member starts,
+   * exits, reports or changes its view.
    */
   until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean>
   /** Calls `tick` periodically until the returned function is called. If omitted, the machine's timers apply. */
   every?(periodMs: number, tick: () => void): () => void
 
-  /** Asks members, or all, for their probe cycles and counters. Returns those that have not answered in time. */
+  /** Asks members (by default all) for their probe cycles and counters. Returns those that did not answer in time. */
   report(
     timeoutMs: number,
     signal: AbortSignal,
     members?: readonly string[],
   ): Promise<readonly string[]>
-  /** Ends a member without a word; returns when. */
+  /** Kills a member without a graceful leave, and returns the time of the kill. */
   kill(member: string): Promise<number>
-  /** Has a member say goodbye and end; returns when it was told to. */
+  /** Makes a member leave gracefully and exit. Returns the time of the request. */
   leave(member: string): Promise<number>
-  /** Starts a member that has ended again, on its old address. */
+  /** Restarts a stopped member at its old address. */
   restart(member: string, overrides?: MemberOverrides): Promise<void>
   /** The overrides that `restart` supports; none if undefined. */
   readonly overridable?: readonly Overridable[] | undefined
@@ -78,8 +78,8 @@ export interface Cluster extends AsyncDisposable {
   replace(member: string, seeds?: readonly string[]): Promise<void>
   pause(member: string): void
   resume(member: string): void
-  /** From now on packets fare like this as well. Undefined where nobody stands between the members. */
+  /** Applies these network conditions on top of the current ones. Undefined if the network cannot inject faults. */
   readonly disturb: ((conditions: Conditions) => Promise<Disturbance>) | undefined
-  /** Ends all members. */
+  /** Stops all members. */
   stop(): Promise<void>
 }

@@ -1,4 +1,4 @@
-/** Says who sees whom in a cluster that has not converged, and what to do about the shape that this has. */
+/** Describes the members' views in a cluster that has not converged, with advice that fits their pattern. */
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { MemberViews } from './views.ts'
 
@@ -24,12 +24,12 @@ export function describeViews(
   if ([...seen.values()].every((peers) => peers.length === 0)) {
     return { description: 'no member sees another', advice: undefined }
   }
-  const whom = (observer: string): string => {
+  const describePeers = (observer: string): string => {
     const peers = seen.get(observer) ?? []
     if (peers.length === others.length) return 'all others'
     return peers.length === 0 ? 'no peer' : `only ${listed(peers)}`
   }
-  const groups = [...Map.groupBy(members, whom)].map(
+  const groups = [...Map.groupBy(members, describePeers)].map(
     ([peers, observers]) =>
       `${listed(observers)} ${observers.length === 1 ? 'sees' : 'see'} ${peers}`,
   )

@@ -1,11 +1,11 @@
 /**
- * Tells an `id` that names a member's life from one that a program prints for its own purposes, such as an event number.
- * With the latter, each report would be about a new life, and the life first seen alive would never die.
+ * Distinguishes an `id` that names a member's life from one with another meaning, such as an event number. If event
+ * numbers were taken for identities, each report would be about a new life, and the first life would never die.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
 import { isLiving } from './peer-lives.ts'
 
-/** What the whole cluster has said about one address. */
+/** What all members have reported about one address. */
 type Address = {
   starts: number
   /** The identities that its members have announced. */

@@ -1,4 +1,7 @@
-/** Logs know no incarnations: what they tell of a member gets the newest that anybody has told, as packets do. */
+/**
+ * Adds incarnation numbers to member events from logs, which have none. Each gets the highest incarnation reported for
+ * that member so far, for example by the packet observer.
+ */
 import type { HeardEvent } from './member-rows.ts'
 
 export class Incarnations {

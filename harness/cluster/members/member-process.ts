@@ -1,29 +1,29 @@
-/** A process that has members, as the harness drives it, whether it runs on this machine or on another. */
+/** A process that hosts members, with one interface for local and remote processes. */
 import { type Exit, type RunningCommand, startCommand } from '../../machine/command.ts'
 import type { CommandLine } from '../../machine/namespaces.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 
 export type Program = CommandLine & { readonly cwd?: string }
 
-/** A line, and when it was written, as far as that is known. */
+/** A line of output, and the best known time at which it was written. */
 export type Heard = { readonly text: string; readonly atNs: number }
 
-/** `stopped`: it was told to end; `killed`: by a fault; `died`: it exited by itself. */
+/** `stopped`: it was asked to exit; `killed`: by a fault; `died`: it exited by itself. */
 export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
 
 export interface MemberProcess {
   readonly pid: number
   readonly exit: Exit | undefined
-  /** When it is gone; what it wrote may not have been read yet. */
+  /** Resolves when the process has exited. Some of its output may still be unread. */
   readonly exited: Promise<Exit>
   readonly stderrTail: string
-  /** What it writes. It may have to wait when that is not read. */
+  /** Its stdout. The process may block if this is not read. */
   lines(): AsyncIterable<Heard>
   write(text: string): void
   endInput(): void
   /** Returns whether there still was a process to signal. */
   signal(signal: NodeJS.Signals): boolean
-  /** SIGKILL; returns when it was sent. */
+  /** Sends SIGKILL, and returns the time at which it was sent. */
   kill(): Promise<number>
 }
 

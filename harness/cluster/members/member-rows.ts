@@ -1,7 +1,7 @@
 /**
- * Reads `members` lines, each of which says what an agent thinks of many members. They are taken apart into
- * `member` lines, so that nobody else has to know both forms. When a thousand agents join there are a
- * million rows: these are checked by hand, because a schema would take longer than everything that follows.
+ * Reads `members` lines, each of which holds an agent's view of many members. They are expanded into `member` lines,
+ * so that other code handles only one form. A thousand joining agents produce a million rows, so rows are validated
+ * without a schema, which would take longer than all further processing.
  */
 import type { AgentEvent, ProbesEvent } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES } from '../../../agent/protocol/event.ts'
@@ -29,7 +29,7 @@ export function areMemberRows(value: unknown): value is readonly MemberRow[] {
   return Array.isArray(value) && value.every(isMemberRow)
 }
 
-/** The same as `member` lines, one for each row. */
+/** Expands the event into one `member` line per row. */
 export function memberLines({ agent, peers, rows }: MembersEvent): MemberLine[] {
   return rows.map(([timeNs, index, state, incarnation, why, by]) => {
     const peer = peers[index] ?? ''

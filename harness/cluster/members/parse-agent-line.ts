@@ -1,7 +1,6 @@
 /**
- * Reads the lines that agents write. Every field is checked before anything relies on it, because any
- * implementation may have written them. A line that is no event of the contract is a problem that is
- * returned, never an exception.
+ * Parses the lines that agents write. Every field is validated, because any implementation may have written them.
+ * A line that is not a valid contract event is returned as a problem, and never throws.
  */
 import { z } from 'zod'
 import type { AgentEvent } from '../../../agent/contract.ts'
@@ -129,11 +128,11 @@ export type ParsedLine =
 
 const PROBLEM_TEXT_CHARS = 160
 
-/** What goes without saying: whose line it is where a process hosts one agent, and when it came. */
-export type Unsaid = { readonly agent?: string; readonly timeNs?: number }
+/** Values for fields that a line may omit: the agent, if its process hosts only one, and the line's arrival time. */
+export type LineDefaults = { readonly agent?: string; readonly timeNs?: number }
 
 /** Reads one line of an agent's stdout. */
-export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
+export function parseAgentLine(line: string, defaults: LineDefaults = {}): ParsedLine {
   let value: unknown
   try {
     value = JSON.parse(line)
@@ -141,7 +140,7 @@ export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
     return { ok: false, problem: `not JSON: ${excerpt(line)}` }
   }
   const parsed = agentEvent.safeParse(
-    isObject(value) ? { ...unsaid, ...withoutUnusable(value) } : value,
+    isObject(value) ? { ...defaults, ...withoutUnusable(value) } : value,
   )
   if (!parsed.success) {
     const [issue] = parsed.error.issues
@@ -168,7 +167,7 @@ export function parseAgentLine(line: string, unsaid: Unsaid = {}): ParsedLine {
   return { ok: true, event }
 }
 
-/** An event counts without an unknown reason or an unset identity, which serializers print as null or "". */
+/** Drops an unknown reason or an unset identity (serialized as null or ""), so that the event itself still counts. */
 function withoutUnusable(line: object): object {
   if (!('why' in line || 'id' in line || 'replaces' in line)) return line
   const isUsable = ([key, value]: [string, unknown]) => {

@@ -1,4 +1,4 @@
-/** Where the members of a cluster have their addresses: side by side on loopback, or in a network of our own. */
+/** Placement of a cluster's members: on ports of the loopback interface, or on the hosts of a virtual network. */
 import { availableParallelism } from 'node:os'
 import { takePorts, USUAL_BASE_PORT } from '../../machine/ports.ts'
 import { addressOf } from '../../machine/socket-table.ts'
@@ -9,32 +9,32 @@ import type { Cluster } from './cluster.ts'
 import { type StartProgram, startHere } from './member-process.ts'
 
 export interface Place {
-  /** So many addresses that nobody has had yet. Of each `together` in a row, one process can have them all. */
+  /** Allocates `count` unused addresses. Each group of `together` consecutive ones can be bound by one process. */
   take(count: number, together?: number): Promise<string[]>
-  /** Runs programs where this address is. */
+  /** Returns the function that starts programs on the host of this address. */
   at(address: string): StartProgram
-  /** So many members can start at a time without being in each other's way. */
+  /** How many members can start at the same time without competing for CPU. */
   readonly startsAtOnce: number
-  /** Where members find what listens on this port of our loopback interface, as `host:port`. */
+  /** The `host:port` at which members reach this port of the harness's loopback interface. */
   reach(port: number): Promise<string>
-  /** As `Cluster.disturb`. */
+  /** See `Cluster.disturb`. */
   readonly disturb: Cluster['disturb']
   readonly traffic?: Cluster['traffic']
 }
 
 const LOOPBACK = '127.0.0.1'
-const ON_THIS_MACHINE = Math.max(2, availableParallelism())
+const LOCAL_STARTS_AT_ONCE = Math.max(2, availableParallelism())
 
 /**
- * All on the loopback interface, with a port each: from `basePort` on, any free ones when that is 0, and when it is
- * undefined those from 9000 on, or free ones where that is taken.
+ * Places all members on the loopback interface, each with its own port, counting from `basePort`. With 0, any free
+ * ports are used. If it is undefined, ports count from 9000, or are any free ones if those are taken.
  */
 export function loopback(basePort: number | undefined): Place {
   const ports = portsFrom(basePort, (first, count) => takePorts(LOOPBACK, first, count))
   return {
     take: async (count) => (await ports(count)).map((port) => `${LOOPBACK}:${port}`),
     at: () => startHere,
-    startsAtOnce: ON_THIS_MACHINE,
+    startsAtOnce: LOCAL_STARTS_AT_ONCE,
     reach: async (port) => `${LOOPBACK}:${port}`,
     disturb: undefined,
   }
@@ -53,7 +53,7 @@ export function loopbackEndingAt(last: { readonly host: string; readonly port: n
   }
 }
 
-/** Takes ports as members come: who joins later comes after the others, and gets none of one that has gone. */
+/** Allocates ports as members join. Later members get the following ports, and never that of a departed member. */
 export function portsFrom(
   basePort: number | undefined,
   take: (basePort: number | undefined, count: number) => Promise<number[]>,
@@ -67,7 +67,7 @@ export function portsFrom(
   }
 }
 
-/** Each on a host of its own, all on the same port. `startOn` starts programs where that wire of the network is. */
+/** Gives each member its own virtual host, all with the same port. `startOn` starts programs on a switch's machine. */
 export function virtualHosts(
   network: VirtualNetwork,
   port = USUAL_BASE_PORT,
@@ -93,7 +93,7 @@ export function virtualHosts(
           environment,
         )
     },
-    startsAtOnce: ON_THIS_MACHINE,
+    startsAtOnce: LOCAL_STARTS_AT_ONCE,
     reach: (port) => network.forward(port),
     traffic: async () =>
       (await network.traffic()).map((sent) => ({ ...sent, member: `${sent.member}:${port}` })),

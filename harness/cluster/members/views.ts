@@ -1,6 +1,6 @@
 /**
- * The view that every agent has of every member at the moment, from the agents' `member` lines. Whether all
- * agree is kept up to date line by line, because a thousand agents that join write a million lines.
+ * Each agent's current view of every member, built from the agents' `member` lines. Convergence is tracked
+ * incrementally with counters, because a thousand joining agents write a million lines.
  */
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { PeerView } from './reported-views.ts'
@@ -16,24 +16,24 @@ export type MemberView = {
 export class MemberViews {
   /** Called whenever all running agents have come to see each other alive. */
   whenAgreed: (atNs: number) => void = () => {}
-  /** By agent, then by member. Whoever has `#firstViews` thinks so of the others that it has them of. */
+  /** By agent, then by member. Without an entry, an agent in `#firstLives` has `#firstView` of a member in `#roster`. */
   readonly #views = new Map<string, Map<string, MemberView>>()
   readonly #running = new Set<string>()
-  /** Those who knew each other from the start: all of them, and those who are still in the life that they had then. */
+  /** The members that started as a converged cluster, and those of them that are still in their first life. */
   #roster: ReadonlySet<string> = new Set()
   #firstLives: Set<string> = new Set()
   #rosterRunning = 0
   #firstView: MemberView | undefined
   /**
-   * By member: how many running agents other than itself see it alive, and how many take it for gone. First views
-   * are not counted here; who has another one by now counts against them.
+   * By member: how many other running agents see it in each state. Initial views are not counted here, so an agent
+   * that has changed its initial view subtracts one from the alive count.
    */
   readonly #aliveBy = new Map<string, number>()
   readonly #goneBy = new Map<string, number>()
   readonly #suspectOrLeftBy = new Map<string, number>()
-  /** How many pairs of running agents there are in which the first sees the second alive, counted in the same way. */
+  /** The number of ordered pairs of running agents in which the first sees the second alive, counted the same way. */
   #pairsAlive = 0
-  /** The same, with members that do not run. */
+  /** Like `#pairsAlive`, but the second of a pair need not be running. */
   #seenAlive = 0
   /** When a view last changed. Agents' lines do not arrive in the order of their times. */
   #changedAtNs = 0
@@ -44,7 +44,7 @@ export class MemberViews {
     return this.#agreedSinceNs
   }
 
-  /** A cluster begins with members that all see each other alive. */
+  /** Starts with a converged cluster, in which all agents see each other alive. */
   begin(agents: readonly string[], atNs: number): void {
     this.#roster = new Set(agents)
     this.#firstLives = new Set(agents)
@@ -52,31 +52,31 @@ export class MemberViews {
     for (const agent of agents) this.add(agent, atNs)
   }
 
-  /** From now on this agent counts: what it thinks of others, and what they think of it. */
+  /** Counts the agent as running: its view of the others and their views of it now affect convergence. */
   add(agent: string, atNs = 0): void {
     if (this.#running.has(agent)) return
     if (this.#roster.has(agent)) this.#rosterRunning++
     this.#pairsAlive += this.#aliveBy.get(agent) ?? 0
     this.#running.add(agent)
     this.#countViewsOf(agent, +1)
-    this.#settle(atNs)
+    this.#updateAgreement(atNs)
   }
 
   take({ agent, peer, state, incarnation, timeNs }: MemberLine): void {
     const view = this.#views.get(agent) ?? new Map<string, MemberView>()
     this.#views.set(agent, view)
-    const known = view.get(peer) ?? this.#atFirst(agent, peer)
-    // What packets tell comes later than what members say, and may be of before.
+    const known = view.get(peer) ?? this.#initialView(agent, peer)
+    // Events derived from packets arrive later than the members' own, and may be older than the current view.
     if (known !== undefined && timeNs < known.sinceNs) return
     const before = known?.state
     view.set(peer, { state, incarnation, sinceNs: timeNs })
     if (agent === peer || !this.#running.has(agent)) return
     this.#count(peer, before, -1)
     this.#count(peer, state, +1)
-    this.#settle(timeNs)
+    this.#updateAgreement(timeNs)
   }
 
-  /** An agent that is gone has no view any more. */
+  /** Removes an agent that has stopped, and its view. */
   forget(agent: string, atNs = 0): void {
     if (this.#running.has(agent)) {
       this.#countViewsOf(agent, -1)
@@ -86,11 +86,11 @@ export class MemberViews {
     }
     this.#views.delete(agent)
     this.#firstLives.delete(agent)
-    this.#settle(atNs)
+    this.#updateAgreement(atNs)
   }
 
   of(agent: string, member: string): MemberView | undefined {
-    return this.#views.get(agent)?.get(member) ?? this.#atFirst(agent, member)
+    return this.#views.get(agent)?.get(member) ?? this.#initialView(agent, member)
   }
 
   /** Every peer that `agent` has a state for. */
@@ -105,13 +105,13 @@ export class MemberViews {
   /** How many members `agent` sees in each state, itself not counted. */
   countsOf(agent: string): ReadonlyMap<MemberView['state'], number> {
     const counts = new Map<MemberView['state'], number>()
-    let asAtFirst = this.#firstLives.has(agent) ? this.#roster.size - 1 : 0
+    let unchanged = this.#firstLives.has(agent) ? this.#roster.size - 1 : 0
     for (const [member, { state }] of this.#views.get(agent) ?? []) {
       if (member === agent) continue
       counts.set(state, (counts.get(state) ?? 0) + 1)
-      if (this.#atFirst(agent, member) !== undefined) asAtFirst--
+      if (this.#initialView(agent, member) !== undefined) unchanged--
     }
-    if (asAtFirst > 0) counts.set('alive', (counts.get('alive') ?? 0) + asAtFirst)
+    if (unchanged > 0) counts.set('alive', (counts.get('alive') ?? 0) + unchanged)
     return counts
   }
 
@@ -130,7 +130,7 @@ export class MemberViews {
     return others === 0 || (undecided === 0 && (this.#goneBy.get(member) ?? 0) > 0)
   }
 
-  /** How many running agents are seen alive by most others: one that has just begun sees nobody yet. */
+  /** How many running agents at least half of the others see alive. Not all, because a new agent sees no peers yet. */
   get membersAlive(): number {
     const others = this.#running.size - 1
     let members = 0
@@ -145,20 +145,20 @@ export class MemberViews {
     return first + this.#pairsAlive === agents * (agents - 1)
   }
 
-  /** Whether all running agents see each other alive, and nobody else. */
+  /** Whether all running agents see each other alive, and see no other member alive. */
   get isTrue(): boolean {
     const agents = this.#running.size
     const first = this.#firstLives.size * (this.#roster.size - 1)
     return this.isAgreed && first + this.#seenAlive === agents * (agents - 1)
   }
 
-  /** What the agent thinks of the member if it has never said otherwise. */
-  #atFirst(agent: string, member: string): MemberView | undefined {
+  /** The agent's initial view of the member, which applies until it reports a change. */
+  #initialView(agent: string, member: string): MemberView | undefined {
     const isFirst = this.#firstLives.has(agent) && this.#roster.has(member) && agent !== member
     return isFirst ? this.#firstView : undefined
   }
 
-  #settle(atNs: number): void {
+  #updateAgreement(atNs: number): void {
     this.#changedAtNs = Math.max(this.#changedAtNs, atNs)
     const { isAgreed } = this
     if (isAgreed && this.#agreedSinceNs === undefined) this.whenAgreed(this.#changedAtNs)
@@ -169,7 +169,7 @@ export class MemberViews {
     for (const [member, { state }] of this.#views.get(agent) ?? []) {
       if (member === agent) continue
       this.#count(member, state, by)
-      this.#count(member, this.#atFirst(agent, member)?.state, by === 1 ? -1 : 1)
+      this.#count(member, this.#initialView(agent, member)?.state, by === 1 ? -1 : 1)
     }
   }
 

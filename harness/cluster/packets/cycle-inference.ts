@@ -1,4 +1,4 @@
-/** Infers probe cycles while a cluster runs. It analyzes the recent messages again and again, and reports each cycle once. */
+/** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
 import {
   type InferredCycle,
   inferCycles,
@@ -26,7 +26,7 @@ const RETRY_MESSAGES_MIN = 400
 const WARM_MESSAGES_MIN = 100
 
 export class CycleInference {
-  /** Why the last analysis that failed did so. */
+  /** The reason why the last failed analysis gave no cycles. */
   withheld = TOO_FEW_MESSAGES
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
@@ -70,7 +70,7 @@ export class CycleInference {
     let transfers = this.#log.transfers.filter(({ from, to }) => memberAt(from) && memberAt(to))
     let inference = inferCycles(transfers)
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
-      // A troubled start can hide the regular traffic that follows it, and have more messages than that.
+      // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const half = transfers.slice(transfers.length >> 1)
       const warm = half.filter(({ sentNs }) => sentNs >= this.#firstNs)
       transfers = warm.length >= WARM_MESSAGES_MIN ? warm : half

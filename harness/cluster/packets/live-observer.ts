@@ -28,8 +28,8 @@ export type LiveObserverOptions = {
 }
 
 /** The virtual switch reports a packet within this time. */
-const [DELAY_MS, FAR_DELAY_MS] = [200, 1000]
-/** Inferred cycles of a smaller share of a run are more likely a coincidence than a sample. */
+const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
+/** If cycles were inferred for a smaller share of a run, they are more likely a coincidence than a sample. */
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
@@ -116,7 +116,7 @@ export class LiveObserver {
   async catchUp(): Promise<void> {
     if (!this.readsPackets) return
     const atNs = nowNs()
-    await sleep(this.#options.isFar ? FAR_DELAY_MS : DELAY_MS)
+    await sleep(this.#options.isFar ? REMOTE_DELAY_MS : DELAY_MS)
     this.#pass(this.#observer?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
@@ -165,7 +165,7 @@ export class LiveObserver {
   }
 }
 
-/** Events tell the prober's side only. */
+/** Events show only the prober's side of a cycle. */
 function reportedCycles({ agent, targets, rows }: HeardProbes): ObservedCycle[] {
   return rows.map(([cycle, target, intendedNs, sentNs, ackNs, outcome]) => {
     const atNs = outcome === 'timed-out' ? null : ackNs

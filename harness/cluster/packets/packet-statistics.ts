@@ -1,4 +1,4 @@
-/** What a run's packets show and its members cannot report: dissemination times, ack times and traffic. */
+/** Statistics from a run's packets that members cannot report themselves: dissemination times, ack times and traffic. */
 
 import { TrafficCounters } from '../../../agent/runtime/traffic-counters.ts'
 import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observer.ts'

@@ -34,7 +34,7 @@ export class TransferLog {
     return this.#transfers.udp.length + this.#transfers.tcp.length
   }
 
-  /** Those of the transport that carries more messages. The other one is for joins and state syncs. */
+  /** The messages of the busier transport. The other transport is used for joins and state syncs. */
   get transfers(): readonly Transfer[] {
     const { udp, tcp } = this.#transfers
     return udp.length >= tcp.length ? udp : tcp
@@ -61,7 +61,7 @@ export class TransferLog {
   #addSegment({ from, to, sequence, length, flags }: Packet, segment: Growing): void {
     const key = `${from} ${to}`
     const known = this.#flows.get(key)
-    // Far from the expected sequence number is a new connection between the same ports.
+    // A sequence number far from the expected one means a new connection between the same ports.
     const isKnown = known !== undefined && Math.abs((sequence - known.next) | 0) < 2 ** 20
     const flow = isKnown
       ? known

@@ -10,7 +10,7 @@ export type AgentStatus = {
   readonly condition: LaunchedProcess['condition'] | 'left'
   /** How many other members it sees in each state. */
   readonly sees: Readonly<Record<'alive' | 'suspect' | 'dead' | 'left', number>>
-  /** How many running agents see it alive, of how many others that run. */
+  /** How many other running agents see it alive, out of `others`. */
   readonly seenAliveBy: number
   readonly others: number
 }

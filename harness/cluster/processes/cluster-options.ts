@@ -8,15 +8,15 @@ import type { LaunchOptions } from './launched-process.ts'
 import { type PhasePosition, withOwnInterval } from './probe-phases.ts'
 
 export type ClusterOptions = {
-  /** Agents only understand members of a cluster with the same name. */
+  /** Agents accept messages only from members with the same cluster name. */
   readonly name?: string
   /** The cluster key file (see `key-file.ts`). Without one, any peer that reaches the agents can join. */
   readonly keyFile?: string | undefined
   readonly nodes: number
   readonly agentsPerProcess: number
-  /** On loopback, 0 takes free ports; undefined those from 9000 on, or free ones. */
+  /** On loopback, 0 picks free ports. If undefined, ports count from 9000, or are any free ones if those are taken. */
   readonly basePort: number | undefined
-  /** Loopback when left out. */
+  /** Default: loopback. */
   readonly place?: Place
   /** The addresses of the first members, if they have already been taken from `place`. */
   readonly addresses?: readonly string[]
@@ -38,7 +38,7 @@ export type ClusterOptions = {
   readonly environment: Readonly<Record<string, string>>
   readonly signal: AbortSignal
   readonly program: MemberProgram
-  /** Sees their packets, where members do not tell all by themselves. */
+  /** Derives events from the members' packets, for members that do not report everything themselves. */
   readonly packetObserver?: LiveObserver | undefined
 }
 
@@ -62,9 +62,9 @@ export function launchOptions(
         protocol: withOwnInterval(shared.protocol, own.number, shared.nodes, phasePosition),
       }),
     clusterName: name,
-    // Spread out, so that runs with neighbouring seeds share no process's seed.
+    // Hashed, so that the processes of runs with adjacent seeds get different seeds.
     seed: Math.imul(seed + own.number + 1, 0x9e3779b1) >>> 0,
-    // Where other machines reach them, our agents have a key.
+    // Safe, because our agents are always given a key if other machines can reach them.
     isWithoutKey: true,
   }
 }

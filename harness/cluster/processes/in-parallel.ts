@@ -1,7 +1,7 @@
-/** Does many things, but only so many of them at the same time. */
+/** Runs asynchronous work over many items with limited concurrency. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 
-/** Calls `work` for every item, `width` of them at a time. After a failure no further item is begun. */
+/** Calls `work` for every item, `width` at a time. After a failure, no further item is started. */
 export async function inParallel<T>(
   items: readonly T[],
   width: number,

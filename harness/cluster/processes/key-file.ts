@@ -1,7 +1,6 @@
 /**
- * A new key for a new cluster. Its members get it as a file in a folder that only this user may enter,
- * because arguments and environment of a process are shown to everybody on the machine. When it is disposed
- * of, the file is gone.
+ * Creates a random key for a new cluster. Members get it as a file in a folder that only this user can access,
+ * because other users may see a process's arguments and environment. Disposal removes the file.
  */
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'

@@ -1,6 +1,6 @@
 /**
- * Keeps members from probing in step. A probe that always follows another one finds an awake core and warm caches, so
- * fixed phases give each run an RTT of its own, however long it is.
+ * Keeps members from probing in step. A probe that always follows another finds an awake core and warm caches. With
+ * fixed offsets between members, RTT would depend on those offsets and vary between runs, however long they are.
  * To check: make `withOwnInterval` return `protocol`, and see the sd that `npm run bench:compare -- --only resample` prints.
  */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
@@ -16,7 +16,7 @@ const INTERVAL_MS_MIN = 10
 /** The usual probe interval. Starts that are spread over it are also spread over a shorter one. */
 const PERIOD_MS = 1000
 
-/** The settings of the member that starts `index`-th. The first keeps the interval, and the others have it as their mean. */
+/** The settings of the member that starts `index`-th. The first keeps the interval, and the others' intervals average to it. */
 export function withOwnInterval(
   protocol: ProtocolConfig,
   index: number,

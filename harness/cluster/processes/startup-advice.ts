@@ -1,4 +1,4 @@
-/** What to try when a member did not become ready. */
+/** Advice for a member that did not become ready. */
 import type { Exit } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'

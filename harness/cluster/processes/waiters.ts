@@ -1,13 +1,13 @@
-/** Those who wait for something to become true of a cluster. They look again whenever something has happened. */
+/** Waits for conditions on a cluster, and checks them again whenever its state changes. */
 export class Waiters {
-  readonly #looks = new Set<() => void>()
+  readonly #checks = new Set<() => void>()
 
-  /** Something has happened. */
+  /** Checks all pending conditions. Call it after a state change. */
   look(): void {
-    for (const look of this.#looks) look()
+    for (const look of this.#checks) look()
   }
 
-  /** Whether `condition` came to hold before time ran out. */
+  /** Returns whether `condition` became true before the timeout or the signal. */
   async until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
     if (condition()) return true
     if (signal.aborted) return false
@@ -18,13 +18,13 @@ export class Waiters {
     const giveUp = () => resolve(false)
     const timer = setTimeout(giveUp, timeoutMs)
     signal.addEventListener('abort', giveUp)
-    this.#looks.add(look)
+    this.#checks.add(look)
     try {
       return await promise
     } finally {
       clearTimeout(timer)
       signal.removeEventListener('abort', giveUp)
-      this.#looks.delete(look)
+      this.#checks.delete(look)
     }
   }
 }

@@ -10,7 +10,7 @@ import type { Transit } from '../../../analysis/readers/packets/packet.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { OtlpAttribute, OtlpSpan } from './otlp.ts'
 
-/** A span and whose it is. */
+/** A span, and the member that it belongs to. */
 export type MemberSpan = { readonly member: string; readonly span: OtlpSpan }
 
 type Exchange = Pick<Ping, 'target' | 'ack'> & { readonly transit: Transit }
@@ -35,11 +35,11 @@ type Shape = {
   readonly attributes?: Readonly<Record<string, string | number>>
 }
 
-/** As OTLP numbers them. */
+/** OTLP's numbers for span kinds. */
 const KINDS = { internal: 1, server: 2, client: 3 } as const
 const FAILED = { code: 2 } as const
 
-/** `epochNs`: when CLOCK_MONOTONIC was 0, since 1970. */
+/** `epochNs` is the Unix time at which CLOCK_MONOTONIC was 0. */
 export function cycleSpans(
   source: RttSource,
   ping: ObservedCycle,
@@ -69,7 +69,7 @@ export function cycleSpans(
     spans.push({ member, span })
     return span
   }
-  /** The target's part of a ping; nothing where the ping never arrived or was never answered. */
+  /** Adds the target's span of a ping, unless the ping never arrived or was never answered. */
   const addAnswer = ({ target, transit, ack }: Exchange, parent: OtlpSpan) => {
     if (transit.arrivesNs === null || ack === undefined) return
     const times = { startNs: transit.arrivesNs, endNs: ack.sentNs }

@@ -1,7 +1,7 @@
 /**
- * The parts of OTLP/JSON that the harness reads. Each of them is checked before a request is stored, so that
- * whoever reads the capture can rely on it; everything else is stored as it came. As in all JSON of protocol
- * buffers, null is the same as nothing.
+ * The parts of OTLP/JSON that the harness reads. They are validated before a request is stored, so that readers of
+ * the capture can rely on them. All other fields are stored unchanged. As in the JSON mapping of Protocol Buffers,
+ * null means the same as an absent field.
  */
 
 export type OtlpValue = {
@@ -25,10 +25,10 @@ export type OtlpSpan = {
   readonly status?: { readonly code?: number } | null
 }
 
-/** What was read of an object of which nothing is known yet. */
+/** An object whose fields have not been validated yet. */
 type Unchecked<T> = { readonly [Key in keyof T]?: unknown }
 
-/** All spans of a trace request; undefined when the request is none. */
+/** All spans of a trace request. Undefined if it is not a valid trace request. */
 export function spansOf(request: object): OtlpSpan[] | undefined {
   const { resourceSpans } = request as { readonly resourceSpans?: unknown }
   if (!Array.isArray(resourceSpans)) return undefined
@@ -45,7 +45,7 @@ export function spansOf(request: object): OtlpSpan[] | undefined {
   return found
 }
 
-/** The list under `key`, empty when there is none; undefined when it is something else. */
+/** The list under `key`. Empty if the key is absent, and undefined if the value is not a list. */
 function listIn(owner: unknown, key: string): unknown[] | undefined {
   if (typeof owner !== 'object' || owner === null) return undefined
   const list = (owner as Record<string, unknown>)[key] ?? []
@@ -70,13 +70,13 @@ function isId(value: unknown, bytes: number): boolean {
 }
 
 /** OTLP/JSON has 64-bit numbers as strings; some senders write plain numbers. */
-function isWhole(value: unknown): boolean {
+function isInteger64(value: unknown): boolean {
   if (typeof value === 'string') return /^-?\d{1,20}$/.test(value)
   return Number.isInteger(value) && Math.abs(value as number) < 2 ** 64
 }
 
 function isTime(value: unknown): boolean {
-  return isWhole(value) && Number(value) >= 0
+  return isInteger64(value) && Number(value) >= 0
 }
 
 /** Values of other kinds, such as lists, are not read. */
@@ -86,7 +86,7 @@ function isAttribute(attribute: unknown): attribute is OtlpAttribute {
   const { stringValue, intValue, doubleValue, boolValue } = value as Unchecked<OtlpValue>
   return (
     typeof (stringValue ?? '') === 'string' &&
-    isWhole(intValue ?? 0) &&
+    isInteger64(intValue ?? 0) &&
     Number.isFinite(doubleValue ?? 0) &&
     typeof (boolValue ?? false) === 'boolean'
   )

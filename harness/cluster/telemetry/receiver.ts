@@ -1,9 +1,9 @@
 /**
- * Receives the telemetry of a run's agents by OTLP/HTTP, as JSON, plain or gzipped. Each request becomes
- * one line of the capture. It is answered only when that line has been accepted for writing, and what waits
- * for that is limited: a slow disk slows agents' exports down instead of filling memory.
+ * Receives the telemetry of a run's agents over OTLP/HTTP, as plain or gzipped JSON. Each request becomes one line of
+ * the capture. A request is answered only once its line has been accepted for writing, and the queue is bounded, so
+ * a slow disk slows down the agents' exports instead of filling memory.
  *
- * Every process of the machine can reach it. So it listens only to those who have the token of this run.
+ * Any local process can reach the port, so requests must carry this run's token.
  */
 import { randomUUID, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
@@ -21,11 +21,11 @@ export type ReceiverSinks = {
   readonly metrics: (line: string) => Promise<void>
 }
 
-/** All of these count what a request holds once it is unpacked. */
+/** Both limits also apply to the decompressed size. */
 const BODY_BYTES_MAX = 32 * 1024 * 1024
 const WAITING_BYTES_MAX = 128 * 1024 * 1024
 const TOKEN_HEADER = 'swimbench-run'
-/** Agents say at once what they want; others shall not hold connections open. */
+/** Agents send their headers at once. The limit keeps other clients from holding connections open. */
 const HEADERS_MS_MAX = 10_000
 /** google.rpc codes, which OTLP answers carry in their body. */
 const INVALID_ARGUMENT = 3
@@ -33,7 +33,7 @@ const UNAVAILABLE = 14
 
 const unzip = promisify(gunzip)
 
-/** A request that is refused: the HTTP status, and the reason in words. */
+/** A refused request, with the HTTP status and the reason. */
 class Refusal extends Error {
   readonly status: number
   constructor(status: number, message: string) {
@@ -47,7 +47,7 @@ export const KEEP_ALIVE_MS = 300_000
 
 export class Receiver implements AsyncDisposable {
   spansReceived = 0
-  /** Requests of processes that do not belong to this run. */
+  /** The number of requests that were refused because they lacked this run's token. */
   strangersRefused = 0
   readonly #token = randomUUID()
   #server: Server
@@ -93,7 +93,7 @@ export class Receiver implements AsyncDisposable {
       if (this.#waitingBytes > WAITING_BYTES_MAX) throw new Refusal(503, 'the write queue is full')
     }
     try {
-      this.#refuseStrangers(request)
+      this.#requireToken(request)
       const store = this.#route(request)
       const text = await plainText(request, await readBody(request, hold), hold)
       await store(text)
@@ -108,14 +108,14 @@ export class Receiver implements AsyncDisposable {
     }
   }
 
-  #refuseStrangers({ headers }: IncomingMessage): void {
+  #requireToken({ headers }: IncomingMessage): void {
     const [given, own] = [Buffer.from(String(headers[TOKEN_HEADER])), Buffer.from(this.#token)]
     if (given.length === own.length && timingSafeEqual(given, own)) return
     this.strangersRefused += 1
     throw new Refusal(401, 'only agents of this run may report here')
   }
 
-  /** Returns what to do with the text of this request, and throws when the request is not for us. */
+  /** Returns the handler for the request's body. Throws if the path, method or content type is not supported. */
   #route(request: IncomingMessage): (text: string) => Promise<void> {
     const path = request.url?.split('?', 1)[0]
     if (path !== '/v1/traces' && path !== '/v1/metrics') {

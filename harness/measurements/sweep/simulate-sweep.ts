@@ -25,7 +25,7 @@ import {
 import type { RunOptions } from '../../run/run-options.ts'
 import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
 import { fingerprintOf } from '../../subjects/fingerprint.ts'
-import { configure, turnedSettings } from '../../subjects/memberlist/settings.ts'
+import { configOverrides, configure } from '../../subjects/memberlist/settings.ts'
 import { openSubject } from '../../subjects/subject.ts'
 import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
 
@@ -223,7 +223,7 @@ export function inOtherWords(advisable: AdvisableSettings): Record<string, strin
 
 /** What differs from the preset, as Go assigns it. */
 function turnedOptions({ preset, protocol }: AdvisableSettings): string[] {
-  return Object.entries(turnedSettings(preset, protocol, [])).map(([name, value]) => {
+  return Object.entries(configOverrides(preset, protocol, [])).map(([name, value]) => {
     const isDuration = /(Interval|Timeout)$/.test(name)
     return `${name} = ${isDuration ? `${value / 1e6} * time.Millisecond` : value}`
   })

@@ -2,7 +2,7 @@
 import type { Toolchain } from './toolchain.ts'
 
 export interface Library {
-  /** Also the folder under `implementations/` that holds `files`. */
+  /** Also the folder under `harness/subjects/` that holds `files`. */
   readonly name: string
   /** The version in the manifest and lock file, spelled as the registry does. */
   readonly pinned: string

@@ -3,10 +3,10 @@ import type { Adapter } from '../adapter.ts'
 import { swimDetection } from '../swim-detection.ts'
 import {
   CHANGEABLE_SETTINGS,
+  configOverrides,
   configure,
   FIXED_SETTINGS,
   ownFields,
-  turnedSettings,
 } from './settings.ts'
 
 export const JOIN_NOTE =
@@ -40,7 +40,7 @@ export const GO_MEMBER: Omit<Adapter, 'name'> = {
     ...(key === undefined ? [] : ['--key', key]),
     ...[
       '--config',
-      JSON.stringify({ ...turnedSettings(preset, protocol, changed), ...ownFields(own) }),
+      JSON.stringify({ ...configOverrides(preset, protocol, changed), ...ownFields(own) }),
     ],
     ...['--leave', `${protocol.leaveMs}ms`],
     ...seeds,

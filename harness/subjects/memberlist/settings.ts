@@ -26,7 +26,7 @@ export function configure(preset: PresetName, changed: Partial<ProtocolConfig>):
 }
 
 /** The fields to set on top of the preset. */
-export function turnedSettings(
+export function configOverrides(
   preset: PresetName,
   protocol: ProtocolConfig,
   changed: readonly Setting[],

@@ -4,7 +4,7 @@ import { goModule } from '../building/go.ts'
 import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import type { LibrarySimulator } from '../simulator.ts'
 import { library, MODULE } from './library.ts'
-import { turnedSettings } from './settings.ts'
+import { configOverrides } from './settings.ts'
 
 const PARTS = ['member', 'gossip', 'network', 'tcp'].map((part) => `simulated-${part}.go`)
 const MIB = 2 ** 20
@@ -40,7 +40,7 @@ export const simulator: LibrarySimulator = {
   },
   settings: ({ preset, protocol, changed }) => ({
     preset,
-    config: turnedSettings(preset, protocol, changed),
+    config: configOverrides(preset, protocol, changed),
     leaveMs: protocol.leaveMs,
   }),
   isRepeatable: false,

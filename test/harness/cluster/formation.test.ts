@@ -39,7 +39,7 @@ test('a member that exits during start-up leaves a failed record with its stderr
   assert.match(message, /out-of-ports/)
 })
 
-test('a failed join is put down to CPU saturation only if a member was busy, and never to the key', async () => {
+test('a failed join is attributed to CPU saturation only if a member was busy, and never to the key', async () => {
   const [busy, idle] = await Promise.all([
     failedRun(`${READY}; timeout 3.5 sh -c 'while :; do :; done'; ${GIVE_UP}`),
     failedRun(`${READY}; sleep 3.5; ${GIVE_UP}`),

@@ -23,7 +23,7 @@ async function advice(...argv: string[]): Promise<string> {
   return assert.fail(`${argv.join(' ')} was let through`)
 }
 
-test('a run that cannot decide its thresholds is refused, and one as advised is not', async () => {
+test('a run that cannot decide its thresholds is refused, and one that follows the advice is accepted', async () => {
   for (const asked of [
     ['--threshold', 'rtt.p99<1ms'],
     ['--threshold', 'lag.p99.9<1ms', '--nodes', '3'],
@@ -41,7 +41,7 @@ test('a run that cannot decide its thresholds is refused, and one as advised is 
   }
 })
 
-test('what half a minute can decide is let through', async () => {
+test('thresholds that a run of 30 s can decide are accepted', async () => {
   await check('--threshold', 'rtt.p95<5ms', '--threshold', 'falsePositives.deaths==0')
   await check('--threshold', 'rtt.p99<5ms', '--probe-interval', '100ms')
   await check('--threshold', 'detection.all<10s', '--scenario', 'crash', '--crashes', '1')

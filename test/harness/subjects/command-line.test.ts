@@ -13,7 +13,7 @@ const MEMBER = {
   transport: 'auto',
 } as const
 
-/** The words that start a member which joins through `join`. */
+/** The command line of a member that joins through `join`. */
 async function started(text: string, join: readonly string[] = MEMBER.join): Promise<string[]> {
   const program = await commandLine(text).open('lan', () => {})
   const { file, args } = program.start({ ...MEMBER, join })
@@ -21,7 +21,7 @@ async function started(text: string, join: readonly string[] = MEMBER.join): Pro
 }
 
 describe('a command that starts members', () => {
-  test('is split into words as a shell does it, and nothing in it is run by one', async () => {
+  test('is split into words as in a shell, but never run by one', async () => {
     const words = await started(`./mine 'two words' --a="b c" $HOME;ls {address} {seeds}`)
     assert.deepEqual(words.slice(0, 5), [
       './mine',
@@ -32,7 +32,7 @@ describe('a command that starts members', () => {
     ])
   })
 
-  test('has an option once for each member to join through, and not at all for the first', async () => {
+  test('repeats an option for each seed, and omits it for the first member', async () => {
     const text = './mine --bind {address} --join {seeds}'
     const bound = ['./mine', '--bind', '10.77.0.3:9000']
     const [one, other] = MEMBER.join
@@ -40,7 +40,7 @@ describe('a command that starts members', () => {
     assert.deepEqual(await started(text, []), bound)
   })
 
-  test('has places for host, port and settings', async () => {
+  test('has placeholders for host, port and settings', async () => {
     const words = await started(
       'mine -h {host} -p {port} --join={seeds} --every={probeIntervalMs}ms',
     )
@@ -48,13 +48,13 @@ describe('a command that starts members', () => {
     assert.deepEqual(words, ['mine', '-h', '10.77.0.3', '-p', '9000', ...joins, '--every=250ms'])
   })
 
-  test('can be told those settings that it has a place for, and no others', () => {
+  test('supports exactly the settings that it has placeholders for', () => {
     assert.deepEqual(commandLine('mine {address} {seeds} {probeIntervalMs}').knobs, [
       'probeIntervalMs',
     ])
   })
 
-  test('names its file, and that lies in the checkout whose commit is measured', async () => {
+  test('identifies its program file, and the checkout that contains it', async () => {
     const open = async (text: string) =>
       commandLine(`${text} {address} {seeds}`).open('lan', () => {})
     const { files, checkout } = await open('env test/architecture.test.ts')
@@ -62,13 +62,13 @@ describe('a command that starts members', () => {
     assert.equal((await open('mine')).checkout, undefined)
   })
 
-  test('is refused when it does not say where a member listens, or whom it joins', () => {
+  test('is refused without a placeholder for the address or the seeds', () => {
     assert.throws(() => commandLine('./mine --join {seeds}'), /is missing \{address\}/)
     assert.throws(() => commandLine('./mine {address}'), /is missing \{seeds\}/)
     assert.throws(() => commandLine('./mine {address} {seeds} {mood}'), /unknown \{mood\}/)
   })
 
-  test('is refused when its program lies here, and not on the PATH', () => {
+  test('is refused if its program is in the working directory but not on the PATH', () => {
     assert.throws(() => commandLine('README.md {address} {seeds}'), /README\.md is not on the PATH/)
   })
 })

@@ -15,12 +15,12 @@ import { networkMissing } from '../../support/network-missing.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 const PROBES_MS = 100
-/** What clocks of two processes may differ by. */
+/** The tolerated difference between the clocks of two processes. */
 const CLOCK_NS = 100e3
-/** A thread on a busy machine, usually. */
+/** The usual scheduling delay of a thread on a busy machine. */
 const WAKING_NS = 20e6
 
-/** `who` probed whom. */
+/** A probe cycle. `who` names the prober and the target. */
 type Cycle = {
   readonly agent: string
   readonly who: string
@@ -29,7 +29,7 @@ type Cycle = {
   readonly rttNs: number
 }
 
-test('what is told of our own agents is what they tell themselves', {
+test("the probe cycles decoded from our agents' packets match their own reports", {
   skip: await networkMissing(),
 }, async () => {
   const packetObserver = new RunObserver(swimbenchDecoder)
@@ -76,12 +76,12 @@ test('what is told of our own agents is what they tell themselves', {
   const names = (cycles: readonly Cycle[]) => cycles.map(({ who }) => who)
   assert.deepEqual(names(wire), names(own))
   const pairs = own.map((one, index) => [one, wire[index] as Cycle] as const)
-  // An agent that is kept waiting by the machine misses answers that were there.
+  // An agent that is short of CPU can miss an ack that did arrive.
   const agreed = pairs.filter(([one, other]) => one.outcome === other.outcome)
   assert.ok(agreed.length > 0.8 * own.length, `${agreed.length} of ${own.length}`)
   const laterNs = agreed.map(([one, other]) => other.sentNs - one.sentNs)
   const longerNs = agreed.map(([one, other]) => one.rttNs - other.rttNs)
-  // An agent notes the time before it sends, and after it has been woken by an answer.
+  // An agent reads the clock before it sends a ping, and after the ack has woken it.
   for (const differences of [laterNs, longerNs]) {
     differences.sort((one, other) => one - other)
     assert.ok((differences[0] ?? 0) > -CLOCK_NS, `${differences[0]} ns`)

@@ -1,20 +1,20 @@
 /**
- * What reaches hosts: it starts a program on one of them, and keeps that program's stdin and stdout here. Whatever
- * does that for you already can be one.
+ * A launcher starts a program on a remote host, with that program's stdin and stdout connected to the harness.
+ * Any command that can do this, such as ssh or srun, can be used.
  */
 import type { CommandLine } from '../../../machine/namespaces.ts'
 
-/** What was asked for with --hosts and --launcher. */
+/** The values of --hosts and --launcher. */
 export type HostsChoice = {
   readonly by: 'ssh' | 'slurm' | 'template'
-  /** Their names, or how many of them. */
+  /** The host names, or the number of hosts. */
   readonly hosts: readonly string[] | number | undefined
-  /** Of a launcher that we do not know: its command, with `{host}` or `{index}`. */
+  /** The command of a custom launcher, with `{host}` or `{index}`. */
   readonly template?: string | undefined
 }
 
 export interface Launcher extends AsyncDisposable {
   readonly hosts: readonly string[]
-  /** The command that starts the program there, with its arguments as they are. */
+  /** The local command that starts `program` on the host, with its arguments unchanged. */
   start(host: string, program: readonly string[]): CommandLine
 }

@@ -1,4 +1,4 @@
-/** Opens the launcher that was asked for. */
+/** Opens the launcher that the user selected. */
 import type { HostsChoice, Launcher } from './launcher.ts'
 import { slurm } from './slurm.ts'
 import { ssh } from './ssh.ts'

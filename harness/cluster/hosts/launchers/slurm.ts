@@ -1,15 +1,15 @@
 /**
- * Hosts by Slurm: those of the allocation that this command runs in, or of one that it makes for itself. Partition,
- * account and time limit are taken from SALLOC_PARTITION and the like, as `salloc` does.
+ * The Slurm launcher. It uses the nodes of the current allocation, or requests a new allocation. Partition, account
+ * and time limit come from SALLOC_PARTITION and the other variables that `salloc` reads.
  */
 import { type RunningCommand, runCommand, startCommand } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import type { Launcher } from './launcher.ts'
 
-/** Says which allocation it has, and keeps it for as long as somebody holds its stdin. */
+/** Prints the allocation's job and nodes, and holds the allocation until stdin is closed. */
 const HOLD = 'echo "$SLURM_JOB_ID $SLURM_JOB_NODELIST"; exec cat'
 const RELEASE_MS_MAX = 30_000
-const NONE = 'Run swimbench where srun and salloc are available, such as a login node.'
+const INSTALL_ADVICE = 'Run swimbench where srun and salloc are available, such as a login node.'
 
 type Allocation = { readonly job: string; readonly nodes: string }
 
@@ -25,12 +25,12 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
   await using stack = new AsyncDisposableStack()
   // Without --exclusive, Slurm grants one CPU per node, and other jobs disturb the measurement.
   const args = [`--nodes=${count}`, '--exclusive', '--job-name=swimbench', 'sh', '-c', HOLD]
-  // It is not killed with us, but ends by itself, and gives the hosts back then.
-  const options = { stdin: 'pipe', bound: true, outlives: true, install: NONE } as const
+  // salloc is not killed with the harness. It exits when its stdin closes, and then releases the nodes.
+  const options = { stdin: 'pipe', bound: true, outlives: true, install: INSTALL_ADVICE } as const
   const holder = await startCommand('salloc', args, options)
   stack.defer(async () => {
     holder.stdin?.end()
-    // Also when it is still waiting for hosts. Killed, it would leave the allocation behind.
+    // SIGTERM also cancels a pending request. SIGKILL would leave the allocation behind.
     holder.signal('SIGTERM')
     await holder.endWithin(RELEASE_MS_MAX)
   })
@@ -57,7 +57,9 @@ async function allocationOf(holder: RunningCommand): Promise<Allocation> {
 }
 
 async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<Launcher> {
-  const { stdout } = await runCommand('scontrol', ['show', 'hostnames', nodes], { install: NONE })
+  const { stdout } = await runCommand('scontrol', ['show', 'hostnames', nodes], {
+    install: INSTALL_ADVICE,
+  })
   const hosts = stdout.trim().split('\n')
   if (count !== undefined && count > hosts.length) {
     throw new UserError(`allocation ${job} has ${hosts.length} hosts, not ${count}`, {
@@ -67,7 +69,7 @@ async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<L
   }
   return {
     hosts: hosts.slice(0, count),
-    // Beside whatever else runs in the allocation, and one step a host: the output of several would mix.
+    // --overlap shares the node with other steps. Each host gets its own step, so that their output does not mix.
     start: (host, program) => ({
       file: 'srun',
       args: [

@@ -1,13 +1,13 @@
-/** Hosts by ssh, as the user has set it up: names, keys and jump hosts are those of ~/.ssh/config. */
+/** The ssh launcher. Host names, keys and jump hosts come from the user's ~/.ssh/config. */
 import type { Launcher } from './launcher.ts'
 
-/** Nobody is there to type a password, and a host that does not answer is known soon. */
+/** Never prompt for a password, and fail quickly if a host does not answer. */
 const OPTIONS = ['-T', '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=10']
 
 export function ssh(hosts: readonly string[]): Launcher {
   return {
     hosts,
-    // ssh has a shell read the command over there.
+    // ssh passes the command to a remote shell, so each word is quoted.
     start: (host, program) => ({
       file: 'ssh',
       args: [...OPTIONS, '--', host, program.map(quoted).join(' ')],

@@ -1,6 +1,6 @@
 /**
- * Hosts by any other command that starts a program somewhere and keeps its stdin and stdout here:
- * `kubectl exec -i swimbench-{index} --`. The program follows it, its arguments as they are.
+ * A custom launcher: any command that starts a program remotely and forwards its stdin and stdout, such as
+ * `kubectl exec -i swimbench-{index} --`. The program and its arguments are appended unchanged.
  */
 import { commandWords } from '../../../machine/command-words.ts'
 import { UserError } from '../../../machine/errors.ts'

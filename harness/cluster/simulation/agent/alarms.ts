@@ -1,36 +1,36 @@
 /**
- * When each of many members wants to be woken: one time for each, in arrays that stay small enough for the caches of
- * a processor. Members go by numbers from 0.
+ * The next wake-up time of each simulated member, as an indexed min-heap. It uses typed arrays, which stay small
+ * enough for the CPU's caches. Members are numbered from 0.
  */
-const ROOM_AT_FIRST = 64
+const INITIAL_CAPACITY = 64
 
 export class Alarms {
-  /** A heap of members by their times, and where each of them stands in it, from 1; 0 for who has none. */
-  #heap = new Int32Array(ROOM_AT_FIRST + 1)
-  #places = new Int32Array(ROOM_AT_FIRST)
-  #timesMs = new Float64Array(ROOM_AT_FIRST)
+  /** The heap of members, ordered by time, and each member's position in it. Positions start at 1; 0 means no alarm. */
+  #heap = new Int32Array(INITIAL_CAPACITY + 1)
+  #positions = new Int32Array(INITIAL_CAPACITY)
+  #timesMs = new Float64Array(INITIAL_CAPACITY)
   #size = 0
 
-  /** Instead of the time that the member had before. Infinity is none. */
+  /** Replaces the member's alarm. Infinity cancels it. */
   set(member: number, atMs: number): void {
-    if (this.#places.length <= member) this.#grow(member + 1)
-    const place = this.#places[member] as number
+    if (this.#positions.length <= member) this.#grow(member + 1)
+    const position = this.#positions[member] as number
     if (atMs === Number.POSITIVE_INFINITY) {
-      if (place > 0) this.#remove(place)
+      if (position > 0) this.#remove(position)
       return
     }
     this.#timesMs[member] = atMs
-    this.#settle(member, place > 0 ? place : ++this.#size)
+    this.#sift(member, position > 0 ? position : ++this.#size)
   }
 
-  /** Infinity when nobody wants to be woken. */
+  /** The earliest alarm, or Infinity if there is none. */
   nextMs(): number {
     return this.#size === 0
       ? Number.POSITIVE_INFINITY
       : (this.#timesMs[this.#heap[1] as number] as number)
   }
 
-  /** Whoever is due next; it has no time any more. */
+  /** Removes the earliest alarm and returns its member. */
   take(): number | undefined {
     if (this.#size === 0) return undefined
     const member = this.#heap[1] as number
@@ -38,47 +38,47 @@ export class Alarms {
     return member
   }
 
-  #remove(place: number): void {
-    this.#places[this.#heap[place] as number] = 0
+  #remove(position: number): void {
+    this.#positions[this.#heap[position] as number] = 0
     const last = this.#heap[this.#size--] as number
-    if (place <= this.#size) this.#settle(last, place)
+    if (position <= this.#size) this.#sift(last, position)
   }
 
-  /** Puts a member where it belongs, beginning at a place that is free, or its own. */
-  #settle(member: number, from: number): void {
-    const [heap, times, places] = [this.#heap, this.#timesMs, this.#places]
+  /** Sifts a member up or down to its position, starting at `from`, which is free or its current position. */
+  #sift(member: number, from: number): void {
+    const [heap, times, positions] = [this.#heap, this.#timesMs, this.#positions]
     const atMs = times[member] as number
-    let place = from
-    for (let above = place >> 1; above > 0; above = place >> 1) {
-      const other = heap[above] as number
+    let position = from
+    for (let parent = position >> 1; parent > 0; parent = position >> 1) {
+      const other = heap[parent] as number
       if ((times[other] as number) <= atMs) break
-      heap[place] = other
-      places[other] = place
-      place = above
+      heap[position] = other
+      positions[other] = position
+      position = parent
     }
-    for (let below = 2 * place; below <= this.#size; below = 2 * place) {
-      const next = heap[below + 1] as number
+    for (let child = 2 * position; child <= this.#size; child = 2 * position) {
+      const next = heap[child + 1] as number
       const isNextSooner =
-        below < this.#size && (times[next] as number) < (times[heap[below] as number] as number)
-      const other = isNextSooner ? next : (heap[below] as number)
-      if (isNextSooner) below++
+        child < this.#size && (times[next] as number) < (times[heap[child] as number] as number)
+      const other = isNextSooner ? next : (heap[child] as number)
+      if (isNextSooner) child++
       if (atMs <= (times[other] as number)) break
-      heap[place] = other
-      places[other] = place
-      place = below
+      heap[position] = other
+      positions[other] = position
+      position = child
     }
-    heap[place] = member
-    places[member] = place
+    heap[position] = member
+    positions[member] = position
   }
 
   #grow(size: number): void {
-    const room = Math.max(size, 2 * this.#places.length)
-    const [heap, places, times] = [this.#heap, this.#places, this.#timesMs]
-    this.#heap = new Int32Array(room + 1)
+    const capacity = Math.max(size, 2 * this.#positions.length)
+    const [heap, positions, times] = [this.#heap, this.#positions, this.#timesMs]
+    this.#heap = new Int32Array(capacity + 1)
     this.#heap.set(heap)
-    this.#places = new Int32Array(room)
-    this.#places.set(places)
-    this.#timesMs = new Float64Array(room)
+    this.#positions = new Int32Array(capacity)
+    this.#positions.set(positions)
+    this.#timesMs = new Float64Array(capacity)
     this.#timesMs.set(times)
   }
 }

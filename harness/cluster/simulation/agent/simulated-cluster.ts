@@ -1,6 +1,6 @@
 /**
- * A cluster that exists only here: the protocol that real agents run, on virtual time, with the network conditions
- * that a virtual network has. The same seed makes the same run.
+ * A simulated cluster of our agents. It runs the real protocol code on virtual time, with the same network conditions
+ * as the virtual switch. The same seed gives the same run.
  */
 
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
@@ -18,7 +18,7 @@ import type { HeardEvent } from '../../members/member-rows.ts'
 import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
 import { Alarms } from './alarms.ts'
-import { type Deed, PLAIN_BYTES, SimulatedMember } from './simulated-member.ts'
+import { type ExternalEffect, PLAIN_BYTES, SimulatedMember } from './simulated-member.ts'
 import { REFUSED, SimulatedNetwork } from './simulated-network.ts'
 import { SimulatedTcpPings } from './simulated-tcp-pings.ts'
 import { TrafficTable } from './traffic-table.ts'
@@ -28,22 +28,22 @@ export type SimulationOptions = {
   readonly nodes: number
   readonly protocol: ProtocolConfig
   readonly seed: number
-  /** Time is no faster here than outside. */
+  /** Virtual time runs no faster than real time. */
   readonly isPaced?: boolean
 }
 
-/** Hears what members say, as if they had written it. */
-export type Heard = (process: SimulatedMember['process'], event: HeardEvent) => void
+/** Receives the members' events, as if they had printed them. */
+export type MemberEventListener = (process: SimulatedMember['process'], event: HeardEvent) => void
 
 const PORT = 9000
-/** Whoever watches wants to know at once. */
+/** A paced simulation is watched live, so its members report after every cycle. */
 const [CYCLES_PER_REPORT, CYCLES_PER_REPORT_WATCHED] = [64, 1]
 const SEEDS_MAX = 3
-/** What a process takes until it is there again. */
+/** The time that a process takes to restart. */
 const START_MS = 200
-/** Nobody looks what happens to members before a packet comes that is settled when it is sent: so it may not take long. */
-const FORESEEN_MS_MAX = 10
-/** How far a member may be ahead of others. Those who want to interrupt have their turn in between. */
+/** A shortcut decides a packet's outcome when it is sent and ignores changes before it arrives, so it must be brief. */
+const SHORTCUT_MS_MAX = 10
+/** How far a member may run ahead of the others. Interruptions are handled between such steps. */
 const AHEAD_MS_MAX = 10_000
 const WAKE: Input = { kind: 'wake' }
 const NEVER = new AbortController().signal
@@ -53,34 +53,34 @@ export class SimulatedCluster implements Cluster {
   readonly lives: MemberLife[] = []
   readonly pids: readonly number[] = []
   readonly #options: SimulationOptions
-  readonly #heard: Heard
+  readonly #listener: MemberEventListener
   readonly #time: VirtualTime
   /** The newest life of each member, in the order of their start. */
   readonly #members = new Map<string, SimulatedMember>()
-  /** All lives, by their numbers; undefined when they are over. */
+  /** All lives by number. The entry of a life that has ended is undefined. */
   readonly #lives: (SimulatedMember | undefined)[] = []
   readonly #names = new MemberNames()
   readonly #alarms = new Alarms()
   readonly #network: SimulatedNetwork
   readonly #tcpPings: SimulatedTcpPings
   readonly #traffic = new TrafficTable(PLAIN_BYTES)
-  /** How many have something to tell, have not joined yet, or are paused. */
-  #restless = 0
+  /** The number of members that have updates to gossip, have not joined yet, or are paused. */
+  #busyCount = 0
   readonly #cyclesPerReport: number
-  /** How far members have gone on by themselves. */
+  /** The latest time to which any member has run ahead. */
   #furthestMs = 0
 
-  /** Its members know each other from the start. */
-  constructor(options: SimulationOptions, heard: Heard) {
+  /** The members start as a converged cluster. */
+  constructor(options: SimulationOptions, listener: MemberEventListener) {
     expectShortLives()
     this.#options = options
-    this.#heard = heard
+    this.#listener = listener
     this.#cyclesPerReport = options.isPaced ? CYCLES_PER_REPORT_WATCHED : CYCLES_PER_REPORT
-    const world = {
+    const source = {
       nextMs: () => Math.min(this.#alarms.nextMs(), this.#network.nextMs()),
-      happen: (nowMs: number, freeUntilMs: number) => this.#happen(nowMs, freeUntilMs),
+      processNext: (nowMs: number, freeUntilMs: number) => this.#processNext(nowMs, freeUntilMs),
     }
-    this.#time = new VirtualTime(world, options.isPaced)
+    this.#time = new VirtualTime(source, options.isPaced)
     this.#network = new SimulatedNetwork(options.seed, this.#members)
     this.#tcpPings = new SimulatedTcpPings(this.#network)
     const addresses = Array.from({ length: options.nodes }, (_, at) => addressOf(at + 1))
@@ -111,7 +111,7 @@ export class SimulatedCluster implements Cluster {
 
   async wait(durationMs: number, signal: AbortSignal): Promise<void> {
     await this.#time.wait(durationMs, signal)
-    // Whoever interrupts finds members that are ahead: the others follow, before anything is done to them.
+    // After an interruption some members may be ahead. The others catch up before the caller acts on the cluster.
     if (signal.aborted) await this.#time.wait(this.#furthestMs - this.#time.nowMs, NEVER)
   }
 
@@ -137,12 +137,12 @@ export class SimulatedCluster implements Cluster {
 
   async leave(member: string): Promise<number> {
     const one = this.#member(member)
-    const toldAtNs = this.nowNs()
-    // Nobody else may wake it up any more.
+    const requestedAtNs = this.nowNs()
+    // A paused member could not leave, and nothing else may resume it later.
     this.resume(member)
     this.#feed(one, { kind: 'leave' })
     await this.#time.until(() => !one.isRunning, Number.POSITIVE_INFINITY, NEVER)
-    return toldAtNs
+    return requestedAtNs
   }
 
   restart(member: string): Promise<void> {
@@ -174,7 +174,7 @@ export class SimulatedCluster implements Cluster {
     const one = this.#member(member)
     one.process.condition = 'paused'
     one.held = []
-    this.#setRestless(one, true)
+    this.#setBusy(one, true)
   }
 
   resume(member: string): void {
@@ -183,7 +183,7 @@ export class SimulatedCluster implements Cluster {
     one.process.condition = 'running'
     const { held = [] } = one
     one.held = undefined
-    // What was due meanwhile comes first, as for a process that goes on.
+    // Overdue timers fire before buffered packets are read, as in a real process that resumes.
     for (const input of [WAKE, ...held]) this.#feed(one, input)
   }
 
@@ -199,7 +199,7 @@ export class SimulatedCluster implements Cluster {
     }
   }
 
-  /** Something reaches a member that no member here has said. */
+  /** Delivers an input from outside the cluster to a member. */
   tell(member: string, input: Input): void {
     this.#feed(this.#member(member), input)
   }
@@ -231,14 +231,15 @@ export class SimulatedCluster implements Cluster {
           this.running.slice(-SEEDS_MAX),
         random: seededRandom(seed, number + 1),
         traffic: this.#traffic,
-        // As many as an agent takes in may be too few for a member that joins a large cluster.
+        // The agent's usual limit on members may be too low for a large simulated cluster.
         membersMax: Math.max(LIMITS.members, 2 * this.#options.nodes),
-        carryOut: (from, deed, sizeBytes, nowMs) => this.#carryOut(from, deed, sizeBytes, nowMs),
+        applyEffect: (from, effect, sizeBytes, nowMs) =>
+          this.#applyEffect(from, effect, sizeBytes, nowMs),
         foresee: (prober, target, nowMs, untilMs) => this.#foresee(prober, target, nowMs, untilMs),
       },
       (event) => {
         if (event.event === 'member') this.#takeView(event)
-        this.#heard(member.process, event)
+        this.#listener(member.process, event)
         this.#time.changed()
       },
     )
@@ -247,14 +248,14 @@ export class SimulatedCluster implements Cluster {
     const name = this.#names.at(address)
     this.lives.push({ member: address, name, startedAtNs: this.nowNs(), process: member.process })
     if (roster === undefined) this.views.add(address, this.nowNs())
-    member.introduce(this.#time.nowMs)
+    member.emitReady(this.#time.nowMs)
     this.#feed(member, { kind: 'start' })
   }
 
   #end(member: SimulatedMember, condition: 'killed' | 'stopped'): void {
     if (condition === 'stopped') member.report(this.#time.nowMs)
     member.end(condition, this.nowNs())
-    this.#setRestless(member, false)
+    this.#setBusy(member, false)
     this.#alarms.set(member.number, Number.POSITIVE_INFINITY)
     this.#lives[member.number] = undefined
     this.views.forget(member.address, this.nowNs())
@@ -267,11 +268,11 @@ export class SimulatedCluster implements Cluster {
     if (member !== undefined) member.isDisputed = true
   }
 
-  #happen(nowMs: number, freeUntilMs: number): void {
+  #processNext(nowMs: number, freeUntilMs: number): void {
     if (this.#alarms.nextMs() <= nowMs) {
       const member = this.#lives[this.#alarms.take() as number] as SimulatedMember
       this.#feed(member, WAKE)
-      // As long as nothing can come between, it goes on: all that it needs is at hand now.
+      // While nothing can interfere, the member runs ahead on its own, which keeps its state in the CPU's cache.
       const untilMs = Math.min(freeUntilMs, nowMs + AHEAD_MS_MAX)
       for (let atMs = member.deadlineMs; atMs < untilMs && this.#isCalm(); ) {
         this.#furthestMs = Math.max(this.#furthestMs, atMs)
@@ -289,9 +290,9 @@ export class SimulatedCluster implements Cluster {
     this.#feed(to, input)
   }
 
-  /** Whether nobody has anything to tell, and all is as all think: then each can go on without the others. */
+  /** Whether no member is gossiping, all views are correct and the network is idle. Members can then run independently. */
   #isCalm(): boolean {
-    return this.#restless === 0 && this.views.isTrue && this.#network.isCalm
+    return this.#busyCount === 0 && this.views.isTrue && this.#network.isCalm
   }
 
   #feed(member: SimulatedMember, input: Input, nowMs = this.#time.nowMs): void {
@@ -302,30 +303,35 @@ export class SimulatedCluster implements Cluster {
     }
     member.feed(input, nowMs)
     if (!member.isRunning) return
-    this.#setRestless(member, !member.isQuiet)
+    this.#setBusy(member, !member.isQuiet)
     this.#alarms.set(member.number, member.deadlineMs)
   }
 
-  #setRestless(member: SimulatedMember, isRestless: boolean): void {
-    if (member.isRestless === isRestless) return
-    member.isRestless = isRestless
-    this.#restless += isRestless ? 1 : -1
+  #setBusy(member: SimulatedMember, isBusy: boolean): void {
+    if (member.isBusy === isBusy) return
+    member.isBusy = isBusy
+    this.#busyCount += isBusy ? 1 : -1
   }
 
-  #carryOut(member: SimulatedMember, deed: Deed, sizeBytes: number, nowMs: number): void {
+  #applyEffect(
+    member: SimulatedMember,
+    effect: ExternalEffect,
+    sizeBytes: number,
+    nowMs: number,
+  ): void {
     const from = member.address
-    switch (deed.kind) {
+    switch (effect.kind) {
       case 'send': {
-        const to = this.#members.get(deed.to)
+        const to = this.#members.get(effect.to)
         // Only a packet that is kept can reach the next process at this address.
         if (to === undefined || !(to.isRunning || this.#network.isKeeping)) return
-        const { message } = deed
-        if (message.kind === 'gossip' && to.hasHeard(message.updates, member)) {
-          const times = this.#network.arrivals(member, to, nowMs, FORESEEN_MS_MAX)
+        const { message } = effect
+        if (message.kind === 'gossip' && to.alreadyKnows(message.updates, member)) {
+          const times = this.#network.arrivals(member, to, nowMs, SHORTCUT_MS_MAX)
           for (let time = 0; time < (times ?? 0); time++) {
             this.#traffic.received(to.number, 'gossip', sizeBytes)
           }
-          // Most news has long come by another way, and nobody has to be woken for it.
+          // Most gossip repeats updates that the receiver already has, so it is counted but not delivered.
           if (times !== undefined) return
         }
         const input = { kind: 'datagram', from, message } as const
@@ -333,20 +339,25 @@ export class SimulatedCluster implements Cluster {
         return
       }
       case 'exchange': {
-        // A stream goes by who has opened it, in that life.
-        const request = { ...deed, kind: 'exchange-request', stream: member.number, from } as const
-        this.#stream(member, deed.to, this.#members.get(deed.to), request, nowMs)
+        // A stream is identified by the number of the life that opened it.
+        const request = {
+          ...effect,
+          kind: 'exchange-request',
+          stream: member.number,
+          from,
+        } as const
+        this.#stream(member, effect.to, this.#members.get(effect.to), request, nowMs)
         return
       }
       case 'tcp-ping':
-        this.#tcpPings.send(member, this.#members.get(deed.to), deed, nowMs)
+        this.#tcpPings.send(member, this.#members.get(effect.to), effect, nowMs)
         return
       case 'exchange-reply': {
-        if (this.#tcpPings.reply(member, deed, nowMs)) return
-        const asker = this.#lives[deed.stream]
-        if (asker === undefined) return
-        const answer = { ...deed, kind: 'exchange-answer', from } as const
-        this.#stream(member, asker.address, asker, answer, nowMs)
+        if (this.#tcpPings.reply(member, effect, nowMs)) return
+        const initiator = this.#lives[effect.stream]
+        if (initiator === undefined) return
+        const answer = { ...effect, kind: 'exchange-answer', from } as const
+        this.#stream(member, initiator.address, initiator, answer, nowMs)
         return
       }
       case 'stop':
@@ -354,7 +365,7 @@ export class SimulatedCluster implements Cluster {
     }
   }
 
-  /** Most pings make no difference to those who answer them, and nobody has to be woken for these. */
+  /** Returns when the ack arrives if the ping would not change its target's state, as most do. The target is then not run. */
   #foresee(
     prober: SimulatedMember,
     address: string,
@@ -362,9 +373,9 @@ export class SimulatedCluster implements Cluster {
     untilMs: number,
   ): number | undefined {
     const target = this.#members.get(address)
-    if (target?.takesPlainly(prober) !== true) return undefined
+    if (target?.isUnaffectedByPing(prober) !== true) return undefined
     const atMs = this.#network.answerMs(prober, target, nowMs)
-    if (atMs === undefined || Math.min(untilMs, nowMs + FORESEEN_MS_MAX) <= atMs) return undefined
+    if (atMs === undefined || Math.min(untilMs, nowMs + SHORTCUT_MS_MAX) <= atMs) return undefined
     this.#traffic.answered(prober.number, target.number)
     return atMs
   }

@@ -1,6 +1,6 @@
 /**
- * One life of a member that exists only here: the protocol that real agents run, fed with messages and with time by
- * whoever simulates. What it says of itself are events of the agent contract, as if it had written them.
+ * One life of a simulated member. It runs the real protocol code, with messages and time supplied by the simulated
+ * cluster, and emits the same contract events as a real agent.
  */
 import { CONTRACT_VERSION } from '../../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
@@ -18,36 +18,41 @@ import type { TrafficTable } from './traffic-table.ts'
 
 export type MemberOptions = {
   readonly address: string
-  /** Its life among all lives in this cluster, which sets it apart from the one before. */
+  /** The number of this life within the cluster. A restarted member gets a new one. */
   readonly number: number
   readonly seeds: readonly string[]
-  /** Whom it knows from the start; undefined where it has to join. */
+  /** The members that it knows from the start. Undefined if it has to join. */
   readonly roster: Roster | undefined
   readonly protocol: ProtocolConfig
   readonly random: () => number
-  /** Of all members. */
+  /** Shared by all members. */
   readonly traffic: TrafficTable
-  /** Carries out what it does; `sizeBytes`: of a datagram. */
-  readonly carryOut: (from: SimulatedMember, deed: Deed, sizeBytes: number, nowMs: number) => void
-  /** When another one answers its ping, if neither has anything to say and nothing can come between. */
+  /** Applies one of its effects. `sizeBytes` is the size of the datagram, if it sends one. */
+  readonly applyEffect: (
+    from: SimulatedMember,
+    effect: ExternalEffect,
+    sizeBytes: number,
+    nowMs: number,
+  ) => void
+  /** Returns when the ack to its ping arrives, if neither side has updates to piggyback and nothing can interfere. */
   readonly foresee: (
     prober: SimulatedMember,
     target: string,
     nowMs: number,
     untilMs: number,
   ) => number | undefined
-  /** How many it may know. */
+  /** The limit on its member list. */
   readonly membersMax: number
-  /** It reports after so many probe cycles. */
+  /** The number of probe cycles between its reports. */
   readonly cyclesPerReport: number
 }
 
 type ProtocolEvent = Extract<Effect, { readonly kind: 'report' }>['event']
 
-/** Whoever simulates carries this out. */
-export type Deed = Exclude<Effect, { readonly kind: 'report' }>
+/** An effect that the simulated cluster must apply. */
+export type ExternalEffect = Exclude<Effect, { readonly kind: 'report' }>
 
-/** A ping without news, or an ack. */
+/** The size of a ping or an ack without membership updates. */
 export const PLAIN_BYTES = messageSizeBytes({ kind: 'ping', sequence: 0, updates: [] }, '')
 const NO_TELEMETRY = { spansStarted: 0, spansExported: 0, spansDropped: 0, eventsDropped: 0 }
 
@@ -56,14 +61,14 @@ export class SimulatedMember {
   readonly number: number
   /** Whether it knows the others from the start. */
   readonly hasRoster: boolean
-  /** Whether somebody may see it otherwise than alive, as it was at first. */
+  /** Whether any member's view of it may differ from the initial one, in which it is alive. */
   isDisputed: boolean
   isRunning = true
-  /** Whether it keeps the cluster from being calm: see there. */
-  isRestless = false
-  /** What has reached it since it was paused, in order; undefined while it is not. */
+  /** Whether it has updates to gossip, has not joined yet, or is paused. Members run ahead only while none is busy. */
+  isBusy = false
+  /** The inputs that arrived since it was paused, in order. Undefined while it is not paused. */
   held: Input[] | undefined
-  /** What a record knows of the process behind a member. There is none. */
+  /** Stands in for the member's process, which the run record expects. */
   readonly process: {
     readonly name: string
     readonly addresses: readonly string[]
@@ -77,23 +82,23 @@ export class SimulatedMember {
   readonly #swim: Swim
   readonly #lines: ContractLines
   readonly #traffic: TrafficTable
-  readonly #say: (event: HeardEvent) => void
-  readonly #carryOut: MemberOptions['carryOut']
+  readonly #emit: (event: HeardEvent) => void
+  readonly #applyEffect: MemberOptions['applyEffect']
   readonly #cyclesPerReport: number
   #cycles = 0
-  /** The last piece of news that changed nothing when it came again. Most of them come a dozen times in a row. */
-  #oldNews: MemberUpdate | undefined
+  /** Caches the last update that was found to be redundant. Most updates arrive a dozen times in a row. */
+  #lastRedundant: MemberUpdate | undefined
   #isQuiet = false
 
-  constructor(options: MemberOptions, say: (event: HeardEvent) => void) {
+  constructor(options: MemberOptions, emit: (event: HeardEvent) => void) {
     const { address, seeds, roster, protocol, random } = options
     this.address = address
     this.number = options.number
     this.#traffic = options.traffic
     this.hasRoster = roster !== undefined
     this.isDisputed = !this.hasRoster
-    this.#say = say
-    this.#carryOut = options.carryOut
+    this.#emit = emit
+    this.#applyEffect = options.applyEffect
     this.#cyclesPerReport = options.cyclesPerReport
     this.#lines = new ContractLines(address)
     this.process = {
@@ -118,49 +123,49 @@ export class SimulatedMember {
     })
   }
 
-  /** Whether it runs, and has nothing to tell. */
+  /** Whether it is running, is not paused, and has no updates to gossip. */
   get isQuiet(): boolean {
     return this.#isQuiet && this.held === undefined && this.isRunning
   }
 
-  /** When it has to be woken; Infinity when it waits for others only. */
+  /** Its next timer, or Infinity if it is only waiting for messages. */
   get deadlineMs(): number {
     return this.#swim.deadlineMs()
   }
 
-  /** Has it do something about that. */
+  /** Passes an input to the protocol, and applies the resulting effects. */
   feed(input: Input, nowMs: number): void {
     for (const effect of this.#swim.handle(input, nowMs)) {
       if (effect.kind === 'report') {
-        this.#tell(effect.event, nowMs)
+        this.#emitProtocolEvent(effect.event, nowMs)
         continue
       }
       if (effect.kind !== 'send') {
-        this.#carryOut(this, effect, 0, nowMs)
+        this.#applyEffect(this, effect, 0, nowMs)
         continue
       }
       const { message, sendId } = effect
       const sizeBytes = messageSizeBytes(message, this.address)
       this.#traffic.sent(this.number, message.kind, sizeBytes)
-      this.#carryOut(this, effect, sizeBytes, nowMs)
+      this.#applyEffect(this, effect, sizeBytes, nowMs)
       if (sendId !== undefined) this.feed({ kind: 'sent', sendId, atMs: nowMs }, nowMs)
     }
     this.#isQuiet = this.#swim.isQuiet
   }
 
-  /** Whether a ping from that member without news makes no difference to this one, and its answer is plain. */
-  takesPlainly(from: SimulatedMember): boolean {
+  /** Whether a ping without updates from that member would change nothing here, and get an ack without updates. */
+  isUnaffectedByPing(from: SimulatedMember): boolean {
     return this.isQuiet && this.#knows(from)
   }
 
-  /** Whether that news from that member changes nothing here. */
-  hasHeard(updates: readonly MemberUpdate[], from: SimulatedMember): boolean {
+  /** Whether these updates from that member would change nothing here. */
+  alreadyKnows(updates: readonly MemberUpdate[], from: SimulatedMember): boolean {
     if (this.held !== undefined || !this.#knows(from)) return false
     for (const update of updates) if (!this.#isOld(update)) return false
     return true
   }
 
-  /** Its process is over. */
+  /** Marks its process as ended. */
   end(condition: 'killed' | 'stopped', atNs: number): void {
     this.isRunning = false
     this.process.condition = condition
@@ -168,10 +173,10 @@ export class SimulatedMember {
     this.process.exit = { code: signal ? undefined : 0, signal, atNs }
   }
 
-  /** Its first word. */
-  introduce(nowMs: number): void {
+  /** Emits `ready`, which is its first event. */
+  emitReady(nowMs: number): void {
     const common = { agent: this.address, timeNs: Math.round(nowMs * 1e6), pid: 0 }
-    this.#say({
+    this.#emit({
       event: 'ready',
       ...common,
       contract: CONTRACT_VERSION,
@@ -187,7 +192,7 @@ export class SimulatedMember {
       counters: { ...swim.counters },
       messages: this.#traffic.of(this.number),
     }
-    this.#say(this.#lines.stats(nowMs, totals, { telemetry: NO_TELEMETRY }))
+    this.#emit(this.#lines.stats(nowMs, totals, { telemetry: NO_TELEMETRY }))
   }
 
   #knows(other: SimulatedMember): boolean {
@@ -195,20 +200,20 @@ export class SimulatedMember {
   }
 
   #isOld(update: MemberUpdate): boolean {
-    if (update === this.#oldNews) return true
+    if (update === this.#lastRedundant) return true
     if (!this.#swim.isOld(update)) return false
-    this.#oldNews = update
+    this.#lastRedundant = update
     return true
   }
 
-  #tell(event: ProtocolEvent, nowMs: number): void {
+  #emitProtocolEvent(event: ProtocolEvent, nowMs: number): void {
     if (event.kind === 'probe-cycle') {
-      this.#say(this.#lines.probe(event))
+      this.#emit(this.#lines.probe(event))
       if (++this.#cycles % this.#cyclesPerReport === 0) this.report(nowMs)
       return
     }
-    if (event.kind === 'member') this.#oldNews = undefined
+    if (event.kind === 'member') this.#lastRedundant = undefined
     const line = this.#lines.take(event)
-    if (line !== undefined && line.event !== 'members') this.#say(line)
+    if (line !== undefined && line.event !== 'members') this.#emit(line)
   }
 }

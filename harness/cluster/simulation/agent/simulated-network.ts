@@ -1,4 +1,4 @@
-/** Carries what simulated members send to each other, as conditions allow. */
+/** Carries datagrams and TCP streams between simulated members, subject to the network conditions. */
 import type { Input } from '../../../../agent/protocol/input.ts'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { UserError } from '../../../machine/errors.ts'
@@ -18,15 +18,15 @@ type Packet = {
   readonly sizeBytes: number
 }
 
-/** What a quiet local network takes for a packet. */
+/** The one-way delay of an idle LAN. */
 const LOCAL_NETWORK = { delayMs: 0.1, jitterMs: 0.05 }
 export const REFUSED = 'ECONNREFUSED'
-/** How soon TCP sends again what was lost, and how long agents try to open a stream. */
-const SENT_AGAIN_MS = 200
+/** TCP's retransmission timeout, and the time that an agent allows for a stream. */
+const RETRANSMIT_MS = 200
 const STREAM_DEADLINE_MS = 5000
-/** Fewer links than this are never worth the sweeping. */
-const SWEPT_MIN = 4096
-/** Members and their lives after that: so many pairs have numbers. */
+/** Idle links are removed only once there are at least this many links. */
+const PRUNE_LINKS_MIN = 4096
+/** An upper bound on life numbers, so that a pair of them fits into one safe integer. */
 const LIVES_MAX = 2 ** 26
 
 export class SimulatedNetwork {
@@ -34,14 +34,14 @@ export class SimulatedNetwork {
   readonly #inFlight = new InFlight<Packet>()
   /** By the number of a member's life. */
   readonly #inboxes: Inbox<Packet>[] = []
-  /** Those on which packets wait for each other. Between all members of a large cluster there are billions. */
+  /** Only rate-limited links, on which packets queue. A large cluster has billions of possible links. */
   readonly #links = new Map<number, Link>()
-  /** How many packets have been sent at the same moment, from whom to whom. */
+  /** By pair of sender and receiver: the number of packets sent at the time `#sentMs`. */
   readonly #sent = new Map<number, number>()
   #sentMs = Number.NaN
   readonly #seed: number
   readonly #members: ReadonlyMap<string, SimulatedMember>
-  #sweptAt = SWEPT_MIN
+  #pruneAtSize = PRUNE_LINKS_MIN
 
   /** `members`: the current process at each address. */
   constructor(seed: number, members: ReadonlyMap<string, SimulatedMember>) {
@@ -68,14 +68,14 @@ export class SimulatedNetwork {
     return this.#conditions.isKeeping
   }
 
-  /** Whether nothing is under way, and whatever is sent arrives, once and soon. */
+  /** Whether no packet is in flight, and any packet would be delivered promptly and exactly once. */
   get isCalm(): boolean {
     const { longestMs, isAnybodyStarved } = this.#conditions
     const isPlain = longestMs < Number.POSITIVE_INFINITY && !isAnybodyStarved
     return isPlain && this.nextMs() === Number.POSITIVE_INFINITY
   }
 
-  /** When `takeDue` has something next; Infinity when nothing is under way. */
+  /** When the next packet is due, or Infinity if none is in flight. */
   nextMs(): number {
     return this.#inFlight.nextMs()
   }
@@ -90,7 +90,7 @@ export class SimulatedNetwork {
     for (let copy = 0; copy < fate.copies; copy++) this.#add(packet, fate.atMs)
   }
 
-  /** Over TCP, which sends again what was lost, and fails where nothing gets through or nobody listens. */
+  /** Sends over TCP, which retransmits a lost packet. It fails if the path is cut or the receiver is not running. */
   stream(from: SimulatedMember, address: string, packet: Packet | undefined, nowMs: number): void {
     const fail = (reason: string, afterMs: number) => {
       const input = { kind: 'exchange-failure', from: address, reason } as const
@@ -105,14 +105,14 @@ export class SimulatedNetwork {
     const isCut = [there, back].some((fate) => !fate.arrives && fate.because === 'cut')
     if (isCut || this.#stalls(from, packet.to) || this.#stalls(packet.to, from))
       fail('deadline', STREAM_DEADLINE_MS)
-    else this.#add(packet, there.arrives ? there.atMs : nowMs + SENT_AGAIN_MS)
+    else this.#add(packet, there.arrives ? there.atMs : nowMs + RETRANSMIT_MS)
   }
 
   deliver(to: SimulatedMember, input: Input, atMs: number): void {
     this.#add({ to, input, sizeBytes: 0 }, atMs)
   }
 
-  /** When the answer of the kernel at `to` to one packet is back; undefined if either packet is lost. */
+  /** When the reply of the receiver's kernel to one packet arrives. Undefined if either packet is lost. */
   kernelAnswerMs(
     from: SimulatedMember,
     to: SimulatedMember,
@@ -136,7 +136,7 @@ export class SimulatedNetwork {
       if (this.#stalls(from, to)) return undefined
       atMs += this.#inbox(from).starvedMs
       let fate = this.#fate(from, to, 0, atMs, 'tcp')
-      for (let waitMs = SENT_AGAIN_MS; !fate.arrives; waitMs *= 2) {
+      for (let waitMs = RETRANSMIT_MS; !fate.arrives; waitMs *= 2) {
         atMs += waitMs
         if (nowMs + STREAM_DEADLINE_MS < atMs) return undefined
         fate = this.#fate(from, to, 0, atMs, 'tcp')
@@ -147,8 +147,8 @@ export class SimulatedNetwork {
   }
 
   /**
-   * How many times something that is sent now arrives, all within so long; undefined where it takes longer, or has to
-   * wait somewhere.
+   * Returns how many copies of a datagram sent now arrive, without delivering them. Undefined if it would take longer
+   * than `withinMs`, or would be queued.
    */
   arrivals(
     from: SimulatedMember,
@@ -167,7 +167,7 @@ export class SimulatedNetwork {
     return fate.arrives ? fate.copies : 0
   }
 
-  /** When something that is sent now, and answered at once, is answered; undefined where it is not as simple. */
+  /** When the immediate reply to a datagram sent now arrives. Undefined if either is lost, duplicated or held up. */
   answerMs(from: SimulatedMember, to: SimulatedMember, nowMs: number): number | undefined {
     const thereMs = this.#plainArrivalMs(from, to, nowMs)
     return thereMs && this.#plainArrivalMs(to, from, thereMs)
@@ -190,15 +190,15 @@ export class SimulatedNetwork {
     return fate?.arrives && fate.copies === 1 && !fate.isHeldBack ? fate.atMs : undefined
   }
 
-  /** Undefined where a packet would have to wait, for others or at the door. */
+  /** Undefined if the packet would be queued, behind other packets or at the receiver. */
   #fateAtOnce(from: SimulatedMember, to: SimulatedMember, nowMs: number): Fate | undefined {
     const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
     if (isWaiting || this.isKeeping || !this.#isOpen(to)) return undefined
-    return fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
+    return fateAlone(conditions, this.#randomFor(from, to, nowMs), nowMs)
   }
 
-  /** Whether a packet that arrives there is seen at once. */
+  /** Whether the member reads an arriving packet at once. */
   #isOpen(member: SimulatedMember): boolean {
     const isOpenToAll = !this.#conditions.isAnybodyStarved && !this.#inFlight.isHeldUp
     return isOpenToAll || this.#inbox(member).isOpen
@@ -224,17 +224,17 @@ export class SimulatedNetwork {
     protocol: Protocol,
   ): Fate {
     const conditions = this.#conditions.between(from.address, to.address, protocol)
-    // Without a limited rate, packets could only pass each other, and hardly ever are there two between two members.
+    // Without a rate limit, packets could only overtake each other, and two are rarely in flight between one pair.
     const fate =
       conditions.bytesPerSecond === Number.POSITIVE_INFINITY
-        ? fateAlone(conditions, this.#luck(from, to, nowMs), nowMs)
+        ? fateAlone(conditions, this.#randomFor(from, to, nowMs), nowMs)
         : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
     this.#count(from, to, nowMs)
     if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, protocol), fate)
     return fate
   }
 
-  /** What is sent there at the same moment after this has another luck. */
+  /** Counts a packet, so that the next one between this pair at the same time gets different random numbers. */
   #count(from: SimulatedMember, to: SimulatedMember, nowMs: number): void {
     if (this.#sentMs !== nowMs) this.#sent.clear()
     this.#sentMs = nowMs
@@ -246,28 +246,28 @@ export class SimulatedNetwork {
     const pair = pairOf(from, to)
     const known = this.#links.get(pair)
     if (known !== undefined) return known
-    if (this.#links.size >= this.#sweptAt) this.#sweep(nowMs)
+    if (this.#links.size >= this.#pruneAtSize) this.#pruneIdleLinks(nowMs)
     const link = new Link(
       (protocol) => this.#conditions.between(from.address, to.address, protocol),
-      (sentMs) => this.#luck(from, to, sentMs),
+      (sentMs) => this.#randomFor(from, to, sentMs),
     )
     this.#links.set(pair, link)
     return link
   }
 
   /**
-   * The luck of a packet follows from who sends it to whom, when, and how many it has sent there at that moment, and from
-   * nothing that was before: it is the same in whatever order one asks.
+   * The random numbers for one packet. They depend only on the sender, the receiver, the time, and the packet's index
+   * among those sent at that time. The order in which members are simulated therefore does not matter.
    */
-  #luck(from: SimulatedMember, to: SimulatedMember, nowMs: number): () => number {
+  #randomFor(from: SimulatedMember, to: SimulatedMember, nowMs: number): () => number {
     const pair = this.#seed + Math.imul(from.number, 0x9e3779b1) + to.number
     const before = this.#sentMs === nowMs ? (this.#sent.get(pairOf(from, to)) ?? 0) : 0
     return seededRandom(Math.round(nowMs * 1e6), pair + Math.imul(before, 0x85ebca6b))
   }
 
-  #sweep(nowMs: number): void {
+  #pruneIdleLinks(nowMs: number): void {
     for (const [name, link] of this.#links) if (link.isIdle(nowMs)) this.#links.delete(name)
-    this.#sweptAt = Math.max(SWEPT_MIN, 2 * this.#links.size)
+    this.#pruneAtSize = Math.max(PRUNE_LINKS_MIN, 2 * this.#links.size)
   }
 }
 

@@ -1,11 +1,11 @@
 /** TCP pings between simulated members: the kernel's part, and then the four segments of the authenticated stream. */
 import type { Input, TcpPingStep } from '../../../../agent/protocol/input.ts'
-import type { Deed, SimulatedMember } from './simulated-member.ts'
+import type { ExternalEffect, SimulatedMember } from './simulated-member.ts'
 import type { SimulatedNetwork } from './simulated-network.ts'
 
 export class SimulatedTcpPings {
   readonly #network: SimulatedNetwork
-  /** By stream. Their numbers are negative, because those of state syncs are not. */
+  /** By stream number. These numbers are negative, so that they never collide with those of state syncs. */
   readonly #waiting = new Map<number, { readonly prober: SimulatedMember; readonly id: number }>()
   #stream = 0
 
@@ -16,7 +16,7 @@ export class SimulatedTcpPings {
   send(
     prober: SimulatedMember,
     target: SimulatedMember | undefined,
-    { id, members, checksUdpPort }: Extract<Deed, { kind: 'tcp-ping' }>,
+    { id, members, checksUdpPort }: Extract<ExternalEffect, { kind: 'tcp-ping' }>,
     nowMs: number,
   ): void {
     if (target === undefined) return
@@ -45,7 +45,7 @@ export class SimulatedTcpPings {
   /** Returns whether the reply belongs to a TCP ping. */
   reply(
     target: SimulatedMember,
-    { stream, members }: Extract<Deed, { kind: 'exchange-reply' }>,
+    { stream, members }: Extract<ExternalEffect, { kind: 'exchange-reply' }>,
     nowMs: number,
   ): boolean {
     const waiting = this.#waiting.get(stream)

@@ -1,6 +1,6 @@
 /**
- * How many datagrams and bytes members have sent and received, by kind: a row of an array for each member, because
- * this is written with every datagram of a cluster of any size.
+ * Counts the datagrams and bytes that simulated members send and receive, by message kind. Each member has a row in
+ * one typed array, because the table is updated for every datagram, in clusters of any size.
  */
 import type { AgentTotals } from '../../../../agent/contract.ts'
 
@@ -8,18 +8,18 @@ const KINDS = ['ping', 'ack', 'nack', 'ping-req', 'gossip'] as const
 type Kind = (typeof KINDS)[number]
 type Traffic = AgentTotals['messages']
 
-/** Where a row has the datagrams of a kind that were sent; their bytes are next to them. */
+/** The column of each kind's count of sent datagrams. The next column holds their bytes. */
 const SENT = { ping: 0, ack: 2, nack: 4, 'ping-req': 6, gossip: 8 } as const
 const RECEIVED = 2 * KINDS.length
 const ROW = 2 * RECEIVED
 
 export class TrafficTable {
   #rows = new Float64Array(ROW)
-  /** By member: pings without news that were answered without any, those that it sent and those that it answered. */
+  /** By member: the ping-ack exchanges without membership updates that it started, and those that it answered. */
   #plain = new Uint32Array(2)
   readonly #plainBytes: number
 
-  /** `plainBytes`: of a ping or an ack without news. */
+  /** `plainBytes` is the size of a ping or an ack without membership updates. */
   constructor(plainBytes: number) {
     this.#plainBytes = plainBytes
   }
@@ -32,7 +32,7 @@ export class TrafficTable {
     this.#count(ROW * member + RECEIVED + SENT[kind], sizeBytes)
   }
 
-  /** A ping and its ack, neither with news: what most of all datagrams are. */
+  /** Counts a ping and its ack, both without membership updates. Most datagrams are of this kind. */
   answered(prober: number, target: number): void {
     const size = 2 * Math.max(prober, target) + 2
     if (this.#plain.length < size) this.#plain = larger(this.#plain, new Uint32Array(2 * size))
@@ -43,20 +43,20 @@ export class TrafficTable {
   of(member: number): Traffic {
     const [pings = 0, answers = 0] = this.#plain.subarray(2 * member)
     return {
-      sent: this.#told(ROW * member, { ping: pings, ack: answers }),
-      received: this.#told(ROW * member + RECEIVED, { ping: answers, ack: pings }),
+      sent: this.#totals(ROW * member, { ping: pings, ack: answers }),
+      received: this.#totals(ROW * member + RECEIVED, { ping: answers, ack: pings }),
       malformed: {},
       sendErrors: {},
     }
   }
 
-  #told(from: number, plain: Partial<Record<Kind, number>>): Traffic['sent'] {
-    const told = KINDS.map((kind) => {
+  #totals(from: number, plain: Partial<Record<Kind, number>>): Traffic['sent'] {
+    const totals = KINDS.map((kind) => {
       const [count = 0, bytes = 0] = this.#rows.subarray(from + SENT[kind])
       const more = plain[kind] ?? 0
       return [kind, { count: count + more, bytes: bytes + more * this.#plainBytes }] as const
     })
-    return Object.fromEntries(told.filter(([, { count }]) => count > 0))
+    return Object.fromEntries(totals.filter(([, { count }]) => count > 0))
   }
 
   #count(at: number, sizeBytes: number): void {

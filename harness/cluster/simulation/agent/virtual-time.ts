@@ -1,71 +1,75 @@
 /**
- * Time that goes on while somebody waits for it, and at no other moment. Whoever was woken has said what comes next
- * before it goes on: so nothing depends on how busy the machine is.
+ * A virtual clock that advances only while a caller is waiting on it. A caller whose wait has ended gets to act before
+ * time advances further, so results do not depend on the load of the machine.
  */
 import { setImmediate as otherWork, setTimeout as sleep } from 'node:timers/promises'
 
-/** What happens as time goes on. */
-export interface World {
-  /** When the next thing happens; Infinity when nothing will. */
+/** The source of the simulation's scheduled events. */
+export interface ScheduledEvents {
+  /** The time of the next event, or Infinity if there is none. */
   nextMs(): number
-  /** Lets one thing happen that is due. Nobody from outside looks or does anything before `freeUntilMs`. */
-  happen(nowMs: number, freeUntilMs: number): void
+  /** Processes one event that is due. No caller observes or changes the simulation before `freeUntilMs`. */
+  processNext(nowMs: number, freeUntilMs: number): void
 }
 
 type Waiter = {
-  /** Undefined where somebody waits for a time alone. */
-  readonly isSo: (() => boolean) | undefined
+  /** Undefined if the caller waits only for a time. */
+  readonly condition: (() => boolean) | undefined
   readonly untilMs: number
-  readonly wake: (isSo: boolean) => void
+  readonly wake: (condition: boolean) => void
   readonly fail: (error: unknown) => void
 }
 
-/** So many things at most before Ctrl-C and the display have their turn. */
-const AT_ONCE = 2000
-/** How often somebody looks what is due where time is no faster than outside. */
+/** The most events to process before yielding, so that Ctrl-C and the display stay responsive. */
+const EVENTS_PER_TURN = 2000
+/** How often a paced clock checks for due events. */
 const PACE_MS = 5
 
 export class VirtualTime {
   nowMs = 0
-  readonly #world: World
+  readonly #source: ScheduledEvents
   readonly #waiters = new Set<Waiter>()
-  /** When the first of them has waited long enough, and until when none of them looks. */
+  /** The earliest timeout of any waiter, and the time until which no waiter observes the simulation. */
   #soonestMs = Number.POSITIVE_INFINITY
   #freeUntilMs = 0
   #hasChanged = false
-  #isGoingOn = false
+  #isAdvancing = false
   readonly #isPaced: boolean
   readonly #beganMs = performance.now()
 
-  /** `isPaced`: it is no faster than the time of those who watch. */
-  constructor(world: World, isPaced = false) {
-    this.#world = world
+  /** With `isPaced`, it runs no faster than real time. */
+  constructor(source: ScheduledEvents, isPaced = false) {
+    this.#source = source
     this.#isPaced = isPaced
   }
 
-  /** Waits until that is so, at most `timeoutMs`; false when time ran out or the signal came. */
-  async until(isSo: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
-    return isSo() || this.#wait(isSo, timeoutMs, signal)
+  /** Waits until the condition holds. Returns false after `timeoutMs`, or if the signal is aborted. */
+  async until(condition: () => boolean, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+    return condition() || this.#wait(condition, timeoutMs, signal)
   }
 
   async wait(durationMs: number, signal: AbortSignal): Promise<void> {
     await this.#wait(undefined, durationMs, signal)
   }
 
-  /** Something has happened that those who wait may have waited for. */
+  /** Notes a state change, after which the waiters' conditions are checked again. */
   changed(): void {
     this.#hasChanged = true
   }
 
-  async #wait(isSo: Waiter['isSo'], timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+  async #wait(
+    condition: Waiter['condition'],
+    timeoutMs: number,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     if (signal.aborted) return false
     const { promise, resolve, reject } = Promise.withResolvers<boolean>()
-    const waiter = { isSo, untilMs: this.nowMs + timeoutMs, wake: resolve, fail: reject }
+    const waiter = { condition, untilMs: this.nowMs + timeoutMs, wake: resolve, fail: reject }
     this.#waiters.add(waiter)
     this.#findSoonest()
     const giveUp = () => resolve(false)
     signal.addEventListener('abort', giveUp)
-    if (!this.#isGoingOn) void this.#goOn()
+    if (!this.#isAdvancing) void this.#advance()
     try {
       return await promise
     } finally {
@@ -78,57 +82,57 @@ export class VirtualTime {
   #findSoonest(): void {
     const waiters = [...this.#waiters]
     this.#soonestMs = Math.min(...waiters.map(({ untilMs }) => untilMs))
-    const isWatched = this.#isPaced || waiters.some(({ isSo }) => isSo !== undefined)
+    const isWatched = this.#isPaced || waiters.some(({ condition }) => condition !== undefined)
     this.#freeUntilMs = isWatched ? 0 : this.#soonestMs
   }
 
-  async #goOn(): Promise<void> {
-    this.#isGoingOn = true
+  async #advance(): Promise<void> {
+    this.#isAdvancing = true
     try {
-      await this.#passWhileWaitedFor()
+      await this.#advanceWhileWaiting()
     } catch (error) {
       for (const { fail } of this.#waiters) fail(error)
     } finally {
-      this.#isGoingOn = false
+      this.#isAdvancing = false
     }
   }
 
-  async #passWhileWaitedFor(): Promise<void> {
+  async #advanceWhileWaiting(): Promise<void> {
     let isEarly = false
     while (this.#waiters.size > 0) {
       await (isEarly ? sleep(PACE_MS) : otherWork())
       const dueMs = this.#isPaced ? performance.now() - this.#beganMs : Number.POSITIVE_INFINITY
       isEarly = false
-      for (let count = 0; count < AT_ONCE && !isEarly && !this.#wake(); count++) {
+      for (let count = 0; count < EVENTS_PER_TURN && !isEarly && !this.#wake(); count++) {
         isEarly = !this.#step(dueMs)
       }
     }
   }
 
-  /** Whether somebody's waiting is over. */
+  /** Wakes the waiters whose condition or timeout is reached. Returns whether the clock must yield to them. */
   #wake(): boolean {
     const hasChanged = this.#hasChanged
     if (this.#waiters.size === 0) return true
     if (!hasChanged && this.nowMs < this.#soonestMs) return false
     this.#hasChanged = false
-    let isAnybodyAwake = false
-    for (const { isSo, untilMs, wake } of this.#waiters) {
-      const isNow = hasChanged && isSo?.() === true
-      if (!isNow && this.nowMs < untilMs) continue
-      wake(isNow)
-      isAnybodyAwake = true
+    let hasWoken = false
+    for (const { condition, untilMs, wake } of this.#waiters) {
+      const isMet = hasChanged && condition?.() === true
+      if (!isMet && this.nowMs < untilMs) continue
+      wake(isMet)
+      hasWoken = true
     }
-    return isAnybodyAwake
+    return hasWoken
   }
 
-  /** False where nothing happens before `dueMs`. */
+  /** Advances to the next event or timeout. Returns false if that is later than `dueMs`. */
   #step(dueMs: number): boolean {
-    const nextMs = this.#world.nextMs()
+    const nextMs = this.#source.nextMs()
     const soonestMs = this.#soonestMs
     const atMs = Math.min(nextMs, soonestMs)
     if (atMs > dueMs) return false
     this.nowMs = Math.max(this.nowMs, atMs)
-    if (nextMs <= soonestMs) this.#world.happen(this.nowMs, this.#freeUntilMs)
+    if (nextMs <= soonestMs) this.#source.processNext(this.nowMs, this.#freeUntilMs)
     return true
   }
 }

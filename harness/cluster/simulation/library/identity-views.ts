@@ -6,7 +6,7 @@ import type { MemberLine } from '../../../../agent/contract.ts'
 import { PeerLives } from '../../members/peer-lives.ts'
 import { type PeerView, ReportedViews } from '../../members/reported-views.ts'
 
-/** `stored`: the peers whose first identity it has been told. Undefined for a later process, which starts empty. */
+/** `stored`: the peers whose first identity is stored for this observer. Undefined for a later process, which starts empty. */
 type Observer = { readonly lives: PeerLives; readonly stored: Set<string> | undefined }
 
 export class IdentityViews {

@@ -116,7 +116,7 @@ export function valuesOf(own: OwnSettings): Record<string, number | boolean> {
   return Object.fromEntries(Object.entries(own).map(([name, { value }]) => [name, value]))
 }
 
-/** As `--set` takes it. */
+/** Formats the value as `--set` accepts it. */
 export function ownText({ kind, value }: OwnSetting): string {
   return kind === 'duration' ? writeDuration(Number(value)) : String(value)
 }
@@ -191,10 +191,10 @@ function protocolOf(
       'Use either flags or the names of the library for these settings.',
     )
   }
-  const told = (Object.keys(protocol) as Setting[]).filter(
+  const reported = (Object.keys(protocol) as Setting[]).filter(
     (key) => typeof settings[key] === typeof protocol[key],
   )
-  const actual = { ...protocol, ...Object.fromEntries(told.map((key) => [key, settings[key]])) }
+  const actual = { ...protocol, ...Object.fromEntries(reported.map((key) => [key, settings[key]])) }
   if (actual.probeIntervalMs <= 0)
     refuse('a probe interval of 0 turns failure detection off', 'Use at least 1ms.')
   return actual

@@ -158,15 +158,15 @@ export class SimulatorCluster implements Cluster {
 
   async leave(member: string): Promise<number> {
     const process = this.#process(member)
-    const toldAtNs = this.nowNs()
-    if (process.exit !== undefined) return toldAtNs
+    const requestedAtNs = this.nowNs()
+    if (process.exit !== undefined) return requestedAtNs
     this.resume(member)
     this.#hasLeft.add(member)
-    this.views.forget(member, toldAtNs)
+    this.views.forget(member, requestedAtNs)
     await this.#simulator.send({ command: 'leave', member })
     await this.#clock.until(() => process.exit !== undefined, LEAVE_MS_MAX)
     await this.kill(member)
-    return toldAtNs
+    return requestedAtNs
   }
 
   async restart(
@@ -328,7 +328,7 @@ export class SimulatorCluster implements Cluster {
     }
     // Packets add suspicions and refutations. Joins and deaths come from the member's own reports.
     this.#incarnations.complete(line)
-    // Old news is recognized by its incarnation, so the first ones must be recorded.
+    // Stale updates are recognized by their incarnation, so the initial incarnations must be recorded.
     if (!this.#isFormed) return line
     const before = this.views.of(line.agent, line.peer)?.state
     return before === (line.state === 'suspect' ? 'alive' : 'suspect') ? line : undefined

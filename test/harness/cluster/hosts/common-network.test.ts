@@ -6,7 +6,7 @@ const bridge = { address: '172.17.0.1', network: '172.17.0.0/255.255.0.0' }
 const inside = (last: number) => ({ address: `10.0.0.${last}`, network: '10.0.0.0/255.255.255.0' })
 const outside = (address: string) => ({ address, network: `${address}/255.255.255.255` })
 
-test('members find each other in the network that all hosts are in', () => {
+test('each host gets its address in the network that all hosts share', () => {
   const chosen = commonAddresses(
     new Map([
       ['a', [bridge, outside('203.0.113.7'), inside(1)]],
@@ -16,7 +16,7 @@ test('members find each other in the network that all hosts are in', () => {
   assert.deepEqual(Object.fromEntries(chosen), { a: '10.0.0.1', b: '10.0.0.2' })
 })
 
-test('where there is none, the first address has to do that no other host has', () => {
+test('without a shared network, each host gets its first address that no other host has', () => {
   const chosen = commonAddresses(
     new Map([
       ['a', [bridge, outside('203.0.113.7')]],
@@ -26,7 +26,7 @@ test('where there is none, the first address has to do that no other host has', 
   assert.deepEqual(Object.fromEntries(chosen), { a: '203.0.113.7', b: '198.51.100.9' })
 })
 
-test('a host that is there under two names is refused', () => {
+test('a host that is listed under two names is refused', () => {
   const twice = new Map([
     ['a', [inside(1)]],
     ['also-a', [inside(1)]],

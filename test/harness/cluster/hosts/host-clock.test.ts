@@ -5,7 +5,7 @@ import { HostClock } from '../../../../harness/cluster/hosts/host-clock.ts'
 
 const EVERY_NS = 500e6
 
-/** A clock that began `aheadNs` before ours and goes faster by `drift`, asked over a way that is slow now and then. */
+/** A clock that starts `aheadNs` ahead of ours and runs faster by `drift`, read over a link that is sometimes slow. */
 const hosts = fc.record({
   aheadNs: fc.integer({ min: -1e15, max: 1e15 }),
   drift: fc.double({ min: -40e-6, max: 40e-6, noNaN: true }),
@@ -19,7 +19,7 @@ const hosts = fc.record({
 })
 
 describe('the clock of a host', () => {
-  test('is never further off than it says, and keeps the order of what happened', () => {
+  test('stays within its error bound, and preserves the order of events', () => {
     fc.assert(
       fc.property(hosts, ({ aheadNs, drift, waysNs }) => {
         const clock = new HostClock()
@@ -30,7 +30,7 @@ describe('the clock of a host', () => {
           nowNs += thereNs + backNs
         }
         for (const way of waysNs.slice(0, 10)) exchange(way)
-        clock.turn(EVERY_NS)
+        clock.adjust(EVERY_NS)
         let lastNs = Number.NEGATIVE_INFINITY
         for (const way of waysNs.slice(10)) {
           for (const atNs of [nowNs + 1000, nowNs + EVERY_NS / 2, nowNs + EVERY_NS]) {
@@ -41,19 +41,19 @@ describe('the clock of a host', () => {
           }
           nowNs += EVERY_NS
           exchange(way)
-          clock.turn(EVERY_NS)
+          clock.adjust(EVERY_NS)
         }
       }),
     )
   })
 
-  test('says the same of a moment however often it is asked', () => {
+  test('always converts a timestamp to the same value', () => {
     const clock = new HostClock()
     clock.take(0, 1000, 100)
-    clock.turn(EVERY_NS)
+    clock.adjust(EVERY_NS)
     const before = clock.toOurs(900)
     clock.take(EVERY_NS, EVERY_NS + 2000, EVERY_NS + 10)
-    clock.turn(EVERY_NS)
+    clock.adjust(EVERY_NS)
     assert.equal(clock.toOurs(900), before)
   })
 })

@@ -3,11 +3,11 @@ import { PassThrough } from 'node:stream'
 import { test } from 'node:test'
 import { Outbox } from '../../../../harness/cluster/hosts/outbox.ts'
 
-test('lines are left out when nobody reads, answers are not, and it is said how many', async () => {
+test('a stalled connection drops member lines and reports their number, but never drops replies', async () => {
   const stream = new PassThrough()
   const outbox = new Outbox(stream, 20_000)
   for (let line = 0; line < 1000; line++) outbox.line(7, 'x'.repeat(100), line)
-  outbox.say({ call: 1, value: 'here' })
+  outbox.send({ call: 1, value: 'here' })
   const first = `${await read(stream)}`.trim().split('\n')
   assert.equal(first.at(-1), '{"call":1,"value":"here"}')
   const told = first.length - 1

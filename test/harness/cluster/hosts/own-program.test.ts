@@ -6,7 +6,7 @@ import { programIn } from '../../../../harness/cluster/hosts/own-program.ts'
 import { runCommand } from '../../../../harness/machine/command.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-test('a program is packed with the packages that it finds, wherever npm has put them', async () => {
+test('a build is packed with its dependencies, wherever npm has installed them', async () => {
   await using folder = await temporaryFolder()
   const root = join(folder.path, 'node_modules', 'it')
   const write = async (path: string, text: string) => {

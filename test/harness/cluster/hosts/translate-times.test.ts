@@ -6,7 +6,7 @@ import { translateTimes } from '../../../../harness/cluster/hosts/translate-time
 const later = (timeNs: number) => timeNs + 1000
 const agent = '10.0.0.1:9000'
 
-test('every time of an event is put onto the other clock, and nothing else', () => {
+test('all timestamps of an event are converted, and no other field', () => {
   const events: [AgentEvent, AgentEvent][] = [
     [
       { event: 'member', agent, timeNs: 5, peer: 'b', state: 'dead', incarnation: 7 },
@@ -51,7 +51,7 @@ test('every time of an event is put onto the other clock, and nothing else', () 
   }
 })
 
-test('what is of use beside times of another host only is left out', () => {
+test('events that are useful only with the times of another host are dropped', () => {
   const answers: AgentEvent = { event: 'answers', agent, timeNs: 5, peers: [], rows: [] }
   assert.equal(translateTimes(answers, later), undefined)
 })

@@ -1,4 +1,4 @@
-/** What agents gather into rows comes out as the lines it would have been one by one. */
+/** Member changes that agents batch into rows are expanded into the equivalent single lines. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
@@ -27,7 +27,7 @@ const change: fc.Arbitrary<MemberEvent> = fc.record(
   { requiredKeys: ['kind', 'atMs', 'member', 'status', 'incarnation', 'why'] },
 )
 
-/** From the protocol thread to those who listen to the harness, lines as text in between. */
+/** Passes changes from the protocol thread to the harness's listeners, serialized as text in between. */
 function heard(events: readonly MemberEvent[]) {
   const log = new MemberLog()
   for (const event of events) log.add(0, event)
@@ -39,8 +39,8 @@ function heard(events: readonly MemberEvent[]) {
   return parsed.event.event === 'members' ? memberLines(parsed.event) : [parsed.event]
 }
 
-describe('changes of members in rows', () => {
-  test('are heard as if each had been a line, however many there are', () => {
+describe('member changes in rows', () => {
+  test('reach listeners as single lines, however many there are', () => {
     fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 20 }), (events) => {
         const lines = new ContractLines(AGENT)
@@ -52,7 +52,7 @@ describe('changes of members in rows', () => {
     )
   })
 
-  test('are refused when a row is not one', () => {
+  test('are refused if a row is invalid', () => {
     const row = [1, 0, 'alive', 0, 'joined']
     assert.equal(areMemberRows([row, [...row, 0]]), true)
     for (const broken of [

@@ -89,19 +89,19 @@ const EVENTS: readonly AgentEvent[] = [
   { event: 'error', agent, timeNs: 9, code: 'x', message: 'y', fatal: true },
 ]
 
-describe('a line of an agent', () => {
+describe('a line from an agent', () => {
   for (const event of EVENTS) {
     test(`that is a ${event.event} event is read as it was written`, () => {
       assert.deepEqual(parseAgentLine(JSON.stringify(event)), { ok: true, event })
     })
   }
 
-  test('may hold more than is known of', () => {
+  test('may have unknown fields', () => {
     const parsed = parseAgentLine('{"event":"left","agent":"a","timeNs":1,"mood":"good"}')
     assert.deepEqual(parsed, { ok: true, event: { event: 'left', agent: 'a', timeNs: 1 } })
   })
 
-  test('of an agent from before some fields were given up is read without them', () => {
+  test('from an older build is read without the fields that have since been removed', () => {
     const summary = { event: 'summary', agent, timeNs: 8, ...totals }
     for (const [event, more] of [
       [probes, { lateNs: [12] }],
@@ -112,13 +112,13 @@ describe('a line of an agent', () => {
     }
   })
 
-  test('with a reason in words of its own counts without it', () => {
+  test('with an unknown reason is accepted without the reason', () => {
     const line = { event: 'member', agent: 'a', timeNs: 1, peer: 'b', state: 'dead' }
     const parsed = parseAgentLine(JSON.stringify({ ...line, why: 'probe failed' }))
     assert.deepEqual(parsed, { ok: true, event: line })
   })
 
-  test('that is no JSON is a problem with the beginning of the line in it', () => {
+  test('that is not JSON is a problem that quotes the start of the line', () => {
     const parsed = parseAgentLine(`Segmentation fault ${'x'.repeat(1000)}`)
     assert.ok(!parsed.ok)
     assert.match(parsed.problem, /^not JSON: "Segmentation fault/)
@@ -149,7 +149,7 @@ describe('a line of an agent', () => {
     assert.match(parsed.problem, /peer/)
   })
 
-  test('with a change of a member or by one beyond the list is a problem', () => {
+  test('with a change whose peer or reporter is beyond the list is a problem', () => {
     for (const row of [
       [2, 2, 'alive', 0, 'joined'],
       [2, 0, 'suspect', 0, 'gossip', 2],
@@ -160,13 +160,13 @@ describe('a line of an agent', () => {
     }
   })
 
-  test('with a row that is none is a problem that names the rows', () => {
+  test('with an invalid row is a problem that names the rows', () => {
     const parsed = parseAgentLine(JSON.stringify({ ...members, rows: [[2, 0, 'alive']] }))
     assert.ok(!parsed.ok)
     assert.match(parsed.problem, /^rows/)
   })
 
-  test('never makes reading it fail', () => {
+  test('never makes the parser throw', () => {
     fc.assert(
       fc.property(fc.oneof(fc.string(), fc.json(), mutated()), (line) => {
         const parsed = parseAgentLine(line)
@@ -176,7 +176,7 @@ describe('a line of an agent', () => {
   })
 })
 
-/** A true event with one of its fields replaced by anything. */
+/** A valid event with one field replaced by an arbitrary value. */
 function mutated(): fc.Arbitrary<string> {
   return fc
     .tuple(fc.constantFrom(...EVENTS), fc.nat(), fc.jsonValue())

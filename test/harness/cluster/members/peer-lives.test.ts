@@ -25,7 +25,7 @@ test("an old life's late death leaves the address alive", () => {
   }
 })
 
-test('so it does for an observer that heard of the new life first', () => {
+test('the address also stays alive for an observer that learned of the new life first', () => {
   assert.equal(statesAfter('new alive, old alive, old dead'), 'alive alive -')
 })
 
@@ -51,7 +51,7 @@ test('a renewal counts even if it is read before the peer announces it', () => {
   assert.equal(statesAfter('old alive, old dead, new alive', 'old'), 'alive dead alive')
 })
 
-test("so does one without `replaces`, if the old life's death is read before the announcement", () => {
+test("a renewal without `replaces` counts if the old life's death is read before the announcement", () => {
   const reports = 'old alive, new alive, old dead, new suspect, new dead'
   for (const announced of ['old', ['old', 'old', 'old', 'new', 'new']])
     assert.equal(statesAfter(reports, announced, []), 'alive - - suspect dead')
@@ -76,6 +76,6 @@ test('a stale identity stops counting once the announced one has refuted its dea
   assert.equal(statesAfter(`${refuted}, new dead`, 'new'), 'alive dead alive alive dead')
 })
 
-test('an earlier identity that replaces the current one is no renewal', () => {
+test('an earlier identity that replaces the current one is not a renewal', () => {
   assert.equal(statesAfter('old alive, new alive old, old alive new', 'new'), 'alive alive reaped')
 })

@@ -9,7 +9,7 @@ function line(agent: string, peer: string, state: Line['state'], incarnation = 0
   return { event: 'member', agent, timeNs: 1, peer, state, incarnation, why: 'gossip' }
 }
 
-test('the last word of an agent about a member is its view', () => {
+test("an agent's latest report about a member is its view", () => {
   const views = new MemberViews()
   views.take(line('a', 'b', 'alive'))
   views.take(line('a', 'b', 'suspect', 1))
@@ -17,7 +17,7 @@ test('the last word of an agent about a member is its view', () => {
   assert.equal(views.of('b', 'a'), undefined)
 })
 
-test('all agree while every running agent sees every other alive', () => {
+test('the cluster is converged while every running agent sees every other alive', () => {
   const views = new MemberViews()
   for (const agent of ['a', 'b']) views.add(agent)
   views.take(line('a', 'b', 'alive'))
@@ -29,7 +29,7 @@ test('all agree while every running agent sees every other alive', () => {
   assert.equal(views.isAgreed, false)
 })
 
-test('an agent that is gone sees nobody, and nobody waits for its word', () => {
+test('a stopped agent has no view, and does not hold up convergence', () => {
   const views = new MemberViews()
   for (const agent of ['a', 'b', 'c']) views.add(agent)
   views.take(line('a', 'b', 'alive'))
@@ -42,7 +42,7 @@ test('an agent that is gone sees nobody, and nobody waits for its word', () => {
   assert.equal(views.isAgreed, true)
 })
 
-test('counting as lines come in gives what looking at everybody would give', () => {
+test('the incremental counts match a full recount', () => {
   const agent = fc.constantFrom('a', 'b', 'c', 'd')
   const step = fc.oneof(
     fc.record({ kind: fc.constant('add' as const), agent }),
@@ -88,7 +88,7 @@ test('an agent is not among the members it sees', () => {
   assert.deepEqual(Object.fromEntries(views.countsOf('a')), { dead: 1, alive: 1 })
 })
 
-test('members that begin together are as if each had told that it sees the others', () => {
+test('a converged start is equivalent to each member reporting all others alive', () => {
   const all = ['a', 'b', 'c', 'd']
   const agent = fc.constantFrom(...all, 'e')
   const state = fc.constantFrom('alive' as const, 'suspect' as const, 'dead' as const)

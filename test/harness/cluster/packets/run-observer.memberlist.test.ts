@@ -24,8 +24,8 @@ function watched(...packets: readonly Said[]) {
   return { packetObserver, told: [...told, ...packetObserver.report(1e9)] }
 }
 
-describe('members of memberlist', () => {
-  test('call each other by names, which become addresses', () => {
+describe('memberlist members', () => {
+  test('refer to each other by names, which are resolved to addresses', () => {
     const { told } = watched([REAL, FAKE, compound([datagram('ping'), datagram('suspect')])])
     assert.deepEqual(told, [
       {
@@ -47,7 +47,7 @@ describe('members of memberlist', () => {
     assert.deepEqual(packetObserver.statistics.unread, {})
   })
 
-  test('may answer through a stream, which is an answer and no round trip', () => {
+  test('may ack over TCP, which counts as an answer but not as an RTT sample', () => {
     const ephemeral = '127.0.0.1:40000'
     const { told, packetObserver } = watched(
       [REAL, FAKE, datagram('ping')],
@@ -65,14 +65,14 @@ describe('members of memberlist', () => {
   })
 })
 
-test('what is told of members of Serf is what they write to their logs', {
+test('the events derived from the packets of Serf members match their logs', {
   skip: await serfMissing(),
 }, async () => {
   await using cluster = await SerfCluster.start(4, 'local')
   const { told, log, members, packetObserver } = cluster
   const opinions = (state: string) =>
     told.filter((event) => event.event === 'member').filter((event) => event.state === state)
-  // What its gossip has lost comes with an exchange of lists, half a minute later.
+  // An update that gossip has lost arrives with the next state sync, half a minute later.
   assert.ok(
     await cluster.until(() => opinions('alive').length === 12, 60_000),
     'all know each other',

@@ -10,10 +10,10 @@ import { type ClusterOptions, type Sent, VirtualCluster } from '../../../support
 
 const KEY = clusterKeys('test', 'a key that nobody has kept').datagrams
 const GOSSIP_NS = 200e6
-/** For a datagram on its way. */
+/** The time that a datagram is in flight. */
 const MOMENT_NS = 1e6
 
-/** A cluster on virtual time, and what a packet observer tells of it. */
+/** A cluster on virtual time, and the events that a packet observer derives from it. */
 function watched(options: Omit<ClusterOptions, 'onDatagram'>) {
   const packetObserver = new RunObserver(swimbenchDecoder)
   const told: AgentEvent[] = []
@@ -36,7 +36,7 @@ function ns(ms: number): number {
   return Math.round(ms * 1e6)
 }
 
-/** Probe cycles as lines: who, whom, when, answered when, and how. */
+/** One line per probe cycle: prober, target, send time, ack time and outcome. */
 function cyclesTold(told: readonly AgentEvent[], untilNs: number): string[] {
   return told
     .filter((event) => event.event === 'probes')
@@ -60,7 +60,7 @@ function cyclesReported(cluster: VirtualCluster, untilNs: number): string[] {
     .sort()
 }
 
-/** Who thinks what of whom, and since when. */
+/** Each member's view of each peer, and since when it has held. */
 function opinionsTold(told: readonly AgentEvent[]): Map<string, number> {
   const lines = told.filter((event) => event.event === 'member')
   return new Map(
@@ -81,7 +81,7 @@ function opinionsReported(cluster: VirtualCluster): Map<string, number> {
   )
 }
 
-/** Who suspected whom, and how that ended. */
+/** The reporter, the suspect and the outcome of each suspicion. */
 function suspicionsTold(told: readonly AgentEvent[]): string[] {
   return told
     .filter((event) => event.event === 'suspicion')
@@ -97,13 +97,13 @@ function suspicionsReported(cluster: VirtualCluster): string[] {
 }
 
 describe('a packet observer', () => {
-  test('tells the probe cycles that agents tell of themselves', () => {
+  test('derives the same probe cycles as the agents report', () => {
     for (const loss of [0, 0.2]) {
       const { cluster, packetObserver, told } = watched({ seed: 7, loss })
       cluster.startMany(5)
       cluster.run(60_000)
       told.push(...packetObserver.report(ns(cluster.nowMs)))
-      // Agents tell of a cycle with relays when all of them had time to answer.
+      // Agents report a cycle with relays only once all relays have had time to answer.
       const untilNs = ns(cluster.nowMs) - 10e9
       assert.deepEqual(cyclesTold(told, untilNs), cyclesReported(cluster, untilNs))
       const { timedOut, relayed } = packetObserver.statistics.cycles
@@ -111,7 +111,7 @@ describe('a packet observer', () => {
     }
   })
 
-  test('knows what every member thinks of every other, a gossip interval later at most', () => {
+  test("derives each member's view of every other, at most one gossip interval late", () => {
     const { cluster, packetObserver, told } = watched({ seed: 7 })
     const [, , victim = '', leaver = ''] = cluster.startMany(5)
     cluster.run(20_000)
@@ -123,7 +123,7 @@ describe('a packet observer', () => {
     const reported = opinionsReported(cluster)
     assert.deepEqual([...seen.keys()].sort(), [...reported.keys()].sort())
     for (const [opinion, atNs] of seen) {
-      // Who joins hears of the others through a stream.
+      // A joining member learns of the others through a state sync.
       if (opinion.includes('alive')) continue
       const lateNs = atNs - (reported.get(opinion) ?? 0)
       assert.ok(-MOMENT_NS < lateNs && lateNs <= GOSSIP_NS + MOMENT_NS, `${opinion}: ${lateNs} ns`)
@@ -135,21 +135,21 @@ describe('a packet observer', () => {
       [leaver],
     )
     const { updateAges, refutations, unread } = packetObserver.statistics
-    // One member at least has found out by itself.
+    // At least one member detected the failure with its own probe.
     assert.ok(1 <= updateAges.dead.count && updateAges.dead.count <= 3)
     assert.equal(updateAges.left.count, 3)
     assert.ok(updateAges.dead.maxS < (5 * GOSSIP_NS) / 1e9)
     assert.deepEqual([refutations.size, unread], [0, {}])
   })
 
-  test('is rarely wrong when much is lost', () => {
+  test('is rarely wrong under heavy packet loss', () => {
     for (const seed of [1, 2, 3]) {
       const { cluster, packetObserver, told: events } = watched({ seed, loss: 0.2 })
       const members = cluster.startMany(5)
       cluster.run(60_000)
       const reported = opinionsReported(cluster)
       const seen = opinionsTold(events)
-      // Lists of members go through streams, whose contents it does not see.
+      // State syncs use TCP streams, whose content the observer does not read.
       const missed = [...reported.keys()].filter((opinion) => !seen.has(opinion))
       const invented = [...seen.keys()].filter((opinion) => !reported.has(opinion))
       const wrong = missed.length + invented.length

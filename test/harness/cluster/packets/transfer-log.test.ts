@@ -18,7 +18,7 @@ function writesIn(segments) {
   return log.transfers.map(({ sentNs, arrivesNs, bytes }) => [sentNs, arrivesNs, bytes])
 }
 
-test('the segments of one write are one message, and a bare ACK is none', () => {
+test('the segments of one write are one message, and a bare ACK is not a message', () => {
   const segments = [
     [1, 2, 2 ** 32 - 1000, 1400, ACK],
     [3, 4, 400, 100, PUSH],

@@ -5,7 +5,7 @@ import { MemberlistDecoder } from '../../../../analysis/readers/decoders/memberl
 import { unsealWith } from '../../../../harness/cluster/packets/unseal.ts'
 import { SerfCluster, serfMissing } from '../../../support/serf-cluster.ts'
 
-test('members of Serf that encrypt are understood with their key alone', {
+test('encrypted Serf traffic is decoded only with its key', {
   skip: await serfMissing(),
 }, async () => {
   const key = randomBytes(32)

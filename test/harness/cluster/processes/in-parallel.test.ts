@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { setImmediate as turn } from 'node:timers/promises'
 import { inParallel } from '../../../../harness/cluster/processes/in-parallel.ts'
 
-test('everything is done, so many at a time', async () => {
+test('all items are processed, within the concurrency limit', async () => {
   let now = 0
   let most = 0
   const done: number[] = []
@@ -18,7 +18,7 @@ test('everything is done, so many at a time', async () => {
   assert.equal(most, 3)
 })
 
-test('after a failure nothing new is begun, and what was begun is waited for', async () => {
+test('after a failure no new item starts, and running ones are awaited', async () => {
   const begun: number[] = []
   let isFinished = false
   const working = inParallel([1, 2, 3, 4], 2, async (item) => {

@@ -1,7 +1,4 @@
-/**
- * Each cluster of ours has a key of its own, which others on the machine see neither in arguments nor in
- * environments.
- */
+/** Each cluster of our agents has its own key, which appears in neither their arguments nor their environment. */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { platform } from 'node:os'

@@ -34,7 +34,7 @@ async function options(mode?: string): Promise<LaunchOptions> {
   }
 }
 
-test('an agent becomes ready, does as it is told and ends in order', async () => {
+test('an agent becomes ready, obeys commands and shuts down cleanly', async () => {
   const events: AgentEvent[] = []
   const lines: string[] = []
   const asked = await options()
@@ -58,7 +58,7 @@ test('an agent becomes ready, does as it is told and ends in order', async () =>
   }
 })
 
-test('one that dies before it is ready is an error with its exit code and last words', async () => {
+test('an exit before ready is an error with the exit code and the last output', async () => {
   const agent = await LaunchedProcess.start(await options('dies'), NOBODY)
   await assert.rejects(agent.ready(20_000), (error) => {
     assert.ok(error instanceof UserError)
@@ -69,7 +69,7 @@ test('one that dies before it is ready is an error with its exit code and last w
   assert.equal(agent.condition, 'died')
 })
 
-test('one that hosts several says whose last words they are', async () => {
+test('the error of a process with several agents names the agent that failed', async () => {
   const alone = await options('stranded')
   const addresses = [...alone.addresses, '127.0.0.1:1']
   const told = Promise.withResolvers<void>()
@@ -87,14 +87,14 @@ test('one that hosts several says whose last words they are', async () => {
   assert.equal(agent.describeEnd(), 'killed by SIGKILL: 127.0.0.1:1: nobody answered')
 })
 
-test('one that never becomes ready is an error when its time is over', async () => {
+test('an agent that never becomes ready is an error at the deadline', async () => {
   const agent = await LaunchedProcess.start(await options('silent'), NOBODY)
   await assert.rejects(agent.ready(100), /was not ready within 0\.1 s/)
   await agent.kill()
   assert.equal(agent.condition, 'killed')
 })
 
-test('one of others that says nothing on its stdout gets told why that may be', async () => {
+test('another implementation that prints nothing on stdout gets advice on the likely cause', async () => {
   for (const [mode, advice] of [
     ['silent', /flush/],
     ['whispers', /events to stderr/],
@@ -110,7 +110,7 @@ test('one of others that says nothing on its stdout gets told why that may be', 
   }
 })
 
-test('lines that are no events are counted, and do no harm', async () => {
+test('lines that are not events are counted, and otherwise ignored', async () => {
   let lines = 0
   const events: AgentEvent[] = []
   const agent = await LaunchedProcess.start(await options('babbles'), {
@@ -132,7 +132,7 @@ test('lines that are no events are counted, and do no harm', async () => {
   assert.equal(agent.condition, 'stopped')
 })
 
-test('one that does not listen is ended by force', async () => {
+test('a process that ignores the shutdown command is killed', async () => {
   const agent = await LaunchedProcess.start(
     { ...(await options('deaf')), protocol: configFrom('default', { leaveMs: 0 }) },
     NOBODY,
@@ -147,7 +147,7 @@ for (const [transport, skip] of [
   ['dgram', false],
   ['ffi', FFI_MISSING],
 ] as const) {
-  test(`one that is told to use ${transport} does`, { skip }, async () => {
+  test(`an agent uses the ${transport} transport on request`, { skip }, async () => {
     const events: AgentEvent[] = []
     const agent = await LaunchedProcess.start(
       { ...(await options()), transport },
@@ -179,7 +179,7 @@ test("a slow start is blamed on plain logs only for a user's program", async () 
   }
 })
 
-test('one that is paused can be resumed, and ends in order all the same', async () => {
+test('a paused agent can be resumed, and still shuts down cleanly', async () => {
   const agent = await LaunchedProcess.start(await options(), NOBODY)
   await agent.ready(20_000)
   agent.pause()
@@ -191,7 +191,7 @@ test('one that is paused can be resumed, and ends in order all the same', async 
   assert.equal(agent.exit?.code, 0)
 })
 
-test('the end of a process is told when everything it wrote has been read', async () => {
+test('the end of a process is reported after all of its output has been read', async () => {
   let afterEnd = 0
   let isOver = false
   const agent = await LaunchedProcess.start(await options(), {

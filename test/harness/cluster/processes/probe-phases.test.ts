@@ -11,7 +11,7 @@ const protocols = (probeIntervalMs: number, nodes: number, position: 0 | 1, more
 const intervals = (...args: Parameters<typeof protocols>) =>
   protocols(...args).map(({ probeIntervalMs }) => probeIntervalMs)
 
-test('members of two clusters get intervals of their own, around the one that was asked for', () => {
+test('members of two clusters get distinct probe intervals around the requested one', () => {
   assert.deepEqual(intervals(50, 4, 0), [50, 52, 55, 43])
   assert.deepEqual(intervals(50, 4, 1), [50, 48, 45, 57])
   for (let nodes = 2; nodes <= 20; nodes += 1) {

@@ -10,7 +10,7 @@ import { ipPacket } from '../../../support/ip-packet.ts'
 const [PROBER, TARGET, RELAY] = ['10.0.0.1:1', '10.0.0.2:1', '10.0.0.3:1'] as const
 const EPOCH_NS = 1_765_972_187_000_000_000n
 const MS = 1e6
-/** Says what the payload says. */
+/** A decoder that returns the messages written in the payload. */
 const decoder: Decoder = {
   ...swimbenchDecoder,
   datagram: (payload) => JSON.parse(Buffer.from(payload).toString()),
@@ -18,7 +18,7 @@ const decoder: Decoder = {
 
 type Sent = readonly [atMs: number, from: string, to: string, said: Message, isLost?: 'lost']
 
-/** The spans of all cycles that end with these packets; each is a millisecond under way. */
+/** The spans of all cycles that end with these packets. Each packet is in flight for a millisecond. */
 function spansFrom(packets: readonly Sent[]): MemberSpan[] {
   const spans: MemberSpan[] = []
   const packetObserver = new RunObserver(decoder, (ping, endedNs) =>
@@ -33,7 +33,7 @@ function spansFrom(packets: readonly Sent[]): MemberSpan[] {
   return spans
 }
 
-/** Each below its parent: name, member, from and to in milliseconds. */
+/** The spans as a tree: name, member, and start and end in milliseconds. */
 function treeOf(spans: readonly MemberSpan[], parent?: string, depth = 0): string[] {
   return spans
     .filter(({ span }) => (span.parentSpanId ?? undefined) === parent)
@@ -46,8 +46,8 @@ function treeOf(spans: readonly MemberSpan[], parent?: string, depth = 0): strin
     })
 }
 
-describe('a probe cycle that was seen in packets is a trace', () => {
-  test('of both ends', () => {
+describe('a probe cycle that was seen in packets becomes a trace', () => {
+  test('with the spans of the prober and the target', () => {
     const spans = spansFrom([
       [10, PROBER, TARGET, { kind: 'ping', sequence: 1 }],
       [13, TARGET, PROBER, { kind: 'ack', sequence: 1 }],
@@ -62,7 +62,7 @@ describe('a probe cycle that was seen in packets is a trace', () => {
     assert.equal(spansOf(request)?.length, 3, 'as the receiver wants them')
   })
 
-  test('with what relays did for it', () => {
+  test('with the spans of its relays', () => {
     const spans = spansFrom([
       [10, PROBER, TARGET, { kind: 'ping', sequence: 1 }, 'lost'],
       [500, PROBER, RELAY, { kind: 'ping-req', sequence: 1, target: TARGET }],

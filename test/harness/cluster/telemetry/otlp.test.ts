@@ -30,7 +30,7 @@ test('spans are found in every resource and scope', () => {
   )
 })
 
-test('what is no trace request has no spans', () => {
+test('a value that is not a trace request has no spans', () => {
   for (const request of [
     {},
     { resourceSpans: {} },
@@ -43,7 +43,7 @@ test('what is no trace request has no spans', () => {
   }
 })
 
-describe('a span is taken', () => {
+describe('a span is accepted', () => {
   const right: Record<string, object> = {
     'with times as numbers': { startTimeUnixNano: 1.7e18, endTimeUnixNano: 0 },
     'with nothing where there may be nothing': { parentSpanId: null, attributes: null },
@@ -76,7 +76,7 @@ describe('a span is refused', () => {
   }
 })
 
-test('whatever is taken can be calculated with, and stand in a record', () => {
+test('every accepted span can be used in calculations and stored in a record', () => {
   const scalar = fc.oneof(fc.string(), fc.double(), fc.bigInt().map(String), fc.boolean())
   const odd = fc.oneof(scalar, fc.constant(null), fc.jsonValue())
   const attribute = fc.tuple(KIND, odd).map(([kind, value]) => {
@@ -107,7 +107,7 @@ test('looking for spans never throws', () => {
   )
 })
 
-test('attributes become plain values, whole numbers also when they are text', () => {
+test('attributes become plain values, including integers that are sent as strings', () => {
   const plain = plainAttributes([
     { key: 's', value: { stringValue: '' } },
     { key: 'i', value: { intValue: '9007199254740991' } },

@@ -18,7 +18,7 @@ function traces(spans: number): string {
 
 type Collected = AsyncDisposable & {
   readonly receiver: Receiver
-  /** The header that belongs to the run. */
+  /** The header with the run's token. */
   readonly token: Readonly<Record<string, string>>
   readonly traceLines: string[]
   readonly metricLines: string[]
@@ -53,7 +53,7 @@ async function collect(some: Partial<ReceiverSinks> = {}): Promise<Collected> {
 }
 
 describe('the receiver', () => {
-  test('takes traces: one request is one line as it came', async () => {
+  test('accepts traces, and stores each request unchanged as one line', async () => {
     await using collected = await collect()
     const response = await collected.post('/v1/traces', traces(3))
     assert.equal(response.status, 200)
@@ -63,14 +63,14 @@ describe('the receiver', () => {
     assert.equal(collected.receiver.spansReceived, 3)
   })
 
-  test('takes metrics', async () => {
+  test('accepts metrics', async () => {
     await using collected = await collect()
     const response = await collected.post('/v1/metrics', '{"resourceMetrics":[]}')
     assert.equal(response.status, 200)
     assert.deepEqual(collected.metricLines, ['{"resourceMetrics":[]}'])
   })
 
-  test('takes gzip', async () => {
+  test('accepts gzip', async () => {
     await using collected = await collect()
     const body = await promisify(gzip)(traces(5))
     const headers = { ...JSON_TYPE, 'Content-Encoding': 'gzip' }
@@ -79,7 +79,7 @@ describe('the receiver', () => {
     assert.deepEqual(collected.traceLines, [traces(5)])
   })
 
-  test('brings what is printed over several lines into one', async () => {
+  test('stores multi-line JSON as one line', async () => {
     await using collected = await collect()
     await collected.post('/v1/traces', JSON.stringify(JSON.parse(traces(1)), null, 2))
     assert.deepEqual(collected.traceLines, [traces(1)])
@@ -100,7 +100,7 @@ describe('the receiver', () => {
     assert.equal((await answer).status, 200)
   })
 
-  test('says that a line could not be written', async () => {
+  test('returns an error if a line cannot be written', async () => {
     await using collected = await collect({ traces: () => Promise.reject(new Error('disk full')) })
     const response = await collected.post('/v1/traces', traces(1))
     assert.equal(response.status, 500)
@@ -160,7 +160,7 @@ describe('the receiver', () => {
     assert.equal(response.status, 405)
   })
 
-  test('refuses and counts whoever does not belong to the run, before reading what he sends', async () => {
+  test("refuses and counts requests without the run's token, before reading their body", async () => {
     await using collected = await collect()
     const [name = ''] = Object.keys(collected.token)
     const wrong = ['', 'x', 'ü'.repeat(36), randomUUID()]
@@ -181,7 +181,7 @@ describe('the receiver', () => {
     assert.equal(response.status, 400)
   })
 
-  test('tells senders to wait while too much is waiting already', async () => {
+  test('asks senders to retry while the write queue is full', async () => {
     const accepted = Promise.withResolvers<void>()
     await using collected = await collect({ metrics: () => accepted.promise })
     const large = JSON.stringify({ text: 'x'.repeat(30 * 1024 * 1024) })

@@ -10,13 +10,13 @@ describe("Serf's version", () => {
     'serf version': { text: '0.8.2-dev\nAgent Protocol: 5 (Understands back to: 2)' },
   }
 
-  test('is that of the Debian package, because its build names another', async () => {
+  test('comes from the Debian package, whose binary reports a wrong one', async () => {
     const ofPackage = { 'dpkg-query --show serf': { text: 'serf\t0.9.4~ds1-1+b13' } }
     const machine = fakeMachine({ programs: { ...programs, ...ofPackage } })
     assert.equal(await serfAgent.findVersion(machine, undefined), '0.9.4')
   })
 
-  test('is what it says of itself where it did not come as a package', async () => {
+  test('comes from the binary if it was not installed as a package', async () => {
     assert.equal(await serfAgent.findVersion(fakeMachine({ programs }), undefined), '0.8.2')
   })
 

@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { quoted } from '../../../../../harness/cluster/hosts/launchers/ssh.ts'
 
-test('the shell on the other side reads every word as it is', () => {
+test('quoting keeps every argument unchanged in the remote shell', () => {
   const words = fc.array(
     fc.string({ unit: 'binary' }).filter((word) => !word.includes('\0')),
     {

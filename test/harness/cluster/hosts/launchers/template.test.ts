@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { template } from '../../../../../harness/cluster/hosts/launchers/template.ts'
 
-test('a command is told which host, and gets the program as it is', () => {
+test('a custom launcher fills in the host, and appends the program unchanged', () => {
   const pods = template('kubectl exec -i swimbench-{index} --', 3)
   assert.deepEqual(pods.hosts, ['0', '1', '2'])
   assert.deepEqual(pods.start('2', ['sh', '-c', 'echo {index}']), {
@@ -13,7 +13,7 @@ test('a command is told which host, and gets the program as it is', () => {
   assert.deepEqual(containers.start('two', ['sh']).args, ['exec', '-i', '-e', 'A=b c', 'two', 'sh'])
 })
 
-test('one that reaches the same host every time is refused, and so is one without hosts', () => {
+test('a custom launcher without a host placeholder or without hosts is refused', () => {
   assert.throws(() => template('docker exec -i one', 3), /neither \{host\} nor \{index\}/)
   assert.throws(() => template('docker exec -i {host}', undefined), /needs --hosts/)
 })

@@ -6,7 +6,7 @@ import { Alarms } from '../../../../../harness/cluster/simulation/agent/alarms.t
 const anyTime = fc.oneof(fc.nat(20), fc.constant(Number.POSITIVE_INFINITY))
 const anyStep = fc.oneof(fc.tuple(fc.nat(150), anyTime), fc.constant('take' as const))
 
-test('whoever is due first is woken first, and each member has the time that was set last', () => {
+test("alarms fire in order of time, and setting a member's alarm replaces its earlier one", () => {
   fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 300 }), (steps) => {
       const alarms = new Alarms()

@@ -29,7 +29,7 @@ describe('a simulated cluster', () => {
     assert.ok(cluster.nowNs() > 3600e9)
   })
 
-  test('makes of the same seed the same run', async () => {
+  test('gives the same run for the same seed', async () => {
     const story = async () => {
       const events: HeardEvent[] = []
       const cluster = await start((event) => events.push(event))
@@ -44,7 +44,7 @@ describe('a simulated cluster', () => {
     assert.deepEqual(one, other)
   })
 
-  test('tells who waits for it of an error in what happens', async () => {
+  test('passes an error during the simulation to the waiting caller', async () => {
     let isBroken = false
     const cluster = await start(() => {
       if (isBroken) throw new Error('broken')
@@ -56,7 +56,7 @@ describe('a simulated cluster', () => {
     await assert.rejects(broken, /broken/)
   })
 
-  test('a member that is paused does nothing, and then all at once', async () => {
+  test('keeps a paused member idle, and lets it catch up when it is resumed', async () => {
     const cluster = await start()
     const [, paused = ''] = cluster.addresses
     cluster.pause(paused)
@@ -66,7 +66,7 @@ describe('a simulated cluster', () => {
     assert.ok(await cluster.until(() => cluster.convergedAtNs !== undefined, MINUTE_MS, never))
   })
 
-  test('who leaves is seen to have left', async () => {
+  test('reports a graceful leave as left', async () => {
     const cluster = await start()
     const [first = '', leaver = ''] = cluster.addresses
     await cluster.leave(leaver)
@@ -84,12 +84,12 @@ describe('a simulated cluster', () => {
   for (const [weather, knobs] of [
     [{}, {}],
     [{ loss: 0.05 }, {}],
-    // Answers come as late as the others are given up.
+    // Acks arrive just as the probes time out.
     [{ delayMs: 4 }, { probeTimeoutMs: 8 }],
   ] as const) {
     const where = JSON.stringify({ ...weather, ...knobs })
-    test(`what is settled without packets is as if they had been carried: ${where}`, async () => {
-      /** What members said; `isCarried`: every packet waits at a door for no time. */
+    test(`shortcuts give the same events as delivering every packet: ${where}`, async () => {
+      /** The members' events. With `isCarried`, every packet is queued for zero time, which disables the shortcuts. */
       const story = async (seed: number, isCarried: boolean) => {
         const events: HeardEvent[] = []
         const options = { nodes: 20, protocol: configFrom('default', knobs), seed }
@@ -100,7 +100,7 @@ describe('a simulated cluster', () => {
         if (!('delayMs' in weather)) {
           const [, paused = '', , , , victim = ''] = cluster.addresses
           await cluster.kill(victim)
-          // Long enough for some to accuse it, and to be refuted.
+          // Long enough for some members to suspect it, and for it to refute that.
           cluster.pause(paused)
           await cluster.wait(3000, never)
           cluster.resume(paused)
@@ -115,7 +115,7 @@ describe('a simulated cluster', () => {
     })
   }
 
-  test('goes on when all have been killed, and when one is that has only just begun', async () => {
+  test('continues after all members are killed, and after a member is killed right after its start', async () => {
     const cluster = await start()
     for (const member of cluster.addresses) await cluster.kill(member)
     await cluster.wait(MINUTE_MS, never)
@@ -125,7 +125,7 @@ describe('a simulated cluster', () => {
     assert.equal(cluster.running.length, 5)
   })
 
-  test('whoever interrupts a wait finds all members at the same time', async () => {
+  test('has all members at the same virtual time after an interrupted wait', async () => {
     const cluster = await start(() => {}, 300)
     const controller = new AbortController()
     setImmediate(() => controller.abort())

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import type { SimulatedMember } from '../../../../../harness/cluster/simulation/agent/simulated-member.ts'
 import { SimulatedNetwork } from '../../../../../harness/cluster/simulation/agent/simulated-network.ts'
 
-test('each of several packets that are sent at once has luck of its own', () => {
+test('packets that are sent at the same time get independent random outcomes', () => {
   const network = new SimulatedNetwork(1, new Map())
   network.begin({ loss: 0.5 }, 0)
   const [from, to] = ['a', 'b'].map((address, number) => {
