@@ -11,14 +11,14 @@ import { type NetworkOptions, VirtualNetwork } from '../../network/virtual-netwo
 import type { StartProgram } from '../members/member-process.ts'
 import { type Place, portsFrom, virtualHosts } from '../members/place.ts'
 import { commonAddresses } from './common-network.ts'
-import { findUdpFailures, UDP_ADVICE } from './deaf-hosts.ts'
 import type { Host } from './host.ts'
+import { HostConnector } from './host-connector.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
 import { openLauncher } from './launchers/open-launcher.ts'
 import { programIn } from './own-program.ts'
-import { HostConnector } from './reach-host.ts'
 import { RemoteProcess } from './remote-process.ts'
-import { RemoteSwitch } from './wires.ts'
+import { RemoteSwitch } from './remote-switch.ts'
+import { findUdpFailures, UDP_ADVICE } from './udp-check.ts'
 
 /** A connected host, the address at which other hosts reach it, and the allocator of its members' ports. */
 type ConnectedHost = {

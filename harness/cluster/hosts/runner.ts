@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { HostServiceHandler } from './host-work.ts'
+import { HostServiceHandler } from './host-services.ts'
 import { type Call, GREETING, messageIn } from './messages.ts'
 import { Outbox } from './outbox.ts'
 

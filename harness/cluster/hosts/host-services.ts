@@ -25,7 +25,7 @@ import type { Program } from '../members/member-process.ts'
 import { ForwardedPorts } from './forwarding.ts'
 import type { HostAddress, HostServices, Introduction } from './messages.ts'
 import type { Outbox } from './outbox.ts'
-import { HostSwitch } from './wires.ts'
+import { HostSwitch } from './remote-switch.ts'
 
 const ECHO_ATTEMPTS = 5
 const ECHO_RETRY_MS = 200
