@@ -16,7 +16,7 @@ export type AgentSpec = Pick<MemberOptions, 'protocol' | 'seed'> &
 /** Resolves when the agent listens. If it throws, no process is left. */
 export async function startAgent(
   { address, signal, environment = {}, ...spec }: AgentSpec,
-  observer: Partial<ProcessObserver>,
+  observer: ProcessObserver,
 ): Promise<LaunchedProcess> {
   signal.throwIfAborted()
   const agent = await LaunchedProcess.start(
@@ -30,7 +30,7 @@ export async function startAgent(
       addresses: [address],
       environment,
     },
-    { line() {}, event() {}, ended() {}, ...observer },
+    observer,
   )
   const stop = (): void => void agent.stop()
   signal.addEventListener('abort', stop)

@@ -28,11 +28,11 @@ import { unreachedMembers } from './processes/member-pid.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
 
-type Required = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
+type Needed = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
 type Derived = 'place' | 'addresses' | 'keyFile' | 'packetObserver' | 'environment'
 
-export type ClusterSpec = Pick<ClusterOptions, Required> &
-  Partial<Omit<ClusterOptions, Required | Derived>> & {
+export type ClusterSpec = Pick<ClusterOptions, Needed> &
+  Partial<Omit<ClusterOptions, Needed | Derived>> & {
     /** Gives each member a host in a virtual network. By default only our agents do without one. */
     readonly isVirtual?: boolean
     /** Default: this machine. */
@@ -60,7 +60,7 @@ export type ClusterSpec = Pick<ClusterOptions, Required> &
     readonly outputPath?: string | undefined
   }
 
-export type ClusterObserver = Partial<ProcessObserver> & {
+export type ClusterObserver = ProcessObserver & {
   /** All members listen, and the wait for convergence begins. */
   started?(cluster: ProcessCluster, deadlineMs: number, network: VirtualNetwork | undefined): void
 }
@@ -105,7 +105,7 @@ export async function startCluster(
 
   using cpu = new CpuDemand()
   let isForming = true
-  const ownObserver: Partial<ProcessObserver> = {
+  const ownObserver: ProcessObserver = {
     event({ pid }, event) {
       if (spec.keepsCycles) probes.take(event)
       if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)

@@ -88,14 +88,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     isParallel ? readMachineOnce() : readMachine(),
     options.program === undefined ? readCommit() : options.program.commit,
   ])
-  const { hosts: choice, basePort, signal } = options
-  if (choice !== undefined) plan.observer.note('Connecting to the hosts.')
-  await using hosts = choice && (await Hosts.open(choice, basePort, signal))
-  const singleCpu = singleCpuWarning(hosts?.all ?? [])
-  if (singleCpu !== undefined) {
-    run.warnings.push(singleCpu)
-    plan.observer.note(`Warning: ${singleCpu.message}. ${singleCpu.advice}`)
-  }
+  await using hosts = await openHosts(run, plan)
   const ofRoom = roomNote(options)
   if (ofRoom !== undefined) plan.observer.note(ofRoom)
   const sampler =
@@ -143,6 +136,22 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     faults: run.faults(),
     pooled: monitor?.finish(),
   })
+}
+
+/** Undefined if the members run on this machine. */
+async function openHosts(
+  run: MeasuredRun,
+  { options, observer }: RunPlan,
+): Promise<Hosts | undefined> {
+  if (options.hosts === undefined) return undefined
+  observer.note('Connecting to the hosts.')
+  const hosts = await Hosts.open(options.hosts, options.basePort, options.signal)
+  const warning = singleCpuWarning(hosts.all)
+  if (warning !== undefined) {
+    run.warnings.push(warning)
+    observer.note(`Warning: ${warning.message}. ${warning.advice}`)
+  }
+  return hosts
 }
 
 function readMachine() {

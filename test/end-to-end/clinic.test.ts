@@ -38,7 +38,8 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
       const { code, stdout, stderr } = await cli([...args, '--out', base.path])
       assert.equal(code, 0, stderr)
       const record = JSON.parse(stdout) as CaptureRecord
-      assertReleasedKeys('clinic', record)
+      // Only clinic doctor draws a conclusion.
+      assertReleasedKeys('clinic', record, tool === 'doctor' ? [] : ['.clinic.conclusion'])
       assert.ok(record.kind === 'clinic')
       assert.deepEqual([record.outcome, record.clinic.view], ['complete', tool])
       const page = join(base.path, 'traces', record.id, record.clinic.page)

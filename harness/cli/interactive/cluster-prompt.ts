@@ -164,7 +164,7 @@ class ClusterPrompt {
     refuse(`there is no agent ${index}`, `Agents are numbered 0 to ${addresses.length - 1}.`)
   }
 
-  #observer(): Partial<ProcessObserver> {
+  #observer(): ProcessObserver {
     return {
       event: (_process: LaunchedProcess, event: AgentEvent) => {
         if (event.event === 'member') {

@@ -45,7 +45,7 @@ export async function showAgent(options: ShownAgent): Promise<void> {
     const lines = wrap(text, columnsOf(stream), `${paint('dim', clockTime())}  `, MARGIN)
     stream.write(`${lines.join('\n')}\n`)
   }
-  const observer: Partial<ProcessObserver> = {
+  const observer: ProcessObserver = {
     line(_agent, text) {
       // Escaping control characters does not change the value of a JSON line.
       if (options.json) stream.write(`${printable(text)}\n`)

@@ -44,15 +44,15 @@ export type LaunchOptions = MemberOptions & {
 
 export interface ProcessObserver {
   /** Called for every line, events or not. The process cannot write more until this resolves. */
-  line(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
+  line?(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
   /** `member` events give the state of an address, whatever lives it has had. */
-  event(process: LaunchedProcess, event: HeardEvent): void
+  event?(process: LaunchedProcess, event: HeardEvent): void
   /** Every `member` event as the member reported it, per identity. Called before `event`. */
   report?(process: LaunchedProcess, line: MemberLine): void
   /** Something that the user should see while waiting. */
   note?(text: string): void
   /** The process is gone and its last line has been read. */
-  ended(process: LaunchedProcess): void
+  ended?(process: LaunchedProcess): void
 }
 
 /** On an idle core an agent is ready in half a second. */
@@ -293,7 +293,7 @@ export class LaunchedProcess {
     for await (const heard of this.#command.lines()) {
       const text = this.#redact(heard.text)
       if (!this.#speaksContract) {
-        await this.#observer.line(this, text, false)
+        await this.#observer.line?.(this, text, false)
         if (this.#lastLines.push(plainLine(text)) > LOG_LINES_KEPT) this.#lastLines.shift()
         this.#adapted?.read(plainLine(heard.text), heard.atNs)
         continue
@@ -301,7 +301,7 @@ export class LaunchedProcess {
       const parsed = this.#read(heard)
       if (parsed.ok || text.includes('"event"')) this.#plainLines = undefined
       else if (this.#plainLines && this.#plainLines.length < LAST_LINES) this.#plainLines.push(text)
-      await this.#observer.line(this, text, parsed.ok && text === heard.text)
+      await this.#observer.line?.(this, text, parsed.ok && text === heard.text)
       if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
       else
         this.#distrust(
@@ -312,7 +312,7 @@ export class LaunchedProcess {
     await this.#adapted?.[Symbol.asyncDispose]()
     this.#condition = this.#ending ?? 'died'
     this.#becameReady.reject(this.#failure(`agent ${this.name} exited during startup`))
-    this.#observer.ended(this)
+    this.#observer.ended?.(this)
   }
 
   #read({ text, atNs: timeNs }: Heard): ParsedLine {
@@ -322,7 +322,7 @@ export class LaunchedProcess {
 
   /** Events from patterns and polling are captured like contract lines. */
   #takeDerived(event: AgentEvent): void {
-    void this.#observer.line(this, JSON.stringify(event), true)
+    void this.#observer.line?.(this, JSON.stringify(event), true)
     this.#take(event)
   }
 
@@ -356,7 +356,7 @@ export class LaunchedProcess {
     }
     if (event.event === 'error') this.#lastError = event
     if (event.event === 'members') for (const line of memberLines(event)) this.#takeMember(line)
-    else if (event.event !== 'member') this.#observer.event(this, event)
+    else if (event.event !== 'member') this.#observer.event?.(this, event)
     else if (!this.#speaksContract) this.#takeMember(event)
     else for (const line of this.#ids.resolve(event)) this.#takeMember(line)
   }
@@ -364,7 +364,7 @@ export class LaunchedProcess {
   #takeMember(line: MemberLine): void {
     this.#observer.report?.(this, line)
     const change = this.#lives.take(line, this.#directory.idAt(line.peer))
-    if (change !== undefined) this.#observer.event(this, change)
+    if (change !== undefined) this.#observer.event?.(this, change)
   }
 
   #distrust(problem: string): void {

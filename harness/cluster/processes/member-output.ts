@@ -16,7 +16,7 @@ export function outputLine(process: LaunchedProcess, line: string, isEvent: bool
 }
 
 /** Writes everything except probe cycles. After a write error the members' output is still drained. */
-export function outputObserver(file: Capture): Partial<ProcessObserver> {
+export function outputObserver(file: Capture): ProcessObserver {
   return {
     async line(process, text, isEvent) {
       if (!isBulk(text)) await file.append(outputLine(process, text, isEvent)).catch(() => {})

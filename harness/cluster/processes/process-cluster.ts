@@ -60,7 +60,7 @@ export class ProcessCluster implements Cluster {
   #slots = new Map<string, Slot>()
   /** How many processes have been launched, those included that are still starting. */
   #launches = 0
-  #observers: Set<Partial<ProcessObserver>>
+  #observers: Set<ProcessObserver>
   readonly #waiters = new Waiters()
   readonly #joined = new Set<string>()
   readonly #incarnations = new Incarnations()
@@ -69,7 +69,7 @@ export class ProcessCluster implements Cluster {
   readonly #names = new MemberNames()
   #reportedAtNs = new Map<string, number>()
 
-  private constructor(options: ClusterOptions, observers: readonly Partial<ProcessObserver>[]) {
+  private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
     this.#observers = new Set(observers)
@@ -86,7 +86,7 @@ export class ProcessCluster implements Cluster {
    */
   static async start(
     options: ClusterOptions,
-    ...observers: readonly Partial<ProcessObserver>[]
+    ...observers: readonly ProcessObserver[]
   ): Promise<ProcessCluster> {
     const cluster = new ProcessCluster(options, observers)
     const addresses =
@@ -121,11 +121,6 @@ export class ProcessCluster implements Cluster {
     return this.views.agreedSinceNs
   }
 
-  /** How many members every running agent sees alive. */
-  get membersAlive(): number {
-    return this.views.membersAlive
-  }
-
   /** Of the processes that run and are ready. */
   get pids(): readonly number[] {
     return this.#runningProcesses()
@@ -146,7 +141,7 @@ export class ProcessCluster implements Cluster {
     return `agent ${agent}${others} ended (${message})`
   }
 
-  observe(observer: Partial<ProcessObserver>): () => void {
+  observe(observer: ProcessObserver): () => void {
     this.#observers.add(observer)
     return () => this.#observers.delete(observer)
   }

@@ -2,12 +2,12 @@
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
-import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
+import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { launchedFor, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
-import { type MemberListener, StartedMember } from './started-member.ts'
+import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
 
 export type StartAgent = ToolLaunch & {
   readonly join: readonly string[]
@@ -25,18 +25,11 @@ const SEED_MAX = 2 ** 32 - 1
 /** Resolves when the agent listens and, if it has seeds, has joined. */
 export async function startOwnAgent(address: string, options: StartAgent): Promise<StartedMember> {
   const { protocol = PRESETS.default, signal } = options
-  const listeners = new Set<MemberListener>()
   const joined = Promise.withResolvers<void>()
-  const observer: ProcessObserver = {
-    line: (_, text) => {
-      for (const one of listeners) one.line?.(text)
-    },
-    event: (_, event) => {
-      if (event.event === 'joined') joined.resolve()
-      for (const one of listeners) one.event?.(event)
-    },
-    ended: (one) => joined.reject(endedEarly(address, one)),
-  }
+  const listeners = new Set<MemberListener>([
+    { event: ({ event }) => event === 'joined' && joined.resolve() },
+  ])
+  const ended = (one: LaunchedProcess): void => joined.reject(endedEarly(address, one))
   joined.promise.catch(() => {})
   const program = launchedFor(ownAgent(), options)
   let agent: StartedMember | undefined
@@ -44,7 +37,7 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   signal.addEventListener('abort', abandon)
   try {
     const spec = { ...options, address, program, protocol, seed: randomInt(SEED_MAX) }
-    const started = await startAgent(spec, observer)
+    const started = await startAgent(spec, { ...observerOf(address, listeners), ended })
     agent = new StartedMember(started, listeners, options.leftovers?.(started.pid))
     await joined.promise
     return agent

@@ -1,6 +1,6 @@
 /** A member that was started only to be inspected. Disposing of it stops it, with any tool that it runs under. */
 import type { AgentEvent } from '../../../agent/contract.ts'
-import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
+import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
@@ -10,6 +10,21 @@ import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 export type MemberListener = {
   readonly line?: (text: string) => void
   readonly event?: (event: AgentEvent) => void
+}
+
+/** Passes the output of the member at `address` to its listeners. */
+export function observerOf(
+  address: string,
+  listeners: ReadonlySet<MemberListener>,
+): ProcessObserver {
+  return {
+    line({ addresses }, text) {
+      if (addresses.includes(address)) for (const one of listeners) one.line?.(text)
+    },
+    event(_, event) {
+      if (event.agent === address) for (const one of listeners) one.event?.(event)
+    },
+  }
 }
 
 type Stats = Extract<AgentEvent, { readonly event: 'stats' }>

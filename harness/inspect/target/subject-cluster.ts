@@ -5,7 +5,6 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { formationError } from '../../cluster/formation.ts'
-import type { ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
@@ -16,7 +15,7 @@ import { pidsOfTree } from '../../machine/process-tree.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { Subject } from '../../subjects/subject.ts'
-import { type MemberListener, StartedMember } from './started-member.ts'
+import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
 import { HOST, type Target, targetOf } from './target.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
@@ -119,20 +118,6 @@ function withCaptureCode(warning: Warning): Warning {
   const message = `the capture is not of a steady cluster: ${warning.message}`
   const advice = warning.advice ?? 'Check the subject with swimbench doctor, or use fewer --nodes.'
   return { code: 'not-converged', message, advice }
-}
-
-function observerOf(
-  address: string,
-  listeners: ReadonlySet<MemberListener>,
-): Partial<ProcessObserver> {
-  return {
-    line({ addresses }, text) {
-      if (addresses.includes(address)) for (const one of listeners) one.line?.(text)
-    },
-    event(_, event) {
-      if (event.agent === address) for (const one of listeners) one.event?.(event)
-    },
-  }
 }
 
 async function requirePid(member: Slot): Promise<number> {

@@ -1,20 +1,22 @@
 /** Opens the process to inspect: a running one, a new agent that joins a cluster, or a member of a new cluster. */
-import { resolve } from 'node:path'
+import { isAbsolute, resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { isNodeCommand, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
+import { readCommandLine } from '../../machine/process-info.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
 import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
-import { localClusterKey } from './local-cluster-key.ts'
+import { findByAddress } from './find-process.ts'
+import { isAgentCommand } from './probe-rate.ts'
 import { REPORT_MS, startSubjectCluster } from './subject-cluster.ts'
 import { findRunning, openTarget, type Target, type TargetRequest } from './target.ts'
-import { parseTargetAddress } from './target-address.ts'
+import { isLoopback, parseTargetAddress } from './target-address.ts'
 
 export type TargetOrClusterOptions = {
   readonly request: TargetRequest
@@ -106,6 +108,29 @@ export async function openTargetOrCluster(
   })
   note?.(startedText(subject, target))
   return target
+}
+
+/**
+ * Lets `--join` work against `swimbench cluster`, which makes a new key each time. Returns the key file of a seed, if
+ * all seeds are on loopback and it is this user's swimbench agent.
+ */
+async function localClusterKey(seeds: readonly string[]): Promise<string | undefined> {
+  try {
+    const addresses = seeds.map((seed) => parseTargetAddress(seed))
+    if (!addresses.every(({ host }) => isLoopback(host))) return undefined
+    for (const address of addresses) {
+      const owner = await findByAddress(address)
+      if (owner === undefined || owner.uid !== process.getuid?.()) continue
+      const words = readCommandLine(owner.pid)
+      const path = words.find((_, index) => words[index - 1] === '--key-file')
+      if (path !== undefined && isAgentCommand(words))
+        return isAbsolute(path) ? path : `/proc/${owner.pid}/cwd/${path}`
+    }
+  } catch (error) {
+    // A seed that cannot be inspected may still be joined without a key.
+    if (!(error instanceof UserError)) throw error
+  }
+  return undefined
 }
 
 async function subjectOf(

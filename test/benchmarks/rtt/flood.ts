@@ -88,7 +88,7 @@ export async function flood({ program, rounds, durationS, seed }: FloodPlan): Pr
   printTargets([
     ratioTarget('answered, our agent / C', ratio, { least: 0.6 }),
     atMost('members suspected or lost meanwhile', doubts.length, 0),
-    atMost('members that not all see alive at the end', MEMBERS - cluster.membersAlive, 0),
+    atMost('members that not all see alive at the end', MEMBERS - cluster.views.membersAlive, 0),
   ])
 }
 

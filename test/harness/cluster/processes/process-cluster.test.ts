@@ -49,7 +49,7 @@ describe('a cluster', () => {
     await using cluster = await ProcessCluster.start(options(), NOBODY)
     assert.equal(await converge(cluster), true)
     assert.ok((cluster.convergedAtNs ?? 0) > cluster.startedAtNs)
-    assert.equal(cluster.membersAlive, 3)
+    assert.equal(cluster.views.membersAlive, 3)
     const [first = '', victim = '', third = ''] = cluster.addresses
 
     await cluster.kill(victim)
@@ -73,7 +73,7 @@ describe('a cluster', () => {
 
     assert.equal(await cluster.join(), cluster.addresses[3])
     assert.equal(await converge(cluster), true)
-    assert.equal(cluster.membersAlive, 4)
+    assert.equal(cluster.views.membersAlive, 4)
     assert.deepEqual((await statusOf(cluster))[3]?.sees, { alive: 3, suspect: 0, dead: 0, left: 0 })
   })
 
