@@ -238,3 +238,14 @@ test('rounds have consecutive seeds, which wrap at 32 bits', () => {
     [9, 2 ** 32 - 1, 1],
   )
 })
+
+test('a plan that never gives up attempts every trial of a failing arm', async () => {
+  await using folder = await temporaryFolder()
+  const { ids } = await run(
+    folder.path,
+    mockContext(() => FAILED),
+    ['a1', 'a2', 'a3'],
+    { neverGivesUp: true },
+  )
+  assert.equal(ids, 'a1-2 a2-2 a3-2')
+})

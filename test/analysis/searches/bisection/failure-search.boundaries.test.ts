@@ -2,7 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { decideByFailures } from '../../../../analysis/searches/bisection/failure-search.ts'
 
-const count = (failed: number, runs: number, name = 'exit') => ({ failed, runs, example: { name } })
+const count = (failed: number, runs: number, name = 'exit') => ({
+  failed,
+  runs,
+  exited: name === 'exit' ? failed : 0,
+  example: { name },
+})
 
 for (const [name, commit, bad, isLastLook, verdict, confidence] of [
   ['fails as BAD does', count(4, 4), count(4, 4), false, 'bad', 69 / 70],

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { comparisonExitCode } from '../../../../harness/cli/command-line/exit-codes.ts'
 
-const NONE = { runs: 4, failed: 0 }
+const NONE = { runs: 4, failed: 0, exited: 0 }
 const failing = (name: string, isAtStart = false) => ({
   runs: 4,
   failed: 4,
+  exited: name === 'exit' ? 4 : 0,
   example: { name, isAtStart },
 })
 
