@@ -25,9 +25,8 @@ export function runProblem(record: RunRecord, acceptsShortage = false): RunProbl
   const { outcome, warnings, config } = record
   const exits = exitsOf(record)
   if (exits.length > 0) {
-    const message = [describeExits(exits, config.nodes), ...lastLinesOf(exits).slice(0, 3)].join(
-      ': ',
-    )
+    const lines = lastLinesOf(exits).slice(0, 3).join(' / ')
+    const message = `${describeExits(exits, config.nodes)}${lines && `: ${lines}`}`
     return { kind: 'failed', message }
   }
   const shortage = outcome === 'interrupted' || acceptsShortage ? undefined : cpuShortage(record)

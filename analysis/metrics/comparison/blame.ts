@@ -116,6 +116,8 @@ export function failuresText(failures: Failures): string {
   }
   if (ofCandidate === '')
     return `only the base failed: ${ofBase}. None of the candidate's ${candidate.runs} runs failed`
-  const both = blamed === 'base' ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
+  const isBaseFirst =
+    blamed === 'base' || (blamed !== 'candidate' && base.exited > candidate.exited)
+  const both = isBaseFirst ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
   return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${both.join('. Also, ')}`
 }

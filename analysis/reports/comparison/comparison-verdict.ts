@@ -47,7 +47,7 @@ export function headline(comparison: Comparison): string {
   const { failures, metrics } = comparison
   if (failures === undefined) return metricsHeadline(comparison)
   if (!isDecidedByFailures(comparison))
-    return `${asSentence(failuresText(failures))}. In the other runs: ${metricsHeadline(comparison)}`
+    return `${asSentence(failuresText(failures))}. In the other runs: ${metricsHeadline(comparison).replace(/:$/, '.')}`
   const decided = metrics.filter(
     ({ role, verdict }) => role === 'primary' && verdict !== 'inconclusive',
   )

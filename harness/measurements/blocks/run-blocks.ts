@@ -74,7 +74,7 @@ class BlockRunner {
   readonly #storedCount: number
   #startedAtMs: number | undefined
   #lostInARow = 0
-  #hasWarned = false
+  #hasSeenBlock = false
 
   constructor(pairing: Pairing, context: Context & { readonly executor: Executor }) {
     this.#pairing = pairing
@@ -144,12 +144,13 @@ class BlockRunner {
   }
 
   #warnOfMissingRtt(block: MeasuredBlock): void {
+    if (!isComplete(block)) return
     const hasNoRtt = SIDES.map((side) => block[side]).some(
       (record) => record?.rtt === null && !record.parallel && record.detection.length === 0,
     )
-    if (hasNoRtt && !this.#hasWarned)
+    if (hasNoRtt && !this.#hasSeenBlock)
       this.#context.observer.note({ text: NO_RTT, tone: 'attention' })
-    this.#hasWarned ||= hasNoRtt
+    this.#hasSeenBlock = true
   }
 }
 

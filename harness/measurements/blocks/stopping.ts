@@ -1,4 +1,5 @@
 /** When a comparison ends early: at a verdict, when its time budget is spent, or when blocks keep being lost. */
+
 import {
   blamedSide,
   type FailureCounts,
@@ -9,6 +10,7 @@ import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import {
   type BlockSet,
   isComplete,
@@ -23,6 +25,8 @@ const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
 const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
 const BLOCKS_MAX = 1000
+/** The measurement ends after this many blocks in which only one side has a primary metric. */
+const ONE_SIDED_BLOCKS_MAX = 3
 /** How many blocks in a row may be lost: if none was ever complete, otherwise, and while blame is pending. */
 const LOST_IN_A_ROW_MAX = { atFirst: 2, later: 4, forBlame: 8 }
 
@@ -76,14 +80,12 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   const records = complete.flatMap((block) => SIDES.flatMap((side) => block[side] ?? []))
   const hasCrashes = records.some(({ detection }) => detection.length > 0)
   const primary = criteria?.primary ?? usualMetrics(hasCrashes)
-  const isMeasured = METRICS.some(
-    ({ id, of }) =>
-      primary.includes(id) &&
-      complete.some(({ base, candidate }) =>
-        [base, candidate].every((run) => run && (of(run) ?? null) !== null),
-      ),
-  )
-  if (complete.length > 0 && !isMeasured && !isSuspected(failures)) return 'unmeasurable'
+  const has = (run: RunRecord | undefined): boolean =>
+    METRICS.some(({ id, of }) => primary.includes(id) && run && (of(run) ?? null) !== null)
+  const isMeasured = complete.some(({ base, candidate }) => has(base) && has(candidate))
+  // RTTs that are inferred from packets can be missing from a single run.
+  const patience = records.some(has) ? ONE_SIDED_BLOCKS_MAX : 1
+  if (complete.length >= patience && !isMeasured && !isSuspected(failures)) return 'unmeasurable'
   if (sequential.looks.includes(complete.length)) {
     const base = sideOf('base', complete, primary)
     const { verdict } = compareSides(base, sideOf('candidate', complete, primary), {

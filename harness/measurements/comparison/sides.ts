@@ -259,7 +259,7 @@ function unmeasurable({ blocks }: MeasuredBlocks): string {
     return `${none}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
   const [silent, ...others] = SIDES.filter((side) => recordsOf(side).every(({ rtt }) => !rtt))
   if (silent !== undefined && others.length === 0)
-    return `only the ${silent} had no RTT samples in the first block. Check with swimbench doctor that its probes are answered and reported`
+    return `only the ${silent} had no RTT samples in ${plural(blocks.length, 'block')}. Check with swimbench doctor that its probes are answered and reported`
   return `${none}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
 }
 

@@ -69,15 +69,19 @@ describe('a sequential comparison', () => {
 
   test('is unmeasurable only if no block has any primary metric on both sides', () => {
     assert.equal(
-      reason(2, () => null),
+      reason(3, () => null),
       'unmeasurable',
     )
     assert.equal(
-      reason(2, (block) => (block === 0 ? null : 1)),
+      reason(2, () => null),
       undefined,
     )
     assert.equal(
-      reason(2, () => null, { criteria: { primary: ['rtt.p50', 'rtt.mean'] } }),
+      reason(3, (block) => (block === 0 ? null : 1)),
+      undefined,
+    )
+    assert.equal(
+      reason(3, () => null, { criteria: { primary: ['rtt.p50', 'rtt.mean'] } }),
       undefined,
     )
   })

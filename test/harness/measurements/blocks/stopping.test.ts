@@ -112,6 +112,12 @@ test('stops after one block if no primary metric is measured', async () => {
   assert.match((await compare(out.path, silent, {}, FIXED)).result.reason, /only the candidate/)
 })
 
+test('one run without the primary metrics does not end the measurement', async () => {
+  await using out = await temporaryFolder()
+  const gap = subject(same, ({ name }) => (name === 'block-01-base' ? { rtt: null } : {}))
+  assert.equal((await compare(out.path, gap)).result.verdict, 'equivalent')
+})
+
 test('slow probes get more members and longer runs; a side that cannot probe fast keeps both slow', async () => {
   await using out = await temporaryFolder()
   const { runs } = await compare(out.path, subject(same), { blocks: 1 }, [SETTABLE[0], FIXED[1]])
