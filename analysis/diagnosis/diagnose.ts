@@ -13,7 +13,7 @@ import type { Incident } from './model/incident.ts'
 import type { ObservationStore } from './observation-store.ts'
 import { type Suspicion, suspicionsOf } from './suspicions.ts'
 
-/** The last one may have been cut off by the end of the log. */
+/** The number of state syncs that proves contact. The outcome of the last one may be missing from the end of the log. */
 const SYNCS_MIN = 3
 /** A join syncs with all its seeds within this time of each other. */
 const JOIN_S = 10
@@ -116,7 +116,7 @@ function showsContact({ signal, observer, subject, traits }: Event): boolean {
   return signal === 'probe:acked' || (signal === 'membership:alive' && observer !== subject)
 }
 
-/** A sync that fails is logged as an error, so several without one have worked. */
+/** A failed state sync is logged as an error, so several syncs without an error must have succeeded. */
 function keepsSyncing({ events }: History): boolean {
   const syncs = events.filter(({ traits }) => 'isSync' in traits && traits.isSync)
   return [...Map.groupBy(syncs, ({ observer }) => observer).values()].some(
@@ -124,7 +124,7 @@ function keepsSyncing({ events }: History): boolean {
   )
 }
 
-/** The log shows that the member lists only itself, and nothing about it is amiss. */
+/** Whether the log shows a single member that lists only itself and has only routine events. */
 function isQuietSingle(investigation: Investigation): boolean {
   const { history } = investigation
   const { members, isAlone } = history

@@ -1,4 +1,7 @@
-/** A faulty member spreads suspicions and deaths of healthy ones. These are not findings of their own. */
+/**
+ * Discounts the suspicions and deaths of healthy members that a faulty member spreads, so that they do not become
+ * findings.
+ */
 import { durationOf } from './history/episodes.ts'
 import { burstsOf, only, overlaps, spanOf, widened } from './history/events.ts'
 import { isDeath } from './locate/investigation.ts'
@@ -9,13 +12,13 @@ import type { Event, Span } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
 import type { Period } from './periods.ts'
 
-/** A healthy member refutes its own death as soon as gossip brings it the news. */
+/** A healthy member refutes its own death within this time, as soon as the gossip reaches it. */
 const REFUTED_S = 10
-/** Any fault sends a few outdated suspicions through the cluster; more than these are a fault of their own. */
-const [HEARSAY_MAX, HEARSAY_BURSTS_MAX] = [4, 2]
-/** A failed probe and its suspicion. Waiting for a faulty member delays a probe of a healthy one now and then. */
+/** Any fault spreads a few outdated suspicions. More of them, or more bursts, indicate a separate fault. */
+const [SECOND_HAND_MAX, SECOND_HAND_BURSTS_MAX] = [4, 2]
+/** One failed probe and its suspicion. Waiting for a faulty member occasionally delays a probe of a healthy one. */
 const COLLATERAL_MAX = 2
-/** A member with one of these misses acks and membership updates of healthy peers. */
+/** A member with one of these faults misses acks and membership updates from healthy peers. */
 const IMPAIRING: readonly Cause[] = [
   'udp-blocked',
   'tcp-blocked',
@@ -26,10 +29,10 @@ const IMPAIRING: readonly Cause[] = [
   'send-failure',
 ]
 
-/** `others`: the findings so far. What is too little for a finding stays as a period without a cause. */
+/** `others` are the findings so far. A period with too little evidence for a finding is kept without a cause. */
 export function withoutEchoes(periods: readonly Period[], others: readonly Draft[]): Period[] {
   const faults = periods
-    .filter(({ trouble }) => !isHearsay(trouble) && !isRumour(trouble))
+    .filter(({ trouble }) => !hasFewSecondHandReports(trouble) && !isGossipOnly(trouble))
     .flatMap(({ draft }) => draft ?? [])
     .concat(others)
     .map(({ member, cause, symptoms }) => ({
@@ -47,15 +50,16 @@ export function withoutEchoes(periods: readonly Period[], others: readonly Draft
   return periods.flatMap((period): Period | [] => {
     const { trouble, draft } = period
     const { member, symptoms, outages, history } = trouble
-    const doubted = { trouble, draft: undefined }
+    const withoutCause = { trouble, draft: undefined }
     const span = spanOf(symptoms)
     const isNear = (fault: Span & Pick<Draft, 'member'>): boolean =>
       fault.member !== member && overlaps(fault, span)
     const isImpaired = (one: string): boolean => impaired.get(one)?.some(isNear) === true
-    if (isRumour(trouble) && faults.some(isNear)) return []
-    if (draft !== undefined && !isShallow(draft.cause)) return isHearsay(trouble) ? doubted : period
-    if (hasOnlyImpairedWitnesses(trouble, isImpaired)) {
-      return [...history.writers].every(isImpaired) ? doubted : []
+    if (isGossipOnly(trouble) && faults.some(isNear)) return []
+    if (draft !== undefined && !isShallow(draft.cause))
+      return hasFewSecondHandReports(trouble) ? withoutCause : period
+    if (hasOnlyImpairedReporters(trouble, isImpaired)) {
+      return [...history.writers].every(isImpaired) ? withoutCause : []
     }
     // Over TCP, pings wait for the same few writers as the connections to the faulty member.
     const isHeldUp =
@@ -64,11 +68,14 @@ export function withoutEchoes(periods: readonly Period[], others: readonly Draft
       outages.length === 0 &&
       (symptoms.length <= COLLATERAL_MAX || isHeldUp) &&
       impairing.some(isNear)
-    return isCollateral || isHearsay(trouble) ? doubted : period
+    return isCollateral || hasFewSecondHandReports(trouble) ? withoutCause : period
   })
 }
 
-/** In a large cluster, a faulty member that the input does not show is as likely to have raised it. */
+/**
+ * Whether the only symptom is one refutation in a large cluster. A faulty member outside the input is then just as
+ * likely to have raised the suspicion.
+ */
 function isLoneRefutation({ symptoms: [first, second], history }: Trouble): boolean {
   return (
     first?.traits.kind === 'refutation' &&
@@ -78,8 +85,8 @@ function isLoneRefutation({ symptoms: [first, second], history }: Trouble): bool
   )
 }
 
-/** Nobody is known to have failed to reach it, and it was never dead for long. */
-function isRumour({ symptoms, outages, history }: Trouble): boolean {
+/** Whether no member is known to have failed to reach this one, and it was never considered dead for long. */
+function isGossipOnly({ symptoms, outages, history }: Trouble): boolean {
   return (
     outages.every((one) => durationOf(one).toS - (one.death?.atS ?? 0) <= REFUTED_S) &&
     symptoms.every(
@@ -88,8 +95,8 @@ function isRumour({ symptoms, outages, history }: Trouble): boolean {
   )
 }
 
-/** Healthy members neither failed to reach it nor held it dead for long. */
-function hasOnlyImpairedWitnesses(
+/** Whether only impaired members failed to reach this one or considered it dead for long. */
+function hasOnlyImpairedReporters(
   { member, symptoms, outages, history }: Trouble,
   isImpaired: (member: string) => boolean,
 ): boolean {
@@ -116,10 +123,10 @@ function hasOnlyImpairedWitnesses(
   })
 }
 
-function isHearsay({ symptoms, outages, history }: Trouble): boolean {
+function hasFewSecondHandReports({ symptoms, outages, history }: Trouble): boolean {
   return (
-    symptoms.length <= HEARSAY_MAX &&
-    burstsOf(symptoms, AFTERMATH_S).length <= HEARSAY_BURSTS_MAX &&
+    symptoms.length <= SECOND_HAND_MAX &&
+    burstsOf(symptoms, AFTERMATH_S).length <= SECOND_HAND_BURSTS_MAX &&
     symptoms.every((one) =>
       isDeath(one) ? outages.length === 0 : one.signal === 'suspicion' && !history.isFirstHand(one),
     )

@@ -1,4 +1,4 @@
-/** Applies the rules: first those that identify a member themselves, then those that classify its failures. */
+/** Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures. */
 
 import { withoutEchoes } from './echoes.ts'
 import { burstsOf, byTime, only, overlaps, peersIn, spanOf, widened } from './history/events.ts'
@@ -23,7 +23,7 @@ export type Causes = {
   readonly unexplained: readonly Event[]
 }
 
-/** A relay sees only some of the failed probes, so fewer requests are enough to doubt health. */
+/** A relay sees only some of the failed probes, so fewer ping-reqs are enough to rule out "healthy". */
 const PING_REQS_MIN = 5
 
 export function findCauses(investigation: Investigation): Causes {
@@ -113,12 +113,12 @@ function absorbs(root: Draft, other: Draft): boolean {
   if (root.member === undefined || !coincide(root.symptoms, other.symptoms)) return false
   if (root.cause === 'send-failure' && ['tcp-blocked', 'udp-blocked'].includes(other.cause))
     return true
-  // Periods of one member have been told apart already, unless one lies within the other.
+  // A member's periods were already separated by cause, so they are merged only if they overlap.
   const isApart = root.isPeriod && !overlaps(spanOf(root.symptoms), spanOf(other.symptoms))
   return isShallow(other.cause) && !isShallow(root.cause) && !isApart
 }
 
-/** Two rules, or two partitions in a row, can find the same thing. */
+/** Whether two drafts are the same finding, as can happen with two rules or two consecutive partitions. */
 function isRepeat(root: Draft, other: Draft): boolean {
   if (root.cause !== other.cause || (root.isPeriod && other.isPeriod)) return false
   if (root.member === undefined && `${root.group}` !== `${other.group}`) return false
@@ -138,7 +138,10 @@ function withoutShallow(drafts: readonly Draft[]): Draft[] {
   })
 }
 
-/** If the whole network or most members look faulty, the observers may be the ones at fault. Unaligned clocks mislead too. */
+/**
+ * Marks inferred causes as unconfirmed if the whole network or most members look faulty, because the observers may then
+ * be at fault. The same applies if some clocks could not be aligned.
+ */
 function withoutOverconfidence(
   drafts: readonly Draft[],
   { members, writers, unalignedClocks }: History,
@@ -147,16 +150,16 @@ function withoutOverconfidence(
     .size
   const isWidespread =
     silent * 2 >= members.size || drafts.some(({ member }) => member === undefined)
-  // One log cannot tell a fault of its writer from loss on every link.
-  const isOnlyWitness = ({ member = '', evidence }: Draft): boolean =>
+  // A single log cannot distinguish a fault of its writer from loss on every link.
+  const isOnlyObserver = ({ member = '', evidence }: Draft): boolean =>
     writers.size === 1 && writers.has(member) && evidence.every(({ traits }) => traits.isLogged)
   const isInferred = (cause: Cause): boolean =>
     isShallow(cause) || ['packet-loss', 'partition', 'stalled'].includes(cause)
-  const isDoubtful = (draft: Draft): boolean =>
+  const isUncertain = (draft: Draft): boolean =>
     unalignedClocks.length > 0 ||
-    (draft.member !== undefined && (isWidespread || isOnlyWitness(draft)))
+    (draft.member !== undefined && (isWidespread || isOnlyObserver(draft)))
   return drafts.map((draft) =>
-    isInferred(draft.cause) && isDoubtful(draft) ? { ...draft, isCertain: false } : draft,
+    isInferred(draft.cause) && isUncertain(draft) ? { ...draft, isCertain: false } : draft,
   )
 }
 

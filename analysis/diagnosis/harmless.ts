@@ -1,4 +1,4 @@
-/** Warnings in the logs that look like trouble, and that the diagnosis has found to be normal. */
+/** Collects log warnings that look like failures but that the diagnosis found to be normal. */
 import { append, hasPurpose } from './history/events.ts'
 import type { Investigation } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'

@@ -1,4 +1,4 @@
-/** Groups findings into incidents: what began when, whom it affects, and whether it is over. */
+/** Groups findings into incidents, each with its start, the affected members and whether it has ended. */
 import { compareText, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
@@ -32,7 +32,7 @@ export function incidentsOf(findings: readonly Finding[], history: History): Inc
     .map(({ incident }) => incident)
 }
 
-/** Findings of one kind that began one right after the other. */
+/** Groups findings of one kind that began in quick succession. */
 function groupsIn(family: readonly Finding[], history: History): Finding[][] {
   const waves: Finding[][] = []
   let untilS = Number.NEGATIVE_INFINITY
@@ -51,7 +51,7 @@ function groupsIn(family: readonly Finding[], history: History): Finding[][] {
 
 function incidentOf(own: readonly Finding[], history: History): Incident {
   const cause = causeOf(own)
-  // The finding that shows the cause best stands for the others.
+  // The finding that best shows the cause comes first and represents the others.
   const findings = own.toSorted(
     (a, b) =>
       Number(b.cause === cause) - Number(a.cause === cause) ||
@@ -73,7 +73,10 @@ function incidentOf(own: readonly Finding[], history: History): Incident {
   }
 }
 
-/** Only some of the members that were terminated together are seen refusing a connection. */
+/**
+ * A group counts as `down` if half its findings do, because only some of the members that were terminated together are
+ * seen refusing a connection.
+ */
 function causeOf(findings: readonly Finding[]): Cause {
   const down = findings.filter(({ cause }) => cause === 'down').length
   if (down === 0) return (findings[0] as Finding).cause
@@ -109,7 +112,7 @@ function membersOf(findings: readonly Finding[]): string[] {
   return [...new Set([...groups].flat())].sort(compareText)
 }
 
-/** Higher is worse, and earlier entries decide. */
+/** The sort key of an incident. Higher is worse, and earlier entries take precedence. */
 function rankOf({ cause, members, findings, endedAtS }: Incident): number[] {
   const symptoms = findings.flatMap((finding) => finding.symptoms)
   return [

@@ -15,7 +15,7 @@ export type Snapshot = {
   /** Fresh objects, with names as the input spelled them. */
   readonly events: Event[]
   readonly original: (event: Event) => Observation
-  /** How many successful probes or connections each stored one stands for. */
+  /** The number of successful probes or connections that each stored one represents. */
   readonly successWeight: number
   /** Observations dropped because the store was full. */
   readonly dropped: number

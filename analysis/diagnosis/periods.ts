@@ -12,15 +12,15 @@ type Classify = (trouble: Trouble) => Draft | undefined
 const QUIET_S = 30
 /** Longer than Kubernetes' longest restart back-off: within this time, the same cause is the same incident. */
 export const RECURRENCE_S = 600
-/** A few failures this near to a fault are its aftermath, or its beginning. */
+/** A few failures this close to a fault count as its beginning or its aftermath. */
 const STRAY_S = 90
 /** A cause that returns more often than this is one recurring incident. */
 const REPEATS_MAX = 2
 /** Bounds the work for a member that fails thousands of times. The longest pauses are kept. */
 const CUTS_MAX = 16
-/** Fewer failures without an outage could be a random part of any other cause. */
+/** Fewer failures than this, without an outage, could be a chance part of any other cause. */
 const FIRM_MIN = 10
-/** These do not keep a member dead: it would be back after the next state sync. */
+/** These causes do not keep a member dead: it would be back after the next state sync. */
 const SURVIVABLE: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu', 'packet-loss', 'stalled']
 
 export function periodsOf(whole: Trouble, classify: Classify): Period[] {
@@ -49,14 +49,14 @@ export function periodsOf(whole: Trouble, classify: Classify): Period[] {
   const returns = whole.outages.filter(({ end, next }) => end ?? next).length
   const periods = merged(sparse, (a, b) => isSameIncident(a, b, returns))
   const last = periods.pop() as Period
-  const all = [...periods, ...(withDeathApart(last, periodOf) ?? [last])]
+  const all = [...periods, ...(splitOffFinalDeath(last, periodOf) ?? [last])]
   return [...Map.groupBy(all, ({ draft }) => draft?.cause).values()].flatMap((same) => {
     const over = same.filter((period) => !isFinal(period))
     return over.length > REPEATS_MAX ? joined(same) : same
   })
 }
 
-/** Cuts where nothing failed for a while and the member was not dead. */
+/** Splits the symptoms wherever nothing failed for a while and the member was not dead. */
 function burstsBetweenOutages({ symptoms, outages, history }: Trouble): (readonly Event[])[] {
   const spans = outages.map(durationOf)
   const cuts: { index: number; gapS: number }[] = []
@@ -95,7 +95,7 @@ function isSameIncident(earlier: Period, later: Period, returns: number): boolea
 }
 
 /** A member that dies for good during a fault that it had survived until then has a second problem. */
-function withDeathApart(
+function splitOffFinalDeath(
   period: Period,
   periodOf: (symptoms: readonly Event[]) => Period,
 ): Period[] | undefined {

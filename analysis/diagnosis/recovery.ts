@@ -4,7 +4,7 @@ import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
 import type { Cause, Draft } from './model/finding.ts'
 
-/** These end when the member answers again. */
+/** These causes end when the member answers again. */
 const SILENCES: readonly Cause[] = ['down', 'stalled', 'unreachable', 'partition']
 /** Successful probes disprove these. */
 const PROBE_FAULTS: readonly Cause[] = [...SILENCES, 'udp-blocked', 'packet-loss', 'flapping']
@@ -48,7 +48,7 @@ export function recoveryOf(
     )
     if (back === undefined) return isSucceeded ? lastS : undefined
     const refutations = only(history.of(member ?? '', spanOf(symptoms)), 'refutation')
-    // A member that keeps refuting suspicions is not cured by the latest refutation.
+    // A member that keeps refuting suspicions has not recovered just because it refuted the latest one.
     const isRecurring =
       refutations.filter(({ observer }) => observer === member).length > REFUTATIONS_MAX
     if (SILENCES.includes(cause) && back.atS >= lastS - 10 && !isRecurring) return back.atS

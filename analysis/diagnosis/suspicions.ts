@@ -5,7 +5,10 @@ import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
 import type { Finding } from './model/finding.ts'
 
-/** A view of an episode, because a long log has hundreds of thousands. */
+/**
+ * One reporter's suspicion. It is a thin view of its episode to save memory, because a long log has hundreds of
+ * thousands.
+ */
 export class Suspicion {
   readonly episode: Episode
   readonly finding: Finding | undefined
@@ -70,7 +73,7 @@ export type Answers = { readonly probes: number; readonly answered: number }
 
 const AROUND_S = 3
 
-/** How the reporter and the suspect fared with other members at that time. */
+/** Counts the probes and acks that the reporter and the suspect each had with other members around that time. */
 export function answersAround(
   { member, by, startedAtS }: Suspicion,
   history: History,

@@ -1,4 +1,4 @@
-/** Limits findings to what log lines prove when they come from several members and do not say which. */
+/** Limits findings to those that still hold if the log lines come from several unidentified members. */
 import { hasPurpose, only, peersIn } from './history/events.ts'
 import type { History } from './history/history.ts'
 import { isDeath, isFailure } from './locate/investigation.ts'
@@ -31,15 +31,15 @@ export function withoutUnknownWriters(
   drafts: readonly Draft[],
   history: History,
 ): readonly Draft[] {
-  if (history.writers.has(UNKNOWN_WRITER)) return ofMixedLines(drafts)
+  if (history.writers.has(UNKNOWN_WRITER)) return limitForMixedLines(drafts)
   if (history.writers.size !== 1) return drafts
   return drafts.flatMap((draft) =>
-    history.namesakeFile(draft.member) === undefined ? draft : ofAssumedWriter(draft),
+    history.namesakeFile(draft.member) === undefined ? draft : limitForAssumedWriter(draft),
   )
 }
 
-/** The file may hold lines of several members, although nothing proves it. */
-function ofAssumedWriter(draft: Draft): Draft | [] {
+/** Weakens a finding about a file's assumed writer, because the file may hold lines of several members. */
+function limitForAssumedWriter(draft: Draft): Draft | [] {
   const { cause, evidence, member } = draft
   if (STATED.includes(cause) || draft.variant === 'no-advertise') return draft
   // In a rolling restart, each member refutes its own leave once, and may find a seed down.
@@ -59,7 +59,7 @@ function ofAssumedWriter(draft: Draft): Draft | [] {
   return { ...draft, member: peer ?? member, isCertain: false }
 }
 
-function ofMixedLines(drafts: readonly Draft[]): Draft[] {
+function limitForMixedLines(drafts: readonly Draft[]): Draft[] {
   const failures = drafts.flatMap(({ symptoms }) =>
     symptoms.filter((one) => isFailure(one) || isDeath(one)),
   )
@@ -88,7 +88,7 @@ function ofMixedLines(drafts: readonly Draft[]): Draft[] {
       ? !isSuspectNamed && mostMentioned(evidence) === suspect
       : member === suspect
     if (suspect === undefined || !isAboutSuspect) return []
-    // The other causes are told apart by each writer's own counts and timing.
+    // The other causes can be distinguished only by each writer's own counts and timing.
     const isShown = ONE_TRANSPORT.includes(cause) ? !hasSuspicions : cause === 'down'
     return {
       ...unconfirmed,
@@ -99,7 +99,10 @@ function ofMixedLines(drafts: readonly Draft[]): Draft[] {
   })
 }
 
-/** A faulty member is named by all its peers, and spreads its own complaints over them. */
+/**
+ * The subject that dominates the events, if any. All peers name a faulty member, while its own reports are spread over
+ * them.
+ */
 function mostMentioned(events: readonly Event[]): string | undefined {
   const named = events.filter(({ subject }) => subject !== '' && subject !== UNKNOWN_WRITER)
   const [first = [], second] = [...Map.groupBy(named, ({ subject }) => subject).values()].sort(

@@ -17,7 +17,7 @@ const REFUTATION_S = 2
 /** One or two other names are more likely faulty members whose logs are missing. */
 const RENAMED_MIN = 3
 
-/** Of the members. The others may have left before the logs begin to show anything about them. */
+/** The share of members that must have a log. The others may have left before the logs mention them. */
 const COMPLETE_MIN = 0.75
 
 /** A container, task or stream id, or a number. */
@@ -38,7 +38,8 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   const hasIdNames = silent.some(isAnonymous)
   // Where members are named by such ids, an id in a label is a name too.
   const hasIdLabels = !silent.some((name) => OPAQUE.test(withoutRandomSuffix(name)))
-  const isRenamed = hasIdLabels && unnamed.length === writers.size && areApart(unnamed, silent)
+  const isRenamed =
+    hasIdLabels && unnamed.length === writers.size && useDifferentNames(unnamed, silent)
   const isId = (label: string): boolean => hasIdNames || (hasIdLabels && OPAQUE.test(label))
   const labels = unnamed.filter((one) => isRenamed || isId(one))
   const members = matchByAddress(unnamed, new Set(silent), events)
@@ -58,7 +59,7 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
     const candidates = [...free].filter((one) => !peers.has(one))
     const voted = candidates.filter((one) => votes.get(label)?.includes(one))
     const isOpen = voted.length === 0 && peers.size > 1
-    // If nearly every member has a log, the one that reaches nobody is from the member that nobody reaches.
+    // If nearly every member has a log, the log that reaches no peer belongs to the member that no peer reaches.
     const isCutOff = isComplete && failing.has(label)
     const mirrored = candidates.filter((one) => isCutOff && unreached.has(one))
     const [match, ...others] = !isOpen ? voted : mirrored.length === 1 ? mirrored : candidates
@@ -78,8 +79,11 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   return { members, unmatched }
 }
 
-/** Pods are called one thing and their members another: there are logs for all the names, and none is spelled alike. */
-function areApart(labels: readonly string[], names: readonly string[]): boolean {
+/**
+ * Whether logs and members follow different naming schemes: there are enough logs for all the member names, and no name
+ * resembles a log's label.
+ */
+function useDifferentNames(labels: readonly string[], names: readonly string[]): boolean {
   const stemOf = (label: string): string | undefined => /\p{L}+/u.exec(label)?.[0]
   const stems = new Set(labels.map(stemOf))
   return (
@@ -90,7 +94,7 @@ function areApart(labels: readonly string[], names: readonly string[]): boolean 
   )
 }
 
-/** Those at this end of failed state syncs or UDP probes with several peers. */
+/** The members that are at the given end of failed state syncs or UDP probes with several peers. */
 function failingIn(contacts: readonly Event[], end: 'observer' | 'subject'): Set<string> {
   const failures = only(
     contacts,
@@ -138,7 +142,7 @@ function matchByAddress(
   return members
 }
 
-/** A suspicion in one log and its refutation in another name each other's writers. */
+/** A suspicion in one log and its refutation in another each name the other log's writer. */
 function votesIn(events: readonly Event[]): Map<string, string[]> {
   const suspicions = only(events, 'suspicion')
   const votes = new Map<string, string[]>()

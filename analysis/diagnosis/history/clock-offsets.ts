@@ -19,29 +19,30 @@ const [ZONE_STEP_S, OFFSET_S_MAX] = [900, 26 * 3600]
 const SKEW_S_MAX = 300
 /** A member that misses gossip learns of an update at the next state sync. */
 const LATE_S = 60
-/** A join has one anchor of its own and one per peer, so this takes two peers. */
-const WITNESSES_MIN = 3
+/** A join has one anchor of its own and one per peer, so reaching this number takes two peers. */
+const AGREEING_MIN = 3
 /** A pause or a healed partition delays one or two bursts of updates, but not this many by the same time. */
 const MOMENTS_MIN = 3
 const ROUNDS_MAX = 3
-/** Per update; more occurrences cost time and add nothing. */
+/** The limit per update. More occurrences cost time and add no information. */
 const OCCURRENCES_MAX = 50
 /** Captures and runs have one clock, which is trusted. */
 const CAPTURE = ''
 
 /**
- * `update`: a death, leave or join as gossip delivered it. `join`: the writer's own, which it cannot learn late.
- * `reply`: a suspicion or its refutation, which a pause can separate by minutes.
+ * An event that several logs can report. `update`: a death, leave or join as gossip delivered it. `join`: the writer's
+ * own join, which it cannot learn of late. `reply`: a suspicion or its refutation, which a pause can separate by
+ * minutes.
  */
 type Anchor = {
   readonly key: string
   readonly atS: number
   readonly kind: 'update' | 'join' | 'reply'
 }
-/** By key: when it happened, in order. */
+/** The sorted times of the events with each key. */
 type Timeline = Map<string, number[]>
 
-/** Aligns one log after the other with all that are aligned already. */
+/** Aligns each log in turn with the logs that are already aligned. */
 export function clocksOf(events: readonly Event[]): Clocks {
   const byLog = anchorsByLog(events)
   let pending = [...byLog].sort(
@@ -80,7 +81,10 @@ export function clocksOf(events: readonly Event[]): Clocks {
   }
 }
 
-/** The first logs were aligned with few others, which may have been late. Now all the peers that each one met have a say. */
+/**
+ * Realigns each log against all the peers that it met. The first logs were aligned with only a few others, whose
+ * reports may have been late.
+ */
 function revise(offsets: Map<string, number>, byLog: ReadonlyMap<string, readonly Anchor[]>): void {
   const sightings = new Map<string, { log: string; atS: number }[]>()
   const meetingsOf = (log: string): Anchor[] =>
@@ -96,11 +100,14 @@ function revise(offsets: Map<string, number>, byLog: ReadonlyMap<string, readonl
         if (other.log !== log) insert(timeline, key, other.atS - (offsets.get(other.log) ?? 0))
       }
     }
-    offsets.set(log, offsetS + (offsetByWitnesses(meetings, timeline) ?? 0))
+    offsets.set(log, offsetS + (offsetByPeers(meetings, timeline) ?? 0))
   }
 }
 
-/** One misplaced log adds a second time to every event, and later logs then fit both. Returns whether the majority moved any log. */
+/**
+ * Moves logs that disagree with the majority, and returns whether any moved. This is needed because one misaligned log
+ * adds a second time for every event, and later logs can then fit either.
+ */
 function followMajority(
   offsets: Map<string, number>,
   byLog: ReadonlyMap<string, readonly Anchor[]>,
@@ -122,7 +129,10 @@ function followMajority(
   return hasMoved
 }
 
-/** Each side of a partition can agree with itself and not with the other. The joins that both sides saw then differ. */
+/**
+ * Finds logs that contradict the majority. Each side of a partition can be consistent in itself and offset from the
+ * other, which shows in the joins that both sides saw.
+ */
 function contradicted(
   offsets: ReadonlyMap<string, number>,
   byLog: ReadonlyMap<string, readonly Anchor[]>,
@@ -131,7 +141,7 @@ function contradicted(
   return [...offsets.keys()].filter((log) => {
     const joins = updatesOf(log).filter(({ key }) => key.startsWith('joined ') && timeline.has(key))
     const isOff = (anchor: Anchor): boolean => !isOnTime(anchor, timeline, LATE_S)
-    return log !== CAPTURE && joins.length >= WITNESSES_MIN && joins.every(isOff)
+    return log !== CAPTURE && joins.length >= AGREEING_MIN && joins.every(isOff)
   })
 }
 
@@ -155,7 +165,7 @@ function majorityTimeline(anchors: readonly Anchor[]): Timeline {
       .map((atS, from) => ({ from, count: indexOf(timesS, atS + SPREAD_S) - from }))
       .sort((one, other) => other.count - one.count)
     for (const { from, count } of groups) {
-      if (count < WITNESSES_MIN || count * 2 <= (groups[0]?.count ?? 0)) break
+      if (count < AGREEING_MIN || count * 2 <= (groups[0]?.count ?? 0)) break
       insert(timeline, key, timesS[from + (count >> 1)] as number)
     }
   }
@@ -195,13 +205,13 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
       add(log, `back ${observer}`, atS, 'reply')
     } else if (signal === 'membership:alive') {
       if (observer === subject) {
-        // A new leader lists all members by name, itself included. That is no start.
+        // A new leader lists all members by name, including itself. That is not a start.
         if (hasAddress(event) || !joinsHaveAddresses) joinedS.set(log, Number.NaN)
       } else if (Number.isNaN(joinedS.get(log))) {
         joinedS.set(log, atS)
         for (const key of ['joined', 'back']) add(log, `${key} ${observer}`, atS, 'join')
       } else if (atS > (joinedS.get(log) ?? Number.NEGATIVE_INFINITY) + 1) {
-        // The members that it learned when it joined may have been there for long.
+        // This skips the members that it learned of while joining, which may have been running for a long time.
         const isBack = counts.has(`${log} gone ${subject}`)
         add(log, `${isBack ? 'back' : 'joined'} ${subject}`, atS, 'update')
       }
@@ -215,11 +225,11 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
   return anchors
 }
 
-/** The shift that aligns more moments than any other; undefined if there is none, or too little speaks for it. */
+/** The shift that aligns the most moments. Undefined if there is none or the evidence for it is too weak. */
 function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | undefined {
   const shared = anchors.filter(({ key }) => timeline.has(key))
   const onTime = shared.filter((anchor) => isOnTime(anchor, timeline))
-  const byJoin = offsetByWitnesses(shared.filter(isJoin), timeline)
+  const byJoin = offsetByPeers(shared.filter(isJoin), timeline)
   if (byJoin !== undefined) return byJoin
   const unshifted = momentsIn(onTime)
   if (unshifted > 0 && unshifted * 2 >= momentsIn(shared)) return 0
@@ -230,7 +240,7 @@ function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | unde
   const rival = candidates.find(
     ({ offsetS }) => Math.abs(offsetS - (best?.offsetS ?? 0)) > 2 * SPREAD_S,
   )
-  // Clocks usually agree, so a shift needs twice the support, and more than one piece of it.
+  // Clocks usually agree, so a shift needs twice the support of no shift, and more than one point.
   if (best === undefined || best.support <= 2 * unshifted + 1) return unshifted > 0 ? 0 : undefined
   return best.support > (rival?.support ?? 0)
     ? snapped(best.offsetS)
@@ -239,18 +249,21 @@ function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | unde
       : undefined
 }
 
-/** Each peer that the writer met when it joined is a witness. One may have learned of it late, but not most of them. */
-function offsetByWitnesses(joins: readonly Anchor[], timeline: Timeline): number | undefined {
+/**
+ * Estimates the offset from the peers that the writer met when it joined. One peer may have learned of the join late,
+ * but not most of them.
+ */
+function offsetByPeers(joins: readonly Anchor[], timeline: Timeline): number | undefined {
   const onTime = joins.filter((anchor) => isOnTime(anchor, timeline))
   const shifts = onTime.length * 2 >= joins.length ? [] : shiftsOf(joins, timeline)
   const [best, ...others] = shifts
-    .map(({ offsetS, anchors }) => ({ offsetS, witnesses: new Set(anchors).size }))
-    .sort((one, other) => other.witnesses - one.witnesses)
-  if (best === undefined || best.witnesses <= 2 * onTime.length)
+    .map(({ offsetS, anchors }) => ({ offsetS, peers: new Set(anchors).size }))
+    .sort((one, other) => other.peers - one.peers)
+  if (best === undefined || best.peers <= 2 * onTime.length)
     return onTime.length > 0 ? 0 : undefined
   const rival = others.find(({ offsetS }) => Math.abs(offsetS - best.offsetS) > 2 * SPREAD_S)
   // Peers meet a member again when it returns, so a near tie is left to the other events.
-  const isClear = best.witnesses >= WITNESSES_MIN && best.witnesses > 2 * (rival?.witnesses ?? 0)
+  const isClear = best.peers >= AGREEING_MIN && best.peers > 2 * (rival?.peers ?? 0)
   return isClear && Math.abs(best.offsetS) <= SKEW_S_MAX ? best.offsetS : undefined
 }
 
@@ -279,7 +292,7 @@ function shiftsOf(
     }))
 }
 
-/** One point per moment, and one if chance is unlikely to produce this shift. */
+/** Scores a shift: one point per aligned moment, plus one if the shift is unlikely to arise by chance. */
 function supportOf(offsetS: number, anchors: readonly Anchor[]): number {
   const isSkew = Math.abs(offsetS) <= SKEW_S_MAX
   if (isSkew && anchors.every(({ kind }) => kind === 'reply')) return 0
@@ -300,7 +313,10 @@ function momentsIn(anchors: readonly Anchor[]): number {
   return count
 }
 
-/** Whether it has membership updates in common with the others, either many or all further apart than a state sync explains. */
+/**
+ * Whether a log shares membership updates with the others and none of them lines up. With only a few updates, a
+ * difference that a late state sync could explain is tolerated.
+ */
 function disagrees(anchors: readonly Anchor[], timeline: Timeline): boolean {
   const shared = anchors.filter(({ key, kind }) => kind !== 'reply' && timeline.has(key))
   const withinS = momentsIn(shared) >= MOMENTS_MIN ? SPREAD_S : LATE_S
@@ -323,7 +339,7 @@ function indexOf(timesS: readonly number[], atS: number): number {
   return firstWhere(0, timesS.length, (index) => (timesS[index] as number) >= atS)
 }
 
-/** A whole number of time zones if it is that near to one. */
+/** Rounds an offset to a time zone difference if it is within `SPREAD_S` of one. */
 function snapped(offsetS: number): number {
   const zoneS = Math.round(offsetS / ZONE_STEP_S) * ZONE_STEP_S
   return Math.abs(offsetS - zoneS) <= SPREAD_S ? zoneS + 0 : offsetS

@@ -1,4 +1,4 @@
-/** What the input shows of the members' own configuration: their ports and seeds. */
+/** The members' own configuration as far as the input shows it: their ports and seeds. */
 import type { Event } from '../model/event.ts'
 import type { Profile } from '../products/profile.ts'
 import { parseAddress } from './labels.ts'
@@ -25,7 +25,7 @@ export class Configuration {
     }
   }
 
-  /** The most common one, or else the product's default. */
+  /** The port that members are most often listed with, or else the product's default. */
   gossipPort(isWan: boolean): string | undefined {
     const { wan, port } = this.#profile
     const { lan: ofLan, wan: ofWan } = this.#ports

@@ -85,7 +85,7 @@ class Tracker {
   readonly episodes: Episode[] = []
   readonly #member: string
   readonly #history: History
-  /** Of the latest episode. */
+  /** The state of the latest episode. */
   readonly #reporters = new Set<string>()
   readonly #declarers = new Map<string, Event>()
   readonly #sawReturn = new Set<string>()
@@ -114,7 +114,7 @@ class Tracker {
       if (!last.death && event.atS - last.end.atS <= CLOCK_ERROR_S) this.#report(last, event)
       return
     }
-    // Nobody probes a member that it considers dead, so the member must have returned unlogged.
+    // A member does not probe a peer that it considers dead, so the peer must have returned without a log line.
     const sinceDeathS = event.atS - (this.#declarers.get(event.observer)?.atS ?? event.atS)
     const hasReturned =
       event.value === undefined && sinceDeathS > IN_FLIGHT * this.#history.probeIntervalS(event)
@@ -189,7 +189,7 @@ class Tracker {
     return hasAdvanced && value <= this.#incarnation && atS - end.atS <= STALE_S
   }
 
-  /** Whether the observer has merely not yet heard that the episode ended. */
+  /** Whether the observer reports a death only because it has not yet learned that the episode ended. */
   #isStaleDeath(event: Event, { end, death }: Episode, isAgain: boolean): boolean {
     if (end === undefined || event.atS - end.atS > STALE_S) return false
     if (event.value !== undefined) return this.#isLate(event, end)

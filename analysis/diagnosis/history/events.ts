@@ -12,7 +12,10 @@ export const MISSED_PINGS: readonly Signal[] = [
 /** The host answered that nothing listens on the port. */
 export const REFUSALS: readonly Signal[] = ['stream:refused', 'port-closed']
 
-/** As a gap between bursts: lines of one attempt share a second, and many logs have whole seconds only. */
+/**
+ * The gap that separates bursts of attempts. The lines of one attempt share a second, and many logs have only whole
+ * seconds.
+ */
 export const SAME_SECOND_S = 0.9
 
 export function only(events: readonly Event[], ...signals: readonly Signal[]): Event[] {
@@ -87,7 +90,7 @@ export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Va
   else list.push(value)
 }
 
-/** Each event under both of its members. */
+/** Indexes the events by both their observer and their subject. */
 export function byMember(events: readonly Event[]): Map<string, Event[]> {
   const lists = new Map<string, Event[]>()
   for (const event of events) {

@@ -17,7 +17,7 @@ import { socketAddresses } from './socket-addresses.ts'
 
 type Draft = { -readonly [Key in keyof Event]: Event[Key] }
 
-/** Their subject is a member of the cluster, and not just an address that was contacted. */
+/** Event kinds whose subject is a cluster member, and not just an address that was contacted. */
 const MEMBER_KINDS = new Set([
   'membership',
   'suspicion',
@@ -122,7 +122,10 @@ export class History {
     return this.#places
   }
 
-  /** Leaves out those that joined later or had departed for good. Under autoscaling, they are most of a long log. */
+  /**
+   * Omits members that joined later or had left for good. With autoscaling, those are most of the members in a long
+   * log.
+   */
   membersDuring(span: Span): Set<string> {
     this.#lifetimes ??= new Map(
       [...this.members].map((member) => [member, this.lifetimeOf(member)]),
@@ -132,7 +135,7 @@ export class History {
     )
   }
 
-  /** From its join to its last departure, as far as the input shows them. */
+  /** The span from a member's join to its last departure, as far as the input shows them. */
   lifetimeOf(member: string): Span {
     const events = this.of(member)
     const [first] = events
@@ -171,7 +174,10 @@ export class History {
     return this.#sources.find(({ assumedWriter }) => assumedWriter === member)?.source
   }
 
-  /** Whether a suspicion is known to stem from a failed probe. In a state sync, members also restate others' as their own. */
+  /**
+   * Whether a suspicion is known to come from the observer's own failed probe. In a state sync, members also adopt the
+   * suspicions of others as their own.
+   */
   isFirstHand({ traits, observer, subject, atS }: Event): boolean {
     if (traits.isLogged) return traits.kind === 'suspicion'
     return this.of(observer, { fromS: atS - PROBE_S_MAX, toS: atS }).some(
@@ -226,7 +232,7 @@ function alignClocks(events: Draft[]): Clocks {
   return clocks
 }
 
-/** In place, to save a copy of a long list. */
+/** Works in place, to avoid copying a long list. */
 function dropDuplicates(sorted: Event[]): Event[] {
   let kept = 0
   for (const event of sorted) {

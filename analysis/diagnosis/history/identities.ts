@@ -21,12 +21,12 @@ export class Identities {
   readonly #parents = new Map<string, string>()
   /** By address: the names that used it, and since when. */
   readonly #claims = new Map<string, Map<string, number>>()
-  /** By log label: what its writer calls itself. A label may equal another member's name. */
+  /** By log label: the name that its writer gives itself. A label may equal another member's name. */
   readonly #writers = new Map<string, string>()
   readonly #datacenters = new Set<string>()
   readonly #wanNames = new Set<string>()
   readonly #subjects = new Set<string>()
-  /** By log label: the members that its writer failed to reach, and therefore is not. */
+  /** By log label: the members that its writer failed to reach, which therefore cannot be the writer. */
   readonly #probed = new Map<string, Set<string>>()
   readonly #members = new Map<string, string>()
   readonly #aliases = new Map<string, string[]>()
@@ -97,7 +97,10 @@ export class Identities {
     else if ('address' in traits) this.#claim(subject, traits.address, atS)
   }
 
-  /** An excerpt has no joins. But a fallback ping, logged by address, times out just before its probe fails by name. */
+  /**
+   * Links names to addresses in an excerpt without joins: a fallback ping, logged by address, times out just before its
+   * probe's failure is logged by name.
+   */
   #learnFromProbes(events: readonly Event[]): void {
     const hosts = new Set([...this.#claims.keys()].map(hostOf))
     const pings = new Map<string, Event>()

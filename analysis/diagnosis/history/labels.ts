@@ -1,4 +1,4 @@
-/** What the spelling of a member's label reveals. */
+/** Parses member labels: addresses, generated ids and random suffixes. */
 
 export type Address = { readonly host: string; readonly port: string | undefined }
 

@@ -1,4 +1,4 @@
-/** Tells planned starts, leaves and restarts from failures. */
+/** Distinguishes planned starts, leaves and restarts from failures. */
 import { firstWhere } from '../../statistics/first-where.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 import { isRestart } from './episodes.ts'
@@ -10,7 +10,7 @@ import { isGeneratedId } from './labels.ts'
 const SETTLE_S = 3
 /** A departure this soon after a suspicion is a failure. */
 const SUSPECTED_S = 40
-/** A member that disappears this often is not being maintained. */
+/** A member that disappears this often is in a crash loop rather than under maintenance. */
 const CRASH_LOOP_MIN = 3
 /** With this many members leaving, leaves are routine. */
 const CHURN_MIN = 3
@@ -95,7 +95,7 @@ export class Lifecycle {
   #isLateLeave({ subject, traits, atS }: Event, reports: readonly Event[]): boolean {
     if (traits.kind !== 'membership' || traits.isRestated || traits.isTimeout) return false
     // The intent can come as late as the next state sync. Without other leaves, a forced one is more likely by then.
-    const isRoutine = this.#leavers >= CHURN_MIN && leaveWitnesses(reports).deaths === 1
+    const isRoutine = this.#leavers >= CHURN_MIN && countFirstReports(reports).deaths === 1
     const around = this.#history
       .of(subject, { fromS: atS - SUSPECTED_S, toS: atS + (isRoutine ? SYNC_S : SETTLE_S) })
       .filter((event) => event.subject === subject)
@@ -104,8 +104,8 @@ export class Lifecycle {
   }
 
   /**
-   * If the leave intent never arrives, the report stays a failure. That is plausible for a member that nobody
-   * suspected and that took its turn in a rolling restart, but it could also have been killed.
+   * Whether a reported failure may be a graceful leave whose intent never arrived. That is plausible for a member that
+   * was never suspected and that took its turn in a rolling restart, but it could also have been killed.
    */
   #mayBeLostLeave(member: string, { reports, end }: Absence): boolean {
     const fromS = reports[0]?.atS
@@ -129,7 +129,7 @@ export class Lifecycle {
     )
   }
 
-  /** Its host stopped answering, and no new member replaced it as in a rollout. */
+  /** Whether the member's host stopped answering and, unlike in a rollout, no new member replaced it. */
   #hasVanished(member: string, { observer, atS }: Event): boolean {
     const after = { fromS: atS, toS: atS + RECONNECTING_S }
     const attempts = only(
@@ -157,7 +157,7 @@ export class Lifecycle {
     const isOwn = reports.some(({ observer, atS }) => observer === member && atS < first.atS + 2)
     if (isOwn) {
       const wasDeclaredDead =
-        only(reports, 'membership:dead').length > 0 && leaveWitnesses(reports).leaves === 0
+        only(reports, 'membership:dead').length > 0 && countFirstReports(reports).leaves === 0
       return wasDeclaredDead && (end === undefined || isInLoop) ? 'failure' : 'planned'
     }
     const before = this.#history.of(member, { fromS: first.atS - SUSPECTED_S, toS: first.atS + 1 })
@@ -171,8 +171,8 @@ export class Lifecycle {
   }
 }
 
-/** How many peers first heard of an absence as a leave, and how many as a death. */
-function leaveWitnesses(reports: readonly Event[]): { leaves: number; deaths: number } {
+/** Counts the peers whose first report of an absence was a leave, and those for which it was a death. */
+function countFirstReports(reports: readonly Event[]): { leaves: number; deaths: number } {
   const firsts = [...Map.groupBy(reports, ({ observer }) => observer).values()].flatMap((own) =>
     own[0]?.traits.isLogged ? own[0] : [],
   )
@@ -183,7 +183,9 @@ function leaveWitnesses(reports: readonly Event[]): { leaves: number; deaths: nu
 /** A peer that misses the leave intent reports a failure. After a forced leave, every peer has reported one first. */
 function isSeenLeaving(reports: readonly Event[]): boolean {
   const { fromS } = spanOf(reports)
-  const { leaves, deaths } = leaveWitnesses(reports.filter(({ atS }) => atS <= fromS + SUSPECTED_S))
+  const { leaves, deaths } = countFirstReports(
+    reports.filter(({ atS }) => atS <= fromS + SUSPECTED_S),
+  )
   return leaves > 0 && leaves >= deaths
 }
 
@@ -224,10 +226,10 @@ function absencesOf(member: string, events: readonly Event[]): Absence[] {
     const last = absences.at(-1)
     const open = last?.end === undefined ? last : undefined
     if (!knownSinceS.has(observer)) knownSinceS.set(observer, event.atS)
-    const isNews = event.atS - (knownSinceS.get(observer) as number) < 1
+    const isNewcomer = event.atS - (knownSinceS.get(observer) as number) < 1
     // A newcomer can still learn of a member that is leaving.
     const isStale =
-      isNews &&
+      isNewcomer &&
       event.traits.isLogged &&
       !isRestart(event) &&
       open?.reports.some(

@@ -1,11 +1,14 @@
-/** A member lists itself first. Without a start banner, that line looks like the join of a peer. */
+/**
+ * Identifies a log's writer from its own join. A member lists itself first, and without a start banner that line looks
+ * like a peer's join.
+ */
 import type { Event } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
 import { hasPurpose } from './events.ts'
 
-/** By log label: the only member that its log lists, where the log opens with it and goes on to find no peers. */
+/** Maps a log's label to its writer, if the log opens with a join, lists no other member and then finds no peers. */
 export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
-  const [names, isLonely] = [new Map<string, string | undefined>(), new Set<string>()]
+  const [names, withoutPeers] = [new Map<string, string | undefined>(), new Set<string>()]
   for (const event of events) {
     const { observer, subject, signal, traits } = event
     if (!traits.isLogged || observer === UNKNOWN_WRITER || traits.kind === 'started') continue
@@ -15,7 +18,7 @@ export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
     if (!names.has(observer))
       names.set(observer, signal === 'membership:alive' ? subject : undefined)
     else if (name === undefined) continue
-    else if (findsNoPeers(event)) isLonely.add(observer)
+    else if (findsNoPeers(event)) withoutPeers.add(observer)
     // A Consul server joins its WAN pool too, with a suffix.
     else if (
       signal !== 'membership:alive' ||
@@ -25,7 +28,7 @@ export function ownJoinsIn(events: readonly Event[]): Map<string, string> {
   }
   return new Map(
     [...names].flatMap(([label, name]) =>
-      name !== undefined && isLonely.has(label) ? [[label, name]] : [],
+      name !== undefined && withoutPeers.has(label) ? [[label, name]] : [],
     ),
   )
 }

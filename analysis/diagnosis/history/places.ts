@@ -1,11 +1,11 @@
-/** What members have in common that can fail as a whole: a node, a zone, a datacenter or a subnet. */
+/** Finds the failure domains ("places") that members share: nodes, zones, datacenters and subnets. */
 import type { Event } from '../model/event.ts'
 import type { Place } from '../model/incident.ts'
 import { append } from './events.ts'
 import type { Identities } from './identities.ts'
 import { parseAddress } from './labels.ts'
 
-/** The usual sizes come first: of several prefixes with the same members, the first names the subnet. */
+/** Common prefix lengths come first, because the first of several prefixes with the same members names the subnet. */
 const IPV4_PREFIXES = [24, 16, 20, 22, 19, 18, 21, 23]
 const IPV6_PREFIX_GROUPS = [4, 3]
 /** `ingester-zone-a-0`, `web-eu-west-1b-3`. */

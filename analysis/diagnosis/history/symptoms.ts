@@ -24,7 +24,7 @@ const CONTACTS: readonly Signal[] = ['probe:acked', 'stream:ok', 'membership:ali
 /** After a start, peers may still hold the previous process's state for this long. */
 const STARTUP_S = 30
 const OPENING_S = 2
-/** That state takes one refutation in each of the LAN and WAN pools. */
+/** Correcting that stale state takes one refutation in each of the LAN and WAN pools. */
 const STARTUP_REFUTATIONS_MAX = 2
 /** A longer wait for a seed is not part of a normal start. */
 const SEED_WAIT_S = 600
@@ -132,7 +132,7 @@ export function unsettledErrors(history: History): Event[] {
     const { fromS, toS } = spanOf(burst)
     const intervalS = (toS - fromS) / Math.max(1, burst.length - 1)
     const quietS = Math.max(CATCH_UP_S, 2 * intervalS)
-    // Any member that reported the instance would go on doing so.
+    // If the error persisted, any member that reported the instance would keep reporting it.
     const lastOfEach = new Map(burst.map((event) => [event.observer, event]))
     return [...lastOfEach.values()].some((event) => history.endOfLog(event) - toS >= quietS)
   }
@@ -203,7 +203,10 @@ function gossipToDeparted(history: History): Set<Event> {
   )
 }
 
-/** Without a known start message: the log opens with its only refutation, and goes on with nothing but syncs and joins. */
+/**
+ * Recognizes a start without a known start message: the log opens with its only refutation, followed only by syncs and
+ * joins.
+ */
 function opensQuietLog(member: string, atS: number, history: History): boolean {
   const events = history.of(member)
   if (atS - history.span.fromS > STARTUP_S || atS - spanOf(events).fromS > OPENING_S) return false

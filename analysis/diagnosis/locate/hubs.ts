@@ -1,6 +1,6 @@
 /**
- * Finds the few members that failures have in common. A faulty member fails with all the peers that the input
- * can show, while a healthy one fails only with the faulty ones.
+ * Finds the hubs: the few members that most failures have in common. A faulty member has failures with all the peers
+ * that the input can show, while a healthy one has them only with the faulty members.
  */
 import {
   append,
@@ -22,7 +22,7 @@ type Links = Map<string, Event[]>
 const HUBS_MAX = 32
 const SYNC_INTERVAL_S = 60
 const SUSPICION_S = 15
-/** The remainder is treated as background noise. */
+/** The share of failures that counts as nearly all. The remainder is treated as background noise. */
 export const BULK = 0.9
 
 export class HubFinder {
@@ -76,12 +76,12 @@ export class HubFinder {
       [...links.values()].every((own) => own.some(({ signal }) => signal === 'suspicion')) &&
       !this.#isCutOff(member, links)
     const [link] = links.size === 1 ? links.values() : []
-    const isDoubtful =
+    const isUnlikely =
       isCoincidence || (link !== undefined && this.#connectsElsewhere(member, link))
-    return total * spread ** 2 * (isDoubtful ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
+    return total * spread ** 2 * (isUnlikely ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
   }
 
-  /** In the only log, its writer was suspected as well, or lost a further peer without anybody's confirmation. */
+  /** Whether the writer of the only log was suspected too, or declared a further peer dead without any confirmation. */
   #isCutOff(member: string, links: Links): boolean {
     if (this.#history.writers.size !== 1) return false
     const span = spanOf([...links.values()].flat().sort(byTime))
@@ -111,7 +111,7 @@ export class HubFinder {
     return peersIn(failures.concat(only(around, 'stream:ok')), member).size > 1
   }
 
-  /** With how many peers the input would show a failure of this member. */
+  /** The number of peers with which the input would show a failure of this member. */
   #visiblePeers(member: string): number {
     const known = this.#visible.get(member)
     if (known !== undefined) return known
@@ -127,7 +127,7 @@ export class HubFinder {
   }
 }
 
-/** Whether the member refuted a suspicion or its own death. It may hear of that only at the next state sync. */
+/** Whether the member refuted a suspicion or its own death. It may learn of those only at the next state sync. */
 export function wasAccused(member: string, { fromS, toS }: Span, history: History): boolean {
   return history
     .of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
@@ -137,7 +137,7 @@ export function wasAccused(member: string, { fromS, toS }: Span, history: Histor
     )
 }
 
-/** Breaks ties: the silent side, or the newcomer whose join was rejected. */
+/** Breaks ties by blaming the silent side, or the newcomer whose join was rejected. */
 function defaultCulprit({ traits, observer, subject }: Event): string {
   return traits.kind === 'rejection' && traits.isOutbound ? observer : subject || observer
 }

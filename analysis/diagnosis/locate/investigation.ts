@@ -53,7 +53,10 @@ export class Investigation {
     )
   }
 
-  /** A member's unexplained failures to reach peers or be reached. Deaths that it only heard of are not its own. */
+  /**
+   * A member's unexplained failures to reach peers or to be reached. Other members' deaths that it reported are
+   * excluded.
+   */
   failuresOf(member: string, span: Span): Event[] {
     return during(this.#byMember.get(member) ?? [], span).filter(
       (event) =>

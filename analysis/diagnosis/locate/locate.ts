@@ -28,7 +28,10 @@ export type Located = {
 const BURST_GAP_S = 10
 /** Outdated suspicions and deaths circulate for this long after a member that was cut off returns. */
 export const AFTERMATH_S = 45
-/** A member with blocked UDP has a TCP-only ack with each of its peers, so at least three times as many as one of them. */
+/**
+ * A member with blocked UDP has TCP-only acks with each of its peers, so it has at least three times as many as any one
+ * peer.
+ */
 const STRAY_FACTOR = 3
 
 /** `disruptions`: the times of faults that have been found already. */
@@ -58,7 +61,7 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   const rest = investigation.open().filter(isFailure)
   for (const hub of distinctHubs(hubs.find(rest), rest)) take(hub)
   const scattered = investigation.open().filter(isFailure)
-  returnStrays(symptoms)
+  reassignTcpOnlyAcks(symptoms)
   const noisy = [scattered, ...widespread.map((fault) => fault.symptoms)].filter(
     (one) => one.length > 0,
   )
@@ -68,7 +71,9 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   return { troubles, widespread, scattered }
 }
 
-/** Heavy loss also gets members declared dead. They are back as soon as they hear of it. */
+/**
+ * Adds brief outages to a widespread fault, because heavy loss also causes false deaths, which members refute at once.
+ */
 function withBriefOutages(
   fault: Widespread,
   outages: Outages,
@@ -106,8 +111,11 @@ function withBriefOutages(
   return { ...fault, symptoms: symptoms.sort(byTime) }
 }
 
-/** An outage takes all failures around it, including the TCP-only acks of a peer that has them with everybody. */
-function returnStrays(symptoms: Map<string, Event[]>): void {
+/**
+ * Reassigns TCP-only acks to a peer that has them with all members. An outage first takes all the failures around it,
+ * including those.
+ */
+function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
   const counts = new Map(
     [...symptoms].map(([member, own]) => [member, only(own, 'probe:tcp-only').length]),
   )
@@ -124,7 +132,10 @@ function returnStrays(symptoms: Map<string, Event[]>): void {
   }
 }
 
-/** A TCP-only ack amid others of a faulty member is not evidence against the peer. */
+/**
+ * Attributes further TCP-only acks to a member that already has them at that time, so that they do not count against
+ * the peer.
+ */
 function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]>): void {
   for (const [member, own] of symptoms) {
     const overTcp = only(own, 'probe:tcp-only').sort(byTime)
@@ -136,7 +147,10 @@ function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]
   }
 }
 
-/** Deaths without an outage go to a faulty reporter or an earlier finding. None is dropped without one. */
+/**
+ * Attributes deaths without an outage to a faulty reporter or an earlier finding. A death that has neither is kept as a
+ * symptom.
+ */
 function takeFalseDeaths(
   investigation: Investigation,
   symptoms: Map<string, Event[]>,
@@ -196,7 +210,7 @@ function dropAftermath(
   }
 }
 
-/** The hubs that chance does not explain. If every link loses packets, some member is always the worst. */
+/** Keeps only the hubs that chance does not explain. If every link loses packets, some member is always the worst. */
 function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly Hub[] {
   const members = peersIn(events, undefined).size
   // Seen from one member, failures spread over all peers already make that member the hub.

@@ -71,14 +71,14 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   if (!wasAlive && (confirmations > 0 || open.length > 1)) return true
   const context = widened(silence, CONTEXT * history.probeIntervalS(death))
   if (hasLostAllPeers(death, history)) return false
-  // Its peers declared the death, so the observer still hears them.
+  // The death arrived by gossip, so the observer still receives from its peers.
   const isGossiped = death.traits.isLogged && !episode.hasTimeout
   if (isGossiped && !wasAlive && (history.hasRoster || end !== undefined)) return true
   const reporters = open.length > 0 ? open.slice(0, REPORTERS_MAX) : [death]
   return reporters.some(({ observer }) => !investigation.failsWithOthers(observer, member, context))
 }
 
-/** Several logs have the death, and the member does not refute it. Who first suspected it then no longer matters. */
+/** Whether several logs report the death and the member does not refute it. The first reporter then no longer matters. */
 function isHeldDead(episode: Episode, death: Event, history: History): boolean {
   const untilS = Math.min(durationOf(episode).toS, history.span.toS)
   if (untilS - death.atS <= BRIEF_S) return false

@@ -1,4 +1,4 @@
-/** Finds times at which the cluster fell into two groups of running members. */
+/** Finds partitions: times at which the cluster split into two groups of running members. */
 import { durationOf, type Episode, isRestart } from '../history/episodes.ts'
 import { append, compareText, during, only, REFUSALS, spanOf, widened } from '../history/events.ts'
 import type { History } from '../history/history.ts'
@@ -18,7 +18,7 @@ export type Split = {
 
 /** In probe intervals: the deaths that one cut causes follow each other within this time. */
 const WAVE_GAP = 20
-/** A member that can hear a suspicion refutes it sooner. */
+/** A member that receives a suspicion refutes it within this time. */
 const LASTING_S = 3
 /** Fewer lost members fall on one side of some boundary by chance. */
 const PLACE_LOST_MIN = 3
@@ -106,7 +106,9 @@ function bothSides(
   return { group: near.length < far.length ? near : far, isCertain }
 }
 
-/** A few logs show few failed probes, but each side declares the other dead, and a place tells the sides apart. */
+/**
+ * Finds a partition along a place's boundary. A few logs show few failed probes, but each side declares the other dead.
+ */
 function placeCutOff(
   lost: ReadonlySet<string>,
   cut: Span,
@@ -133,11 +135,11 @@ function placeCutOff(
     const lostInside = new Set(crossing.map(({ subject }) => subject)).size - lostOutside.size
     // Without a report from outside, the other members could all have been terminated. That is rarer if they are the majority.
     // If the others lost only one member of the place, that member was cut off alone.
-    const isTelling =
+    const isConclusive =
       lostInside > 0
         ? lostInside > 1 && lostOutside.size >= PLACE_LOST_MIN
         : lostOutside.size > members.size
-    const fits = members.size <= outside && crossing.length >= BULK * deaths.length && isTelling
+    const fits = members.size <= outside && crossing.length >= BULK * deaths.length && isConclusive
     return fits ? { group: [...members], labels, isCertain: false } : []
   })
   return fitting.sort((one, other) => other.group.length - one.group.length)[0]
@@ -154,14 +156,16 @@ function labelsInside(
   return labels.length <= place.size && labels.length < deathsByLabel.size ? labels : []
 }
 
-/** Seen from one side: several members vanished together, and on returning had this side down as dead. */
+/**
+ * Finds a partition seen from one side: several members vanished together and, on returning, considered this side dead.
+ */
 function farSide(
   wave: readonly Episode[],
   { history }: Investigation,
 ): Omit<Split, 'span'> | undefined {
   const group = [...new Set(wave.map(({ member }) => member))].sort(compareText)
-  const hasAlly = wave.some((one) => one.confirmations > 0 || one.suspicions.length !== 1)
-  if (!hasAlly || wave.some(({ death, end }) => !death || !end)) return undefined
+  const isConfirmed = wave.some((one) => one.confirmations > 0 || one.suspicions.length !== 1)
+  if (!isConfirmed || wave.some(({ death, end }) => !death || !end)) return undefined
   const wasMutual = wave.some(({ death, end }) => {
     const [{ observer }, { atS }] = [death as Event, end as Event]
     const around = history.of(observer, widened({ fromS: atS, toS: atS }, 5))

@@ -1,4 +1,4 @@
-/** The failures attributed to one member, in the views that rules need. */
+/** The failures attributed to one member, with the subsets and statistics that rules need. */
 import type { Episode } from '../history/episodes.ts'
 import { byTime, MISSED_PINGS, only, peersIn, rangeOf, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
@@ -39,7 +39,7 @@ export function troubleOf(member: string, faults: Outages, history: History): Tr
   })
 }
 
-/** The part of a trouble that some of its symptoms make up. */
+/** Restricts a member's failures to the given symptoms. */
 export function narrowed(whole: Trouble, symptoms: readonly Event[]): Trouble {
   const isAmong = (span: Span): boolean => {
     const [from, to] = rangeOf(symptoms, span)
@@ -72,7 +72,7 @@ function describe(
   )
   const acked = (probes.length - missed.length) * history.successWeight
   const firstHand = inbound.filter(({ traits }) => traits.kind !== 'membership')
-  const witnesses = [...peersIn(firstHand, member)].filter((peer) => !isFaulty(peer))
+  const healthyReporters = [...peersIn(firstHand, member)].filter((peer) => !isFaulty(peer))
   return {
     member,
     history,
@@ -84,6 +84,6 @@ function describe(
     outages,
     probes,
     missRate: missed.length === 0 ? undefined : missed.length / (missed.length + acked),
-    isCorroborated: witnesses.length >= (history.members.size <= 4 ? 2 : 3),
+    isCorroborated: healthyReporters.length >= (history.members.size <= 4 ? 2 : 3),
   }
 }

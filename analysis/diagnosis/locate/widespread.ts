@@ -35,13 +35,16 @@ const LASTING_S = 15
 const SAME_PROBE_S = 5
 /** As a natural logarithm: chance produces such a pattern less than once in 50 times. */
 const SURPRISE_MIN = 4
-/** The rest is hearsay: in a state sync, members restate suspicions from across the boundary as their own. */
+/**
+ * The share of failures that must cross a boundary. The rest are second-hand: in a state sync, members adopt suspicions
+ * from across the boundary as their own.
+ */
 const CROSSING_MIN = 0.8
 /** A member with this many times its share of the failures has a fault of its own. */
 const OUTLIER_FACTOR = 3
 /** With loss on every link, few observers are spared. */
 const AFFECTED_MIN = 0.75
-/** Of the members that random failures would reach. A few faulty members in one place stay below it. */
+/** The minimum share of the members that random failures would reach. A few faulty members in one place stay below it. */
 const SPREAD_MIN = 0.55
 
 export function widespreadIn(failures: readonly Event[], history: History): Widespread[] {
@@ -50,7 +53,7 @@ export function widespreadIn(failures: readonly Event[], history: History): Wide
   const links = failures.filter(
     (event) =>
       event.observer !== event.subject &&
-      // A log that has only an id is some member's, though not counted as one.
+      // A log known only by an id belongs to some member, although it is not counted as one.
       (members.has(event.observer) || history.writers.has(event.observer)) &&
       members.has(event.subject) &&
       !REFUSALS.includes(event.signal) &&
@@ -75,7 +78,8 @@ export function widespreadIn(failures: readonly Event[], history: History): Wide
     }
     return view.isEverywhere(rest) ? { place, symptoms: period.filter(isCommon), linkShare: 1 } : []
   })
-  // An excerpt does not say whose address it is, so these cannot show a pattern. They are part of one around them.
+  // An excerpt does not map these addresses to members, so they cannot form a pattern. They are added to a fault that
+  // occurs around the same time.
   const unnamed = only(failures, 'stream:stalled').filter(({ subject }) => !members.has(subject))
   return faults.map((fault) => {
     const own = during(unnamed, widened(spanOf(fault.symptoms), LASTING_S))
@@ -150,23 +154,23 @@ class View {
   isEverywhere(draws: readonly Event[]): boolean {
     const observers = this.#observers
     const isPartial = observers.size * 2 < this.#members.size
-    const telling =
+    const informative =
       this.#isCapture && isPartial
         ? draws.filter((one) => !observers.has(one.observer) && !observers.has(one.subject))
         : draws
-    if (telling.length < CLUSTER_DRAWS_MIN || !isLasting(telling)) return false
+    if (informative.length < CLUSTER_DRAWS_MIN || !isLasting(informative)) return false
     if (!this.#isCapture) {
       const affected = [...tally(draws).keys()].filter((one) => observers.has(one)).length
       if (this.#isOneObserver(draws) || affected < AFFECTED_MIN * observers.size) return false
     }
     // Under random loss, the worst fifth of the members take part in little more than half of the failures.
-    const worst = [...tally(telling)]
+    const worst = [...tally(informative)]
       .filter(([member]) => !isPartial || !observers.has(member))
       .sort(([, one], [, other]) => other - one)
       .slice(0, Math.max(2, this.#members.size / 5))
     const few = new Set(worst.map(([member]) => member))
-    const covered = telling.filter((one) => few.has(one.observer) || few.has(one.subject))
-    return covered.length < BULK * telling.length
+    const covered = informative.filter((one) => few.has(one.observer) || few.has(one.subject))
+    return covered.length < BULK * informative.length
   }
 
   #isOneObserver(draws: readonly Event[]): boolean {
@@ -229,7 +233,7 @@ function isLasting(events: readonly Event[]): boolean {
   return toS - fromS >= LASTING_S
 }
 
-/** Kullback-Leibler divergence of two coins: the exponent per draw in Chernoff's bound. */
+/** The Kullback-Leibler divergence of two Bernoulli distributions: the exponent per draw in Chernoff's bound. */
 export function divergence(share: number, usual: number): number {
   const term = (p: number, q: number): number => (p === 0 ? 0 : p * Math.log(p / q))
   return term(share, usual) + term(1 - share, 1 - usual)

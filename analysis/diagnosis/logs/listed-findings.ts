@@ -1,4 +1,4 @@
-/** Adds what pod lists and member lists say to the findings from logs and packets. */
+/** Refines the findings from logs and packets with the evidence of pod lists and member lists. */
 import { byTime, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'

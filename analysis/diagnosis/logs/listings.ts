@@ -1,6 +1,6 @@
 /**
- * Turns pasted lists into observations. They wait for the end of the input: a list without a time describes the
- * present, and a pod or ring entry is a member only under the name that the logs use for it.
+ * Turns pasted lists into observations. Lists are processed at the end of the input, because a list without a time
+ * describes the present, and a pod or ring entry must be matched to the name that the logs use for it.
  */
 import { plural } from '../../formatting/format.ts'
 import type { MemberRow, PodRow, Row } from '../../readers/logs/listings/row.ts'
@@ -17,7 +17,7 @@ import type { CoverageWarning } from '../model/coverage.ts'
 import type { Observation, ObservationSink } from '../model/observation.ts'
 import type { Fact } from './products/message-table.ts'
 
-/** The row has no secrets. `list` is the same for the rows of one table. */
+/** `row` is already redacted. Rows of the same table share the `list` object. */
 export type ListedRow<Kind extends Row = Row> = {
   readonly row: Kind
   readonly source: string
@@ -47,7 +47,7 @@ export class Listings {
   /** The names and addresses in other observations, and when each first appeared. */
   readonly #firstS = new Map<string, number>()
   readonly #namesByAddress = new Map<string, Set<string>>()
-  /** By log label: the name that its writer gave itself, or nothing. */
+  /** By log label: the name that its writer gave itself, or an empty string. */
   readonly #writers = new Map<string, string>()
 
   constructor(sink: ObservationSink) {
@@ -156,7 +156,7 @@ export class Listings {
     for (const { listed, subject, addresses } of matches) {
       const { name: pod, node, restarts, exit, notCollected } = listed.row
       if (notCollected !== undefined) append(notes, notCollected, listed)
-      // A namespace has other pods too. Without logs, nothing tells which ones gossip.
+      // A namespace contains other pods too. Only the logs show which of them gossip.
       if (hasMembers && !workloads.has(workloadOf(listed.row))) {
         if (exit?.isDown) append(notes, OUTSIDE, listed)
         continue

@@ -28,9 +28,9 @@ export class LogCoverage {
   readonly #products = new Set<Product>()
   readonly #levels: Set<LogRecord['level']>
   readonly #groups = new Map<string, { count: number; example: Reference }>()
-  /** Products that only other messages tell from the gossip code that they embed. */
+  /** Products that only their non-gossip messages distinguish from the gossip code that they embed. */
   readonly #marked = new Set<Profile>()
-  /** What the messages point to, in case that no logger names the product. */
+  /** Products that the messages suggest, used if no logger names the product. */
   readonly #traced = new Set<Profile>()
   #records = 0
   #largestSize = 0
@@ -41,7 +41,10 @@ export class LogCoverage {
   #understood = 0
   #untimed = 0
   #isMixed = false
-  /** What the mixed lines show. Without trouble, a completed join or a change that several logged proves contact. */
+  /**
+   * The evidence in the mixed lines. If there are no failures, a completed join or a change that several members logged
+   * proves contact.
+   */
   #mixedShow: 'nothing' | 'contact' | 'trouble' = 'nothing'
   #writerField: string | undefined
   #assumedWriter: string | undefined

@@ -1,4 +1,4 @@
-/** A message of the gossip layer on its way to becoming observations. */
+/** A parsed gossip log message, before it is turned into observations. */
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import type { Product } from '../model/coverage.ts'
 import type { Fact } from './products/message-table.ts'

@@ -1,4 +1,4 @@
-/** Recognizes lines of several members under one label by what a single process cannot log. */
+/** Detects that one label covers the lines of several members, from patterns that a single process cannot log. */
 import { factOf, isBanner, type LogEvent } from './log-event.ts'
 import { hostOf } from './products/go-errors.ts'
 import { differ, identityIn, splitAtStarts } from './writers.ts'
@@ -32,7 +32,7 @@ export function hasSeveralWriters(events: readonly LogEvent[]): boolean {
   )
 }
 
-/** What a message says, without any text that an unknown format appended to it. */
+/** A key for a message's content, without any text that an unknown format appended to it. */
 export function gistOf(event: LogEvent): string {
   const { text, facts, isWan } = event
   event.gist ??= `${text.slice(0, 16)} ${isWan} ${facts.map(({ kind, subject }) => kind + subject)}`

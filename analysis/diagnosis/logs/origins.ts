@@ -12,7 +12,7 @@ export class Origins {
   readonly #partsByHost = new Map<string, Set<string>>()
   readonly #hostCountByPart = new Map<string, number>()
   readonly #fileLabels = new Map<string, string>()
-  /** A decision stands for the rest of the file. */
+  /** A decision applies to the rest of the file. */
   readonly #decided = new Map<string, string>()
 
   /** Host names ignore case; the first spelling is used. */

@@ -20,7 +20,10 @@ export type Candidate = {
   readonly concurrent: number
   /** A collector added it, and several values that look like names or ids are in use at one time. */
   readonly isPlausible: boolean
-  /** Its name or form suggests a writer, or its values differ in what they log, which those of a shard would not. */
+  /**
+   * The field's name or form suggests a writer, or its values log different messages, which the values of a shard key
+   * would not.
+   */
   readonly isCorroborated: boolean
   readonly isInMessage: boolean
 }
@@ -44,13 +47,13 @@ const LAST_WORDS = ['last word 1', 'last word 2', 'last word 3']
 
 /** The best comes first. `groups` are the events of each known label. */
 export function candidatesIn(groups: readonly Events[], unrelated: Events): Candidate[] {
-  const telling = groups.map((events) => events.filter(({ facts }) => facts.length > 0))
-  const events = telling.flat()
+  const informative = groups.map((events) => events.filter(({ facts }) => facts.length > 0))
+  const events = informative.flat()
   const others = groups.length === 1 ? [...groups.flat(), ...unrelated] : []
   const quiet = others.filter(({ facts }) => facts.length === 0)
   return keysIn(events)
     .filter((key) => isIndependent(events, key))
-    .flatMap((key) => candidateOf(key, telling, quiet) ?? [])
+    .flatMap((key) => candidateOf(key, informative, quiet) ?? [])
     .sort((a, b) => b.named - a.named || b.concurrent - a.concurrent || a.values - b.values)
 }
 
@@ -180,7 +183,10 @@ function hasSeveralNames(events: Events): boolean {
   return names.some((name) => differ(name, first))
 }
 
-/** Whether some message occurs with several values, and how unlikely the messages are that keep to one. */
+/**
+ * Whether any message occurs with several values, and how improbable (in bits) it is that the others each occur with
+ * only one.
+ */
 function dependenceOf(parts: readonly Events[]): { isShared: boolean; bits: number } {
   const total = parts.flat().length
   const uses = parts.flatMap((part) => part.map((event) => ({ part, event })))

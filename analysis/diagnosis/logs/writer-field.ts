@@ -8,14 +8,14 @@ import { type Candidate, candidatesIn, namesIn, splitBy } from './writer-candida
 export type WriterGroup = {
   readonly label: string
   readonly events: LogEvent[]
-  /** The lines come from several writers, or may, and nothing tells them apart. */
+  /** The lines come, or may come, from several writers that cannot be distinguished. */
   readonly isMixed: boolean
 }
 
 type Groups = ReadonlyMap<string, LogEvent[]>
 
 export class WriterField {
-  /** A decision stands for the rest of the file. */
+  /** A decision applies to the rest of the file. */
   #key: string | undefined
   #batches = 0
   readonly #mixed = new Set<string>()
@@ -26,7 +26,10 @@ export class WriterField {
     return this.#key?.replace(/^\d+ /, '')
   }
 
-  /** `groups`: a batch by the labels from its envelopes. `unrelated`: other lines, which show who else logs. */
+  /**
+   * `groups` is a batch, grouped by envelope label. `unrelated` holds its non-gossip lines, which can reveal further
+   * writers.
+   */
   regroup(groups: Groups, unrelated: readonly LogEvent[]): WriterGroup[] {
     if (this.#key === undefined) {
       const mixedBefore = this.#mixed.size
@@ -71,8 +74,8 @@ export class WriterField {
     if (hasPods && !isMixed) return
     const candidates = candidatesIn([...groups.values()], groups.size === 1 ? unrelated : [])
     this.#key = candidates.find((candidate) => isWriter(candidate, isMixed))?.key
-    const isInDoubt = candidates.some(({ isPlausible }) => isPlausible)
-    if (isInDoubt && groups.size === 1) for (const label of groups.keys()) this.#mixed.add(label)
+    const isAmbiguous = candidates.some(({ isPlausible }) => isPlausible)
+    if (isAmbiguous && groups.size === 1) for (const label of groups.keys()) this.#mixed.add(label)
   }
 
   #labelOf(label: string, value: string, isComplete: boolean): string {

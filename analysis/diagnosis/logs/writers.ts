@@ -1,6 +1,4 @@
-/**
- * Tells apart the members that share one label, as in `cat *.log`, by what each says about itself when it starts.
- */
+/** Separates the members that share one label, as in `cat *.log`, by the identity that each logs at its start. */
 import { factOf, isBanner, type LogEvent } from './log-event.ts'
 import { hostOf } from './products/go-errors.ts'
 

@@ -92,15 +92,15 @@ export type Variant =
   | 'dns'
   | 'no-port'
   | 'wrong-port'
-  /** `bind-failure`: the address is wrong, and not the port taken. */
+  /** `bind-failure`: the host does not have the bind address. */
   | 'no-address'
-  /** `bind-failure`: the error does not say which of the two. */
+  /** `bind-failure`: the error does not say whether the address or the port is at fault. */
   | 'unopened'
   /** `proxy`: Consul's mesh gateway. */
   | 'gateway'
   /** `stale-member`: its own log shows that it runs. */
   | 'running'
-  /** `stale-member`: the error names no instance, and a ring that is too small has it too. */
+  /** `stale-member`: the error names no instance, and a ring that is too small gives the same error. */
   | 'unnamed'
   /** `alone`, as the hash ring reports it. */
   | 'empty-ring'

@@ -1,7 +1,7 @@
-/** Findings that are one event to an operator. */
+/** An incident: a group of findings that an operator would regard as one event. */
 import type { Cause, Finding } from './finding.ts'
 
-/** Something that members have in common, and that can fail as a whole. */
+/** A failure domain that several members share. */
 export type Place = {
   readonly kind: 'node' | 'zone' | 'datacenter' | 'subnet'
   readonly name: string

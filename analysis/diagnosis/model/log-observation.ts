@@ -13,7 +13,7 @@ export type LogObservation = ObservationBase &
         readonly datacenter?: string | undefined
         /** Its port in Consul's WAN pool. */
         readonly wanPort?: string | undefined
-        /** What it joins through: addresses or names, as configured. */
+        /** Its seeds: addresses or names, as configured. */
         readonly seeds?: readonly string[] | undefined
         /** It began a state sync with the seed. Old versions log regular syncs in the same way. */
         readonly isSync?: boolean | undefined
@@ -30,7 +30,7 @@ export type LogObservation = ObservationBase &
     | {
         readonly kind: 'overload'
         readonly isIdle?: boolean | undefined
-        /** The queue holds broadcasts, which only peers take. */
+        /** The queue holds broadcasts, which drain only when there are peers. */
         readonly isBacklog?: boolean
       }
     /** The observer's own host refused to send to `subject`. */
@@ -54,14 +54,14 @@ export type LogObservation = ObservationBase &
         readonly kind: 'ring'
         /** `unanswered`: the instance's gRPC port. `store`: the ring is kept in a Consul that does not answer. */
         readonly reason: 'unhealthy' | 'empty' | 'few-replicas' | 'unanswered' | 'store'
-        /** Set if a start or rollout causes this too: for how long it is normal. */
+        /** Set if a start or rollout also causes this error: the time for which it is normal. */
         readonly graceS?: number
       }
     /** Raft fails to reach the server on the host `subject`. `isUnlisted`: gossip does not list that server. */
     | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean }
     /** A request failed because Raft has no leader, as during any start or election. */
     | { readonly kind: 'leaderless' }
-    /** Gossip worked, and carried what only another product, installation or version (`format`) knows. */
+    /** Gossip worked, but carried state from another product, installation or version (`format`). */
     | {
         readonly kind: 'foreign-state'
         /** `bootstrap`: two servers have each started a Raft cluster. */

@@ -98,7 +98,7 @@ type Rejection = {
 type NameConflict = {
   readonly kind: 'name-conflict'
   readonly addresses: readonly string[]
-  /** The observer suspects the established address, or holds it dead. */
+  /** The observer suspects the established address, or considers it dead. */
   readonly isOldSilent?: boolean | undefined
   /** Consul's catalog holds the name for another node ID. */
   readonly isReserved?: boolean | undefined

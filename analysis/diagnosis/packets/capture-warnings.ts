@@ -1,4 +1,4 @@
-/** Says what captures could not show, and how to capture it. */
+/** Warnings about the blind spots of packet captures, with advice on how to capture the missing data. */
 import { formatDuration, plural } from '../../formatting/format.ts'
 import type { CaptureSummary } from '../../readers/packets/capture-reader.ts'
 import type { CoverageWarning } from '../model/coverage.ts'

@@ -155,7 +155,7 @@ export class MemberTable {
     for (const address of [from, to])
       if (!learnedFrom.has(address)) learnedFrom.set(address, observer)
     const isConfirmation = learnedFrom.get(from) !== observer
-    // A confirmation is reported again as a suspicion if it is the first that some member hears.
+    // A confirmation is reported again as a suspicion if it is the first report that some member receives.
     const wasConfirmation = reporters.get(observer)
     if (wasConfirmation === false || wasConfirmation === isConfirmation) return
     reporters.set(observer, isConfirmation)

@@ -46,7 +46,7 @@ type Member = {
   readonly views: RecentMap<string, View>
   /** Updates that it has not yet shown to have read, in order of arrival. */
   readonly inbox: { readonly update: Update; readonly atNs: number }[]
-  /** As it last stated it. */
+  /** The incarnation that the member last announced. */
   incarnation: number | undefined
   isSuspected: boolean
   hasLeft: boolean
@@ -113,7 +113,7 @@ export class ViewTracker {
     ) {
       this.#firstSent.set(key, { status, incarnation, atNs })
     }
-    if (member === sender.address) this.#statesOwn(sender, update, atNs)
+    if (member === sender.address) this.#announcesOwnState(sender, update, atNs)
     // A state sync never makes a member dead, so a death that did not arrive by gossip is the sender's own timeout.
     else if (status === 'dead')
       this.#learn(sender, { ...update, by: sender.address }, atNs, 'suspicion-expired')
@@ -142,7 +142,7 @@ export class ViewTracker {
     }
   }
 
-  #statesOwn(member: Member, { status, incarnation }: Update, atNs: number): void {
+  #announcesOwnState(member: Member, { status, incarnation }: Update, atNs: number): void {
     if (incarnation > (member.incarnation ?? -1)) {
       if (member.incarnation !== undefined && member.isSuspected)
         this.#listener.onRefutation?.(member.address)
@@ -191,7 +191,7 @@ function effectOf(
 ): 'replaces' | 'confirms' | 'none' {
   const view = views.get(update.member)
   if (view?.name !== undefined && update.name !== undefined && view.name !== update.name) {
-    // Another member has this address, and counts incarnations of its own. The failure of one says nothing of the other.
+    // Another member has this address and its own incarnation numbers. The failure of one does not apply to the other.
     const isVacant = view.status === 'dead' || view.status === 'left'
     return update.status === 'alive' || (isVacant && update.status === 'suspect')
       ? 'replaces'

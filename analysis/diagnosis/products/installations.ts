@@ -1,4 +1,4 @@
-/** Tells from pod names whether members belong to one installation. Helm begins each name with that of its release. */
+/** Infers from pod names whether members belong to one installation. Helm prefixes each name with its release name. */
 import { withoutRandomSuffix } from '../history/labels.ts'
 
 const PRODUCT = /(?:^|-)(?:loki|mimir|tempo|cortex|pyroscope)(?:-|$)/

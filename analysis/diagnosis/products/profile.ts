@@ -1,4 +1,4 @@
-/** What the rules and the advice need to know about a product. Each product states how it differs from `GENERIC`. */
+/** The profile of a product: the facts that rules and advice need. Each product overrides the values in `GENERIC`. */
 import type { Product } from '../model/coverage.ts'
 import type { Cause, Variant } from '../model/finding.ts'
 
@@ -28,9 +28,9 @@ export type Profile = {
   /** Set if the default log level omits suspicions, so that a quiet log proves nothing. */
   readonly hidesSuspicions?: { readonly name: string; readonly debugLevel: string }
   readonly settings: Settings
-  /** A sentence that ends the fix: what often lies behind this variant, or else this cause, in this product. */
+  /** A sentence appended to the fix, by variant or else by cause, that names a common reason for it in this product. */
   readonly pitfalls: Readonly<Partial<Record<Cause | Variant, string>>>
-  /** What differs in a second gossip pool between datacenters. */
+  /** The port and settings of a second gossip pool between datacenters. */
   readonly wan?: { readonly port: string; readonly settings: Partial<Settings> }
 }
 
@@ -44,9 +44,9 @@ export type Settings = {
   readonly seeds: string
   /** A valid seed, in the product's syntax. `PORT` stands for the gossip port. */
   readonly seedExample: string
-  /** What must agree for members to accept each other. */
+  /** The settings that must match for members to accept each other. */
   readonly cluster: string
-  /** The rest are instructions. This one follows "give it more CPU, and". */
+  /** This and the following fields are instructions. This one completes the phrase "give it more CPU, and". */
   readonly queue: string
   /** How to tolerate longer pauses, if the product allows it. */
   readonly tolerance: string | undefined

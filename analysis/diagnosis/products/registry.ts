@@ -33,7 +33,7 @@ const PROFILES: readonly Profile[] = [
   profileLike(GENERIC, { product: 'swim-rs', transport: 'udp-only' }),
 ]
 
-/** The products on dskit inherit its traces, which do not tell them apart. */
+/** The products built on dskit inherit its `traces`, which therefore cannot distinguish them. */
 const TRACEABLE = PROFILES.filter(({ embeds }) => embeds !== 'dskit')
 
 /** `writers`: the names of the members whose logs were read. Their peers may belong to another product. */
@@ -51,7 +51,7 @@ export function profileOf(
   return first.embeds === 'dskit' && second?.embeds === 'dskit' ? dskit : first
 }
 
-/** The product that printed this text, if it is one that only marks tell from the code it embeds. */
+/** The product whose `marks` match this text. Only these distinguish some products from the code that they embed. */
 export function profileMarkedIn(text: string): Profile | undefined {
   return PROFILES.find(({ marks }) => marks?.test(text))
 }

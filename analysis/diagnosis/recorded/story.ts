@@ -1,4 +1,4 @@
-/** The tables of a stored or live run. */
+/** The input for diagnosing a stored or live run: its state changes, probes and packet evidence. */
 
 import type { AccuserState } from '../../records/accuser-state.ts'
 import type { PacketEvidence } from '../../records/packet-evidence.ts'
@@ -8,7 +8,7 @@ import type { UnansweredPing } from '../../records/unanswered-ping.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type CountedRejections, countedRejections } from './counted-rejections.ts'
 
-/** A released type. All lists are in time order. */
+/** The recorded data of a run, with all lists in time order. This is a released type, so its field names are fixed. */
 export type Story = {
   /** For titles, such as the id of a run. */
   readonly label: string

@@ -8,7 +8,7 @@ import type { Rule } from './rule.ts'
 /** In probe intervals: a suspicion that no peer confirms lasts up to this long in a small cluster. */
 const DETECTION = 30
 
-/** Two live members with one name conflict again at every state sync, of which this time holds several. */
+/** Two live members with one name conflict again at every state sync, and this time spans several syncs. */
 const SETTLED_S = 120
 
 export const addressChange: Rule = {
@@ -86,7 +86,7 @@ function hasMoved(
   return claims.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
 }
 
-/** In the only log, the conflict ceases: after its writer's own start, or after the writer has given up a peer. */
+/** Whether the conflict stops in the only log, either after its writer's own start or after the writer dropped a peer. */
 function hasSettled(member: string, conflicts: readonly Event[], history: History): boolean {
   const { fromS, toS } = spanOf(conflicts)
   const hasAddresses = conflicts.some(

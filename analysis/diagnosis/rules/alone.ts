@@ -5,7 +5,7 @@ import { hostOf, parseAddress } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import type { Detection, Rule } from './rule.ts'
 
-/** A member that has just started complains for less time than this. */
+/** A member that has just started logs these warnings for less time than this. */
 const JOINING_S = 60
 
 export const alone: Rule = {
@@ -54,7 +54,7 @@ export const alone: Rule = {
       ),
       ({ observer }) => observer,
     )
-    const lonely = [...byMember].flatMap(([member, evidence]): Detection[] => {
+    const withoutPeers = [...byMember].flatMap(([member, evidence]): Detection[] => {
       const variant =
         only(evidence, 'ring:few-replicas', 'ring:unhealthy').length > 0
           ? 'few-replicas'
@@ -67,7 +67,7 @@ export const alone: Rule = {
       const isStated = evidence.some(({ signal }) => signal !== 'leaderless')
       return [{ member, evidence, variant, isCertain: isStated && toS > fromS }]
     })
-    return lonely.concat(
+    return withoutPeers.concat(
       [...history.writers].flatMap((member) =>
         belowMinimum(member, byMember.get(member) ?? [], history),
       ),
@@ -128,7 +128,10 @@ function leaderless(history: History): Event[] {
     .flat()
 }
 
-/** The ring has failed ever since a join that reached one member, and no peer shows: no instance can have gone stale. */
+/**
+ * Whether the ring has failed ever since a join that reached one member, with no sign of a peer. No instance can then
+ * have gone stale.
+ */
 export function isTooSmall(errors: readonly Event[], history: History): boolean {
   const joins = only(history.events, 'stream:ok')
   return (

@@ -1,4 +1,4 @@
-/** Declared dead and back repeatedly, with no deeper cause in evidence. */
+/** A member is repeatedly declared dead and returns, with no evidence of a deeper cause. */
 import { isRestart } from '../history/episodes.ts'
 import { burstsOf, only } from '../history/events.ts'
 import { withoutRandomSuffix } from '../history/labels.ts'

@@ -29,7 +29,7 @@ export const mergedClusters: Rule = {
     const contacts = [
       ...contactsBetweenClusters(history, misdirected.length > 0),
       ...mixedList(history),
-      ...joinsAfterStrangersPing(history, misdirected),
+      ...joinsAfterUnknownPing(history, misdirected),
     ]
     if (state.length === 0 && contacts.length === 0) return []
     // An unknown codec alone can also come from another version, or from a feature that is off in one component.
@@ -58,16 +58,16 @@ function mixedList({ events, profile }: History): Event[] {
  * A member that has its peers already is pinged under an unknown name by an unknown member, which then joins together
  * with others. In its own cluster, it would have listed the sender since its start.
  */
-function joinsAfterStrangersPing(history: History, misdirected: readonly Event[]): Event[] {
+function joinsAfterUnknownPing(history: History, misdirected: readonly Event[]): Event[] {
   return [...Map.groupBy(misdirected, ({ observer }) => observer)].flatMap(([member, pings]) => {
     const changes = history
       .of(member)
       .filter(({ traits, subject }) => traits.kind === 'membership' && subject !== member)
-    const firstHeard = new Map(changes.toReversed().map((change) => [change.subject, change]))
+    const firstReports = new Map(changes.toReversed().map((change) => [change.subject, change]))
     const isNew = (change: Event): boolean =>
-      change.signal === 'membership:alive' && firstHeard.get(change.subject) === change
+      change.signal === 'membership:alive' && firstReports.get(change.subject) === change
     const byHost = new Map(
-      [...firstHeard.values()].map((one) => [
+      [...firstReports.values()].map((one) => [
         hostOf(('address' in one.traits && one.traits.address) || ''),
         one,
       ]),
@@ -78,7 +78,7 @@ function joinsAfterStrangersPing(history: History, misdirected: readonly Event[]
       if (!join || !isNew(join) || join.atS < atS - TOGETHER_S || join.atS > atS + SYNC_S) continue
       const wasKnown = (change: Event | undefined): boolean =>
         change !== undefined && change.atS < join.atS - 2 * TOGETHER_S
-      if (!wasKnown(changes[0]) || wasKnown(firstHeard.get(subject))) continue
+      if (!wasKnown(changes[0]) || wasKnown(firstReports.get(subject))) continue
       const newcomers = during(changes, widened(spanOf([join]), TOGETHER_S)).filter(isNew)
       if (newcomers.length > 1) return [...pings, ...newcomers]
     }
@@ -95,8 +95,9 @@ function sentWhileVacant(investigation: Investigation, reusedAtS: number): Event
 }
 
 /**
- * A member lists, probes or syncs with one that is named after another product or installation, or that has only other seeds. A ping
- * for such a member counts too: it passed the label check, so the gossip that comes with it is accepted.
+ * Finds events in which a member lists, probes or syncs with a peer that is named after another product or
+ * installation, or that shares none of its seeds. A ping meant for such a peer counts too: it passed the label check,
+ * so the gossip that comes with it is accepted.
  */
 function contactsBetweenClusters(history: History, wasAddressReused: boolean): Event[] {
   if (history.profile.transport !== 'tcp') return []

@@ -1,7 +1,7 @@
 /** One name at two addresses. */
 import type { Detection, Rule } from './rule.ts'
 
-/** A restarted member refutes its previous life once in each of two pools. */
+/** A restarted member refutes its previous process's state once in each of two pools. */
 const REFUTATIONS_MIN = 3
 
 export const nameConflict: Rule = {
@@ -15,7 +15,7 @@ export const nameConflict: Rule = {
       const isReserved = evidence.every(({ traits }) => 'isReserved' in traits && traits.isReserved)
       return { member, evidence, variant: isReserved ? 'reserved' : undefined, isCertain: true }
     })
-    // A member that keeps refuting "alive" messages about itself is competing with a twin.
+    // A member that keeps refuting "alive" messages about itself is competing with another member of the same name.
     const twins = [...Map.groupBy(investigation.open('refutation'), ({ observer }) => observer)]
       .filter(([, evidence]) => evidence.length >= REFUTATIONS_MIN)
       .map(([member, evidence]) => ({ member, evidence, symptoms: [], isCertain: false }))

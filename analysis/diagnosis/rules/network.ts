@@ -1,4 +1,4 @@
-/** Names the cause of failures that belong to a place or to the whole network, as if it were one member. */
+/** Classifies failures that belong to a place or to the whole network, treating that scope as if it were one member. */
 import { byTime, during, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { isFailure } from '../locate/investigation.ts'
@@ -16,12 +16,15 @@ const MOSTLY = 0.8
 /** If half of the probes needed TCP because of loss, TCP would fail too. */
 const UDP_BLOCKED_MIN = 0.5
 
-/** A place is confirmed by as many reporters as a member, and by ten failures for each. */
+/** A fault of a place is confirmed by as many reporters as a member's fault, with ten failures per reporter. */
 const [CERTAIN_REPORTERS_MIN, CERTAIN_FAILURES_MIN] = [3, 30]
-/** Two failed probes, each reported twice, are as much as light loss gives any one member. */
+/** Light loss gives any one member at most two failed probes, each reported twice. */
 const FAINT_MAX = 4
 
-/** A few failed probes each of several members, at about the same time, are more likely one fault than many. */
+/**
+ * Merges the periods of several members that each have only a few failed probes at about the same time, because one
+ * fault is more likely than many.
+ */
 export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; distinct: Period[] } {
   const isFaint = ({ trouble: { symptoms, outages, history }, draft }: Period): boolean =>
     history.hasRoster &&
@@ -74,8 +77,8 @@ function causeOf(
   const relayed = symptoms.filter(
     ({ traits }) => traits.kind === 'probe' && traits.isRelayed && traits.outcome === 'failed',
   ).length
-  const telling = symptoms.length - count('probe:no-direct-ack', 'ping-req') - relayed
-  const isMostly = (...signals: Signal[]): boolean => count(...signals) > MOSTLY * telling
+  const informative = symptoms.length - count('probe:no-direct-ack', 'ping-req') - relayed
+  const isMostly = (...signals: Signal[]): boolean => count(...signals) > MOSTLY * informative
   if (isMostly('stream:connect-timeout')) return 'tcp-blocked'
   if (isMostly('stream:stalled', 'stream:large-lost')) return 'mtu'
   const span = spanOf(symptoms)

@@ -1,4 +1,7 @@
-/** A join works, and the addresses that it then learns never do: they belong to a network that the member cannot reach. */
+/**
+ * A join succeeds, but the peer addresses that it yields never answer: they belong to a network that the member cannot
+ * reach.
+ */
 import { byTime, hasPurpose, only } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf, parseAddress } from '../history/labels.ts'
@@ -40,7 +43,10 @@ export function neverAnswered(investigation: Investigation): Detection[] {
   ]
 }
 
-/** Of one member's failures in one pool, those with peers on such a network, if all of them failed at once. */
+/**
+ * From one member's failures in one pool, selects those with peers on an unreachable network, provided that all these
+ * peers failed right after the join.
+ */
 function sinceJoin(failures: readonly Event[], history: History): Event[] {
   const { observer: member, traits: pool } = failures[0] as Event
   const logged = history
@@ -89,7 +95,10 @@ function sinceJoin(failures: readonly Event[], history: History): Event[] {
     : []
 }
 
-/** A bridge is host-local. So may be any other network, if no peer is listed in that of the seeds. */
+/**
+ * Returns a test for hosts that the member cannot reach. Bridge networks are host-local. Any other network may be too,
+ * if no listed peer is in the seeds' network.
+ */
 function cutOffTest(
   seeds: readonly string[],
   own: readonly string[],

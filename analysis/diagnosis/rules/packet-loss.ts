@@ -15,7 +15,7 @@ const CERTAIN_FAILURES_MIN = 10
 const [IN_OUTAGES_MAX, IN_RESTARTS_MAX] = [0.9, 0.5]
 /** Probes in flight at either end of an outage. */
 const OUTAGE_MARGIN_S = 3
-/** Of the number of streaks that independent losses would give: real loss is somewhat bursty. */
+/** The minimum share of the streaks that independent losses would produce. Real loss is somewhat bursty. */
 const STREAKS_SHARE_MIN = 0.4
 /** An outage begins and ends with a broken streak. */
 const STREAKS_PER_OUTAGE = 2

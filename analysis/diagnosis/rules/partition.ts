@@ -59,7 +59,7 @@ function isIndependent(
   return peersIn(sameSide, subject).size >= 2
 }
 
-/** While its peers got no answer from it, it kept probing them and got no answer either. */
+/** Detects an isolated member: its peers got no answer from it, while it kept probing them and got no answer either. */
 function isolated(trouble: Trouble): Conclusion | undefined {
   const { member, outages, inbound, outbound, symptoms, blackouts, isCorroborated } = trouble
   if (only(symptoms, 'probe:tcp-only').length > 1) return undefined
@@ -79,7 +79,7 @@ function isolated(trouble: Trouble): Conclusion | undefined {
   })
   // Its suspicions of others still arrive after its death, so only one direction is cut.
   const claims = only(outbound, 'suspicion')
-  const heard = outages
+  const stillReceived = outages
     .filter(({ end, next }) => end !== undefined || next === undefined)
     .flatMap((outage) =>
       during(claims, {
@@ -87,8 +87,9 @@ function isolated(trouble: Trouble): Conclusion | undefined {
         toS: durationOf(outage).toS - IN_TRANSIT_S,
       }),
     )
-  if (own.length + heard.length === 0 || peersIn(inbound, member).size === 0) return undefined
-  const evidence = [...new Set(own.concat(heard, inbound))].sort(byTime)
+  if (own.length + stillReceived.length === 0 || peersIn(inbound, member).size === 0)
+    return undefined
+  const evidence = [...new Set(own.concat(stillReceived, inbound))].sort(byTime)
   return { variant: 'isolated', isCertain: isCorroborated, evidence }
 }
 

@@ -6,7 +6,7 @@ import type { Cause, Conclusion, Draft } from '../model/finding.ts'
 
 export type Detection = Conclusion &
   Pick<Draft, 'member' | 'isUnattributed' | 'endedAtS'> & {
-    /** What it explains besides its evidence. By default, all failures of the member around that time. */
+    /** The symptoms that it explains besides its evidence. Defaults to all the member's failures around that time. */
     readonly symptoms?: readonly Event[]
   }
 

@@ -80,7 +80,10 @@ function acceptsWithoutAnswering({ inbound, outages }: Trouble): boolean {
   return accepted > timeouts && accepted * 2 >= (suspicions.length || probes)
 }
 
-/** The same process came back and had noticed nothing. If it had been cut off, its own probes would have failed. */
+/**
+ * Whether the same process resumed without having seen any failure. If it had been cut off, its own probes would have
+ * failed.
+ */
 function resumedUnaware({ member, history, outages, outbound }: Trouble): boolean {
   return (
     outages.length > 0 &&

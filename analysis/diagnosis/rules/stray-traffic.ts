@@ -1,12 +1,12 @@
-/** Something that is not a member, such as a scraper or a health check, connects to the gossip port. */
+/** A client that is not a member, such as a scraper or a health check, connects to the gossip port. */
 import { byTime, during, gapsOf, hasPurpose, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
 
-/** A connection that closes without a word can be a member shutting down. A health check does it again and again. */
+/** A connection that closes without data can be a member shutting down. A health check does so repeatedly. */
 const SILENT_CONNECTIONS_MIN = 3
-/** Between the longest and the shortest gap of a periodic check. */
+/** The largest ratio between the long and the short gaps of a periodic check. */
 const UNEVENNESS_MAX = 1.25
 /** In probe intervals: a member with a wrong key is suspected well within this time. */
 const SUSPECTED_WITHIN = 30
@@ -56,7 +56,7 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   const isMember = history.members.has(source) || syncsWith(source, history).length > 0
   if (source !== '' && !isMember && events.every(isPlaintext) && isScheduled(events, history))
     return true
-  // A host that no member list has may be a member with another key, unless it never says anything.
+  // A host that is in no member list may be a member with another key, unless it never sends any data.
   if (!isMember)
     return (
       events.every(isSilent) &&

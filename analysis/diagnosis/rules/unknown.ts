@@ -1,4 +1,4 @@
-/** Something keeps going wrong, and no other rule says what. */
+/** The fallback for repeated failures that no other rule explains. */
 import { burstsOf, hasPurpose, only, SAME_SECOND_S } from '../history/events.ts'
 import type { Rule } from './rule.ts'
 

@@ -1,4 +1,4 @@
-/** A member is silent, and the evidence does not tell down, stalled and cut off apart. */
+/** A member is silent, and the evidence does not show whether it is down, stalled or cut off. */
 import { burstsOf, hasPurpose, only, SAME_SECOND_S, spanOf, widened } from '../history/events.ts'
 import type { Trouble } from '../locate/trouble.ts'
 import { usesUdp } from '../products/profile.ts'

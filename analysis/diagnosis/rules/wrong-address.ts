@@ -21,7 +21,10 @@ import { unansweredConnections } from './inbound.ts'
 import { BRIDGE, BRIDGE_RANGE, HOST_LOCAL, hostsOf, neverAnswered } from './never-answered.ts'
 import type { Detection, Rule } from './rule.ts'
 
-/** The member's own TCP probes all work, so it suspects nobody. Under loss, it would suspect a peer every few acks. */
+/**
+ * The member's own TCP probes all succeed, so it raises no suspicions. Under loss, it would suspect a peer every few
+ * acks.
+ */
 const ACKS_PER_SUSPICION_MIN = 8
 const NO_ROUTE_MIN = 3
 /** Two returns that fail at once can be chance. */
@@ -145,7 +148,7 @@ function reused(investigation: Investigation): Detection[] {
   })
 }
 
-/** It keeps rejoining, so it runs, and it alone has an address of a host-local network. */
+/** Whether the member keeps rejoining, so is running, and is the only one with an address on a host-local network. */
 function isOnlyOneOnBridge({ member, history }: Trouble): boolean {
   const hosts = hostsOf(member, history)
   if (hosts.length === 0 || !hosts.every((host) => HOST_LOCAL.test(host))) return false
@@ -252,7 +255,7 @@ function hostLocal(investigation: Investigation): Detection[] {
 
 const isLocalHost = (host: string): boolean => isLoopback(host) || HOST_LOCAL.test(host)
 
-/** Its seeds are addresses of a real network. */
+/** Whether the member's seeds are addresses outside any host-local network. */
 function hasOuterSeeds(member: string, { configuration }: History): boolean {
   const hosts = configuration.seedsOf(member).filter(parseAddress).map(hostOf)
   return hosts.length > 0 && !hosts.some(isLocalHost)
@@ -281,7 +284,7 @@ function pingsItself(investigation: Investigation): Detection[] {
   return [{ member: undefined, evidence, symptoms, variant: 'local-network', isCertain: false }]
 }
 
-/** It alone has a loopback address, or one of a network that exists only within its host. */
+/** Whether this is the only member with a loopback or host-local address. */
 export function hasLocalAddress(member: string, history: History): boolean {
   if (!hostsOf(member, history).some(isLocalHost)) return false
   let hasOthers = false

@@ -1,4 +1,4 @@
-/** What there is to say of a comparison: the verdict and its doubts, how it came to be, what explains it. */
+/** The report of a comparison: the verdict and warnings, then the individual runs and the details that explain it. */
 
 import { blocksChart } from '../../charts/comparison-blocks.ts'
 import { changesChart } from '../../charts/comparison-changes.ts'

@@ -1,4 +1,4 @@
-/** Everything that a report of a comparison shows. What is absent was not recorded. */
+/** The input for a comparison report. A field is absent if its data was not recorded. */
 
 import type { RttHistograms } from '../../charts/comparison-distribution.ts'
 import type { Sides } from '../../charts/comparison-runs.ts'
@@ -9,7 +9,7 @@ import type { Comparison } from '../../records/comparison.ts'
 import type { Link } from '../document.ts'
 import type { DiffTools } from '../syscalls/syscall-diff.ts'
 
-/** What the runs of one side are, in words of the reader. */
+/** The label and description of one side's runs. */
 export type SideAbout = {
   readonly label: string
   /** `10 runs of commit a1b2c3d4`. */
@@ -20,11 +20,11 @@ export type ComparisonFindings = {
   readonly comparison: Comparison
   readonly sides: Sides
   readonly about: { readonly base: SideAbout; readonly candidate: SideAbout }
-  /** How it was measured, in words: blocks, design, seed. */
+  /** Phrases that describe the method: blocks, design and seed. */
   readonly facts: readonly string[]
   /** RTT histograms, if available. */
   readonly rtts: RttHistograms | undefined
-  /** How their distributions differ, quantile by quantile. */
+  /** The difference between the RTT distributions at each quantile. */
   readonly shift: ShiftFunction | undefined
   /** Change per RTT segment; undefined if a side has no segments. */
   readonly segments: SegmentChanges | undefined

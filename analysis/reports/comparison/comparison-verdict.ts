@@ -1,4 +1,4 @@
-/** A comparison in words: the verdict first, then what each primary metric says. */
+/** The wording of a comparison: the verdict first, then the result for each primary metric. */
 
 import { plural } from '../../formatting/format.ts'
 import {
@@ -42,7 +42,7 @@ export function verdictSentences({ metrics, verdict, reason, failures }: Compari
   return [...decisive, ...others].map(sentence)
 }
 
-/** The text that follows the verdict's word. What is established comes before what is only bounded. */
+/** The text that follows the verdict's word. Conclusive results come before inconclusive ones. */
 export function headline(comparison: Comparison): string {
   const { failures, metrics } = comparison
   if (failures === undefined) return metricsHeadline(comparison)
@@ -98,7 +98,7 @@ function clause(metric: MetricComparison): string {
     : `${title} is only bounded: ${changeIntervalText(metric, interval)}`
 }
 
-/** Why the first open metric is open, and how to settle them all. */
+/** Explains why the first inconclusive metric is undecided, and how many blocks would decide them all. */
 function advice(open: readonly MetricComparison[], options: Comparison['options']): string[] {
   const measured = open.filter(({ change }) => change !== null)
   const reason = measured[0]?.reason
@@ -130,8 +130,9 @@ function sentence(metric: MetricComparison): string {
         metric.blocksToDecide === null
           ? ''
           : `; about ${plural(metric.blocksToDecide, 'block')} in total should be enough`
-      const doubt = interval === '' ? '' : ` (${interval})`
-      const what = metric.change === null ? '' : `${changeText(metric, metric.change)}${doubt}, `
+      const intervalNote = interval === '' ? '' : ` (${interval})`
+      const what =
+        metric.change === null ? '' : `${changeText(metric, metric.change)}${intervalNote}, `
       return `${metric.title} is inconclusive: ${what}${why}${more}.`
     }
   }

@@ -1,4 +1,4 @@
-/** Every metric of a comparison in a row. */
+/** The table of a comparison's metrics, one per row. */
 import { ABSENT } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
@@ -6,9 +6,9 @@ import { type Cell, type Table, tableOf } from '../document.ts'
 import { VERDICT_TONES } from './comparison-verdict.ts'
 
 /**
- * In each row the change is what lies between base and candidate: these are means over the runs compared, and no
- * medians of each side by itself, which may point the other way. Metrics that neither side has are left out, unless they decide. `p or q` is the adjusted p of those that
- * decide and the q of the others.
+ * Base and candidate are the means over the compared runs, so they differ by exactly the change shown. Each side's own
+ * median could point the other way. Metrics that neither side has are omitted unless they are primary. `p or q` is the
+ * adjusted p for primary metrics and q for the others.
  */
 export function metricTable(
   { metrics }: Comparison,
@@ -46,18 +46,18 @@ function cellsOf(metric: MetricComparison): Cell[] {
     changeText(metric, metric.change),
     changeIntervalText(metric, metric.interval),
     verdictCell(metric),
-    chanceText(metric),
+    significanceText(metric),
     `${base.runs} + ${candidate.runs}`,
   ]
 }
 
-function chanceText({ role, pAdjusted, q }: MetricComparison): string {
+function significanceText({ role, pAdjusted, q }: MetricComparison): string {
   const [name, value] = role === 'primary' ? ['p', pAdjusted] : ['q', q]
   if (value === null) return ABSENT
   return value < 0.001 ? `${name} < 0.001` : `${name} ${value.toFixed(3)}`
 }
 
-/** What is only explored shall not shout. */
+/** Only the verdicts of primary metrics are coloured, so that exploratory ones do not draw attention. */
 function verdictCell({ verdict, role }: MetricComparison): Cell {
   if (role === 'primary') return { text: verdict, tone: VERDICT_TONES[verdict] }
   const isClaim = verdict === 'regression' || verdict === 'improvement'

@@ -1,4 +1,4 @@
-/** Where the round trip goes on both sides: which of its segments the change sits in. */
+/** Compares the RTT segments of both sides, to show in which of them a change occurred. */
 
 import { ABSENT, formatDuration } from '../../formatting/format.ts'
 import { levelOf, rulerOf } from '../../metrics/comparison/scale.ts'
@@ -14,7 +14,7 @@ export function segmentChanges(
 ): SegmentChanges | undefined {
   const changes = SEGMENT_NAMES.map((name) => {
     const [before, after] = [p50sOf(base, name), p50sOf(candidate, name)]
-    // On the same scale as the round trip that they are parts of, or they would tell of another change.
+    // Segments are averaged on the same scale as the RTT, or their changes would not be consistent with the RTT's.
     const ruler = rulerOf({ marginAbsolute: null }, before, after, 0)
     return {
       label: SEGMENT_LABELS[name],
@@ -36,11 +36,11 @@ export function segmentChangeBlocks(changes: SegmentChanges | undefined): (Block
   ])
   const columns = ['segment', 'base', 'candidate', 'difference']
   const ranks = [0, 1, 1, 0]
-  return [textOf(mostMoved(changes)), tableOf('RTT segments', { columns, rows }, { ranks })]
+  return [textOf(largestChangeText(changes)), tableOf('RTT segments', { columns, rows }, { ranks })]
 }
 
-/** The segment that moved most, in words; nothing where none did. */
-function mostMoved(changes: SegmentChanges): string {
+/** Names the segment that changed most. Empty if none changed. */
+function largestChangeText(changes: SegmentChanges): string {
   const moved = changes.flatMap(({ label, baseS, candidateS }) =>
     baseS === null || candidateS === null ? [] : [{ label, byS: candidateS - baseS }],
   )

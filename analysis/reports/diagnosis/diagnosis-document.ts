@@ -23,7 +23,7 @@ import { type ProbeDetails, stepsPart } from './suspicion-steps.ts'
 import { spanText } from './time-text.ts'
 
 export type DocumentOptions = {
-  /** What was read, such as `3 logs`. */
+  /** Describes the input, such as `3 logs`. */
   readonly label: string
   /** Report only on this member. */
   readonly member?: string | undefined

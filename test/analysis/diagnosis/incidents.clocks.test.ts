@@ -52,7 +52,7 @@ describe('clocks', () => {
     }
   })
 
-  test('members that started together are aligned by that alone, even if one heard of another late', () => {
+  test('members that started together are aligned by that alone, even if one learned of another late', () => {
     const writers = NAMES.slice(0, 12)
     const aheadS = (writer: string): number => ((writers.indexOf(writer) * 53) % 170) - 85
     const start = writers.flatMap((writer) =>

@@ -42,7 +42,7 @@ describe('churn', () => {
     logged(100 + missedS, node(5), GOSSIPED, VICTIM),
   ]
 
-  test('a leave that one peer missed is no failure', () => {
+  test('a leave that one peer missed is not a failure', () => {
     const ownLog = logged(99.5, VICTIM, { kind: 'stopping' })
     for (const missedS of [-1, 0, 20]) {
       for (const own of [[], [ownLog]])
@@ -50,7 +50,7 @@ describe('churn', () => {
     }
   })
 
-  test('a forced leave is one', () => {
+  test('a forced leave is a failure', () => {
     assert.equal(causes(byAll(100, GOSSIPED), byAll(120, LEFT)), 'unreachable')
   })
 
@@ -70,7 +70,7 @@ describe('churn', () => {
     61: 'unreachable',
   })
 
-  test('a member that refutes a rumour of its death at once did not stall', () => {
+  test('a member that immediately refutes a gossiped death did not stall', () => {
     const rumour = [
       logged(200, node(0), GOSSIPED, node(8)),
       logged(201.5, node(8), REFUTE, node(0)),
@@ -89,7 +89,7 @@ describe('churn', () => {
     )
   })
 
-  test('a death that only a faulty observer reports is no incident, unless healthy ones agree', () => {
+  test('a death that only a faulty observer reports is not an incident, unless healthy ones agree', () => {
     const all = [...roster([VICTIM]), ...udpBlocked(100, 400), ...outage(node(8), [VICTIM], 200)]
     assert.equal(causes(all), 'udp-blocked')
     assert.equal(causes(all, byAll(205, GOSSIPED, node(8))), 'unreachable,udp-blocked')

@@ -1,4 +1,4 @@
-/** The thresholds for faults of a place or the whole network, for hearsay, and for the end of an incident. */
+/** The thresholds for faults of a place or the whole network, for second-hand reports, and for the end of an incident. */
 import { describe } from 'node:test'
 import { isFailure } from '../../../analysis/diagnosis/locate/investigation.ts'
 import { widespreadIn } from '../../../analysis/diagnosis/locate/widespread.ts'
@@ -151,7 +151,7 @@ describe('widespread failures', () => {
   )
 })
 
-describe('hearsay long after a fault', () => {
+describe('second-hand reports long after a fault', () => {
   const refuted = (count: number, gapS: number): string =>
     causes(
       udpBlocked(100, 190),

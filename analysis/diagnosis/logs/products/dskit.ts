@@ -117,7 +117,7 @@ export const dskit: MessageTable = {
       /^(?!could not find advertise).*[Nn]o (?:useable )?address found for (?:interfaces )?\[/,
       noAdvertiseAddress,
     ],
-    // All that a dns+ seed logs. Other services are looked up in the same way.
+    // This is the only message for a dns+ seed that fails. Other services are looked up in the same way.
     [
       /^failed to lookup (?:IP addresses|SRV records)|^IP address lookup yielded no results/,
       (_, { field }) =>

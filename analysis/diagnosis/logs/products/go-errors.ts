@@ -10,7 +10,7 @@ export const HTTP_BYTES: readonly string[] = ['67', '68', '71', '72', '79', '80'
 const SIDECAR_HOSTS: readonly string[] = ['127.0.0.6', '::6']
 const PROXY_ERROR =
   /upstream connect error|no healthy upstream|status(?: code)?:? 50[23]\b|50[23] (?:Bad Gateway|Service Unavailable)/
-/** The last: a connection that went to the usual ports of Consul's mesh gateway, and not as an HTTP request. */
+/** The last alternative matches a non-HTTP connection to the usual ports of Consul's mesh gateway. */
 const GATEWAY_ERROR =
   /Remote DC has no server currently reachable|No path to datacenter|no mesh gateways|does not encode a datacenter|^(?!.*"http).{0,400}(?:->|dial tcp )\S{1,60}:8?443: /i
 
@@ -74,7 +74,7 @@ export function rejectionReason(error: string): Reason | undefined {
   return REJECTIONS.find(([pattern]) => pattern.test(error))?.[1]
 }
 
-/** What a failed TCP exchange with `subject` shows. Undefined if the error is not about the connection. */
+/** Classifies a failed TCP connection with `subject`. Undefined if the error is not about the connection. */
 export function streamFailure(
   purpose: Stream['purpose'],
   subject: string,
@@ -147,7 +147,7 @@ function seedProblem(error: string): 'no-port' | 'malformed' | 'not-gossip' | un
     : undefined
 }
 
-/** What a failure to open the gossip port says about it. */
+/** Classifies a failure to open the gossip port. */
 export function bindFailure(_groups: unknown, { text }: Message): Fact | undefined {
   const [, port, error = ''] = /(?::(\d+): )?(?:bind|socket): (.*)/.exec(text) ?? []
   if (/address already in use|Only one usage/.test(error))

@@ -4,7 +4,7 @@ import type { Observation } from '../../model/observation.ts'
 
 type WithoutContext<Each> = Each extends unknown ? Omit<Each, 'atS' | 'observer' | 'ref'> : never
 
-/** What a message states, apart from who logged it and when. */
+/** The content of a message, without its writer and time. */
 export type Fact = WithoutContext<Observation>
 
 export type Message = {
@@ -45,7 +45,7 @@ export const harmless: Reading = () => []
 
 const JOIN_COUNTS = ['joined_nodes', 'reached_nodes', 'number_of_nodes', 'peers']
 
-/** Some programs report a completed join even if it reached nobody. */
+/** Reads a completed join. Some programs report one even if it reached no member. */
 export const joined: Reading = (_, { field }) => {
   const count = JOIN_COUNTS.map(field).find((one) => one !== '')
   if (count === '0') return []

@@ -19,8 +19,8 @@ const unhealthy = (address: string): Fact => ({
 
 const tooFew: Reading = (_, { text }) => {
   const listed = /unhealthy instances: ([\w.:[\],-]+)/.exec(text)?.[1]?.split(',') ?? []
-  // Older versions list nobody. A ring without any instance has another error.
-  // A quorum above 2 is rarely configured: those versions raise it for each instance that is not active.
+  // Older versions do not list the instances. A ring without any instance has a different error. A quorum above 2 is
+  // rarely configured, but those versions raise it for each instance that is not active.
   if (listed.length === 0 && /could only find 0|at least [3-9] live/.test(text))
     return unhealthy('')
   if (listed.length === 0) return { kind: 'ring', reason: 'few-replicas', subject: '' }

@@ -16,7 +16,7 @@ const STATES = { Join: 'alive', Failed: 'dead', Leave: 'left', Reap: 'reaped' } 
 const memberEvent: Reading = ([event, name, address], { text }) => {
   const fact = membership(STATES[event as keyof typeof STATES], name, address)
   if (fact === undefined || !text.includes('Leave (forced)')) return fact
-  // Serf logs a forced leave only for a member that it holds failed.
+  // Serf logs a forced leave only for a member that it considers failed.
   return [{ kind: 'membership', state: 'dead', subject: name, isRestated: true }, fact]
 }
 
@@ -52,7 +52,7 @@ export const serf: MessageTable = {
       /(?:Intent|Event|Query) queue depth|timed out broadcasting node removal/,
       () => ({ kind: 'overload', isBacklog: true, subject: '' }),
     ],
-    // Serf reconnects only to members that it holds failed.
+    // Serf reconnects only to members that it considers failed.
     [
       /attempting reconnect to (\S.{0,255}?) (\S+:\d+)/,
       ([subject, address]) => ({

@@ -75,7 +75,7 @@ describe('a death is an outage', () => {
     assert.deepEqual([held(135, 136), held(106, 135), held(136, 200)], [true, false, false])
   })
 
-  test('if any reporter is sound, even with a quick return', () => {
+  test('if any reporter is healthy, even with a quick return', () => {
     assert.equal(isOutage(death(), faultyReporter, log(SUSPECT, '2>5', 101), back(106)), true)
   })
 })
@@ -180,7 +180,7 @@ describe('a blackout', () => {
   )
 })
 
-describe('the trouble of a member', () => {
+describe('the failures attributed to a member', () => {
   function trouble(size: number, observations: Observations, faulty: string[] = []) {
     const investigation = investigated(cluster(size), ...observations)
     const faults = {
@@ -202,7 +202,7 @@ describe('the trouble of a member', () => {
     return troubleOf(node(1), faults as never, investigation.history)
   }
 
-  test('is corroborated by three sound peers, or by two in a cluster of four', () => {
+  test('are corroborated by three healthy peers, or by two in a cluster of four', () => {
     const [two, three] = [log(TIMEOUT, '2>1 3>1'), log(TIMEOUT, '2>1 3>1 4>1')]
     assert.deepEqual(
       [trouble(4, [two]), trouble(5, [three])].map(({ isCorroborated }) => isCorroborated),
@@ -217,13 +217,13 @@ describe('the trouble of a member', () => {
     assert.ok(doubtful.every(({ isCorroborated }) => !isCorroborated))
   })
 
-  test('has a miss rate over the captured probes between its first and last miss', () => {
+  test('have a miss rate over the captured probes between the first and last miss', () => {
     const acks = capture(ACKED, '2>1 '.repeat(5), 99.5)
     assert.equal(trouble(5, [capture(FAILED, '2>1 1>3', 100, 3), acks]).missRate, 0.4)
     assert.equal(trouble(5, [log(FAILED, '2>1 1>3', 100, 3), acks]).missRate, undefined)
   })
 
-  test('keeps the outages and blackouts of the symptoms that it is narrowed to', () => {
+  test('keep the outages and blackouts of the symptoms that they are narrowed to', () => {
     const deaths = [100, 300].flatMap((atS) => [
       log(SUSPECT, '2>1', atS),
       log(DEAD, '2>1', atS + 5),
@@ -242,7 +242,7 @@ describe('the trouble of a member', () => {
 })
 
 describe('a death that a faulty reporter learned of by gossip', () => {
-  test('is no outage if it was only captured', () => {
+  test('is not an outage if it was only captured', () => {
     assert.equal(
       isOutage(log(SUSPECT, '1>5'), capture(GOSSIPED, '1>5', 105), faultyReporter),
       false,

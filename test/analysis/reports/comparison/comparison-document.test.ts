@@ -30,7 +30,7 @@ describe('the document of a comparison', () => {
     ])
   })
 
-  test('has what decides first, then the doubts, then what explains it', () => {
+  test('has the primary metrics first, then warnings, then details', () => {
     assert.deepEqual(outlineOf(document), [
       'table',
       'warnings',
@@ -72,12 +72,12 @@ describe('the document of a comparison', () => {
     assert.deepEqual(partIds(bare), ['metrics', 'runs'])
   })
 
-  test('gives each of its parts and charts a name of its own', () => {
+  test('gives each part and chart a unique id', () => {
     const names = [...partIds(document), ...allCharts(document.blocks).map(({ id }) => id)]
     assert.equal(new Set(names).size, names.length)
   })
 
-  test('tells what it found out about the machine', () => {
+  test("reports the machine's noise floor", () => {
     const noise = 'Two runs of one build differ by 3 %.'
     assert.match(saidIn(comparisonDocument(sampleView({ change: 0 }), noise)), /differ by 3 %/)
   })

@@ -14,7 +14,7 @@ describe('a verdict in words', () => {
     assert.match(faster ?? '', /^RTT p50 is \d+\.\d % lower \(/)
   })
 
-  test('tells no change from not knowing', () => {
+  test('distinguishes no change from an inconclusive result', () => {
     const [same] = verdictSentences(sampleView({ change: 0, spread: 0.01 }).comparison)
     assert.match(same ?? '', /^RTT p50 is the same within the margin: /)
     const [unknown] = verdictSentences(sampleView({ change: 0.05, spread: 0.1 }).comparison)
@@ -28,7 +28,7 @@ describe('a verdict in words', () => {
     assert.match(single ?? '', /^RTT p50 is inconclusive: \+\d+\.\d %, only 1 of the 6/)
   })
 
-  test('begins with the metric that made it', () => {
+  test('begins with the metric that decided it', () => {
     const view = sampleView({ change: 0.2, options: { primary: ['rtt.p99', 'rtt.p50'] } })
     const metrics = view.comparison.metrics.map((metric) =>
       metric.metric === 'rtt.p99' ? { ...metric, verdict: 'equivalent' as const } : metric,
@@ -38,7 +38,7 @@ describe('a verdict in words', () => {
     assert.match(sentences[1] ?? '', /^RTT p99/)
   })
 
-  test('is there also when nothing that decides was measured', () => {
+  test('exists even if no primary metric was measured', () => {
     const { comparison } = sampleView({ change: 0, options: { primary: ['detection.all'] } })
     assert.deepEqual(verdictSentences(comparison), ['None of the primary metrics was measured.'])
   })

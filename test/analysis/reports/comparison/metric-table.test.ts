@@ -14,7 +14,7 @@ describe('the metrics of a comparison', () => {
     return row ?? []
   }
 
-  test('are a row each, those that decide apart', () => {
+  test('have a row each, with the primary metrics in a separate table', () => {
     const [title, , , change, , verdict, chance, runs] = rowOf('primary')
     assert.equal(title, 'RTT p99')
     assert.match(String(change), /^\+[\d.]+ %$/)
@@ -23,7 +23,7 @@ describe('the metrics of a comparison', () => {
     assert.equal(runs, '10 + 10')
   })
 
-  test('have a base and a candidate that lie apart by the change', () => {
+  test('have a base and a candidate that differ by the change', () => {
     const [, base, candidate, change] = rowOf('primary').map(String).map(Number.parseFloat)
     assert.ok(base && candidate && change)
     assert.ok(
@@ -32,7 +32,7 @@ describe('the metrics of a comparison', () => {
     )
   })
 
-  test('that are there to explore have a q, and do not shout', () => {
+  test('that are exploratory have a q and are not highlighted', () => {
     const [title, , , , , verdict, chance] = rowOf('exploratory')
     assert.equal(title, 'RTT p50')
     assert.equal(verdict, 'regression')
@@ -44,7 +44,7 @@ describe('the metrics of a comparison', () => {
     assert.deepEqual(columnsByRank(table).slice(0, 3), ['metric', 'change', 'verdict'])
   })
 
-  test('that neither side has are left out, unless they decide', () => {
+  test('that neither side has are omitted unless they are primary', () => {
     const unknown = comparison.metrics.map((metric) => ({
       ...metric,
       base: { ...metric.base, runs: 0 },

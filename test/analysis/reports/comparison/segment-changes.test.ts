@@ -7,7 +7,7 @@ import {
 import { rowsIn, saidIn } from '../../../support/in-document.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
-test('segments of both sides show which of them moved', () => {
+test('the segments of both sides show which one changed', () => {
   const run = shownRun()
   const { segments } = run.rtt
   assert.ok(segments !== null)
