@@ -2,7 +2,7 @@
 import type { LiveUpdate } from '../reports/live/live-update.ts'
 import { LiveAside } from './live/aside.ts'
 import { countDownFrom, showFinishing } from './live/countdown.ts'
-import { showHands } from './live/hands.ts'
+import { showControls } from './live/hands.ts'
 import { LivePlots } from './live/plots.ts'
 import { isPressed, whenReleased } from './live/press.ts'
 import { replaceChanged } from './live/replace-changed.ts'
@@ -20,7 +20,7 @@ function show(): void {
   const { html, charts, members } = newest
   replaceChanged(live, html)
   plots.draw(charts, members)
-  showHands(newest)
+  showControls(newest)
   aside.refresh()
 }
 

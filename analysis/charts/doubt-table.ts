@@ -5,7 +5,7 @@ import type { DataTable } from './chart.ts'
 
 const ROWS_MAX = 200
 
-export function doubtTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): DataTable {
+export function statePeriodsTable(counts: ReadonlyMap<string, readonly ViewCounts[]>): DataTable {
   const rows: { from: number; cells: string[] }[] = []
   for (const [member, steps] of counts) {
     let open:

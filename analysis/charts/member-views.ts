@@ -13,7 +13,7 @@ import type { ViewChange } from '../records/view-change.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
-import { doubtTable } from './doubt-table.ts'
+import { statePeriodsTable } from './doubt-table.ts'
 import { shortNames } from './short-names.ts'
 
 /** Up to this many members all get a strip of their own. */
@@ -80,7 +80,7 @@ export function memberViewsChart({ changes, members, durationS, faults }: Member
         ],
       },
     ),
-    table: doubtTable(counts),
+    table: statePeriodsTable(counts),
   }
 }
 

@@ -23,7 +23,9 @@ type PlotPoint = {
 type ValueWithInterval = { readonly at: number; readonly low: number; readonly high: number }
 
 /** Returns undefined if no point has both metrics. */
-export function speedAndMistakesChart(points: readonly MeasuredPoint[]): Chart | undefined {
+export function detectionVsFalsePositivesChart(
+  points: readonly MeasuredPoint[],
+): Chart | undefined {
   const plotted = points.flatMap(plotPointOf)
   if (plotted.length === 0) return undefined
   const bySide = [...Map.groupBy(plotted, ({ point }) => point.side)]

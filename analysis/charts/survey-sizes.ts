@@ -21,7 +21,7 @@ type PointSizes = {
 }
 
 /** Returns undefined if every member always saw the full cluster. */
-export function surveySizesChart(points: readonly MeasuredPoint[]): Chart | undefined {
+export function sweepSizesChart(points: readonly MeasuredPoint[]): Chart | undefined {
   const entries = points
     .map((point): PointSizes => {
       const sizes = sizesOverRuns(point.records)

@@ -11,7 +11,7 @@ import { HUES } from './speed-and-mistakes.ts'
 const AXES = { seconds: 'duration-short', count: 'number', bytes: 'bytes-short' } as const
 
 /** Returns undefined if the metric was measured at fewer than two values. */
-export function sweptFigureChart(
+export function sweptMetricChart(
   points: readonly MeasuredPoint[],
   flag: string,
   figureName: RunsFigureName,

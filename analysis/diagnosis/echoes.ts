@@ -6,7 +6,7 @@ import { durationOf } from './history/episodes.ts'
 import { burstsOf, only, overlaps, spanOf, widened } from './history/events.ts'
 import { isDeath } from './locate/investigation.ts'
 import { AFTERMATH_S } from './locate/locate.ts'
-import type { Trouble } from './locate/trouble.ts'
+import type { MemberFailures } from './locate/trouble.ts'
 import { MEMBERS_MIN } from './locate/widespread.ts'
 import type { Event, Span } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
@@ -30,9 +30,15 @@ const IMPAIRING: readonly Cause[] = [
 ]
 
 /** `others` are the findings so far. A period with too little evidence for a finding is kept without a cause. */
-export function withoutEchoes(periods: readonly Period[], others: readonly Draft[]): Period[] {
+export function withoutSecondaryReports(
+  periods: readonly Period[],
+  others: readonly Draft[],
+): Period[] {
   const faults = periods
-    .filter(({ trouble }) => !hasFewSecondHandReports(trouble) && !isGossipOnly(trouble))
+    .filter(
+      ({ memberFailures }) =>
+        !hasFewSecondHandReports(memberFailures) && !isGossipOnly(memberFailures),
+    )
     .flatMap(({ draft }) => draft ?? [])
     .concat(others)
     .map(({ member, cause, symptoms }) => ({
@@ -42,23 +48,23 @@ export function withoutEchoes(periods: readonly Period[], others: readonly Draft
     }))
   if (faults.length === 0) {
     return periods.map((one) =>
-      isLoneRefutation(one.trouble) ? { ...one, draft: undefined } : one,
+      isLoneRefutation(one.memberFailures) ? { ...one, draft: undefined } : one,
     )
   }
   const impairing = faults.filter(({ cause }) => IMPAIRING.includes(cause))
   const impaired = Map.groupBy(impairing, ({ member }) => member)
   return periods.flatMap((period): Period | [] => {
-    const { trouble, draft } = period
-    const { member, symptoms, outages, history } = trouble
-    const withoutCause = { trouble, draft: undefined }
+    const { memberFailures, draft } = period
+    const { member, symptoms, outages, history } = memberFailures
+    const withoutCause = { memberFailures, draft: undefined }
     const span = spanOf(symptoms)
     const isNear = (fault: Span & Pick<Draft, 'member'>): boolean =>
       fault.member !== member && overlaps(fault, span)
     const isImpaired = (one: string): boolean => impaired.get(one)?.some(isNear) === true
-    if (isGossipOnly(trouble) && faults.some(isNear)) return []
+    if (isGossipOnly(memberFailures) && faults.some(isNear)) return []
     if (draft !== undefined && !isShallow(draft.cause))
-      return hasFewSecondHandReports(trouble) ? withoutCause : period
-    if (hasOnlyImpairedReporters(trouble, isImpaired)) {
+      return hasFewSecondHandReports(memberFailures) ? withoutCause : period
+    if (hasOnlyImpairedReporters(memberFailures, isImpaired)) {
       return [...history.writers].every(isImpaired) ? withoutCause : []
     }
     // Over TCP, pings wait for the same few writers as the connections to the faulty member.
@@ -68,7 +74,7 @@ export function withoutEchoes(periods: readonly Period[], others: readonly Draft
       outages.length === 0 &&
       (symptoms.length <= COLLATERAL_MAX || isHeldUp) &&
       impairing.some(isNear)
-    return isCollateral || hasFewSecondHandReports(trouble) ? withoutCause : period
+    return isCollateral || hasFewSecondHandReports(memberFailures) ? withoutCause : period
   })
 }
 
@@ -76,7 +82,7 @@ export function withoutEchoes(periods: readonly Period[], others: readonly Draft
  * Whether the only symptom is one refutation in a large cluster. A faulty member outside the input is then just as
  * likely to have raised the suspicion.
  */
-function isLoneRefutation({ symptoms: [first, second], history }: Trouble): boolean {
+function isLoneRefutation({ symptoms: [first, second], history }: MemberFailures): boolean {
   return (
     first?.traits.kind === 'refutation' &&
     second === undefined &&
@@ -86,7 +92,7 @@ function isLoneRefutation({ symptoms: [first, second], history }: Trouble): bool
 }
 
 /** Whether no member is known to have failed to reach this one, and it was never considered dead for long. */
-function isGossipOnly({ symptoms, outages, history }: Trouble): boolean {
+function isGossipOnly({ symptoms, outages, history }: MemberFailures): boolean {
   return (
     outages.every((one) => durationOf(one).toS - (one.death?.atS ?? 0) <= REFUTED_S) &&
     symptoms.every(
@@ -97,7 +103,7 @@ function isGossipOnly({ symptoms, outages, history }: Trouble): boolean {
 
 /** Whether only impaired members failed to reach this one or considered it dead for long. */
 function hasOnlyImpairedReporters(
-  { member, symptoms, outages, history }: Trouble,
+  { member, symptoms, outages, history }: MemberFailures,
   isImpaired: (member: string) => boolean,
 ): boolean {
   const isByImpaired = (event: Event): boolean =>
@@ -123,7 +129,7 @@ function hasOnlyImpairedReporters(
   })
 }
 
-function hasFewSecondHandReports({ symptoms, outages, history }: Trouble): boolean {
+function hasFewSecondHandReports({ symptoms, outages, history }: MemberFailures): boolean {
   return (
     symptoms.length <= SECOND_HAND_MAX &&
     burstsOf(symptoms, AFTERMATH_S).length <= SECOND_HAND_BURSTS_MAX &&

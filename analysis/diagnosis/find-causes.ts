@@ -1,11 +1,11 @@
 /** Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures. */
 
-import { withoutEchoes } from './echoes.ts'
+import { withoutSecondaryReports } from './echoes.ts'
 import { burstsOf, byTime, only, overlaps, peersIn, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Investigation } from './locate/investigation.ts'
 import { AFTERMATH_S, coincide, locate } from './locate/locate.ts'
-import type { Trouble } from './locate/trouble.ts'
+import type { MemberFailures } from './locate/trouble.ts'
 import { withListings } from './logs/listed-findings.ts'
 import type { Event } from './model/event.ts'
 import { type Cause, type Draft, type Finding, isShallow } from './model/finding.ts'
@@ -30,7 +30,7 @@ export function findCauses(investigation: Investigation): Causes {
   const { history } = investigation
   const detected = detect(investigation, (rule) => rule.detect?.(investigation))
   const disruptions = detected.map(({ symptoms }) => spanOf(symptoms))
-  const { troubles, widespread, scattered } = locate(investigation, disruptions)
+  const { perMember, widespread, scattered } = locate(investigation, disruptions)
   const drafts = [...detected]
   const unclassified: (readonly Event[])[] = []
   const take = (draft: Draft | undefined, symptoms: readonly Event[]): void => {
@@ -38,9 +38,9 @@ export function findCauses(investigation: Investigation): Causes {
     else drafts.push(draft)
   }
   for (const fault of widespread) take(networkCause(fault, history, true), fault.symptoms)
-  const periods = troubles.flatMap((trouble) => periodsOf(trouble, classify))
-  const { faint, distinct } = faintPeriods(withoutEchoes(periods, drafts))
-  for (const { trouble, draft } of distinct) take(draft, trouble.symptoms)
+  const periods = perMember.flatMap((memberFailures) => periodsOf(memberFailures, classify))
+  const { faint, distinct } = faintPeriods(withoutSecondaryReports(periods, drafts))
+  for (const { memberFailures, draft } of distinct) take(draft, memberFailures.symptoms)
   for (const symptoms of faint)
     take(networkCause({ place: undefined, symptoms, linkShare: 1 }, history, true), symptoms)
   const clusterWide = networkCause(
@@ -99,10 +99,10 @@ function detect(
   )
 }
 
-function classify(trouble: Trouble): Draft | undefined {
-  const { member, symptoms } = trouble
+function classify(memberFailures: MemberFailures): Draft | undefined {
+  const { member, symptoms } = memberFailures
   for (const rule of RULES) {
-    const conclusion = rule.classify?.(trouble)
+    const conclusion = rule.classify?.(memberFailures)
     if (conclusion !== undefined)
       return { ...conclusion, cause: rule.cause, member, symptoms, isPeriod: true }
   }

@@ -1,12 +1,12 @@
 /** Splits the failures of one member into periods that have different causes, or lie far apart. */
 import { durationOf } from './history/episodes.ts'
 import { during, only, REFUSALS, spanOf } from './history/events.ts'
-import { narrowed, type Trouble } from './locate/trouble.ts'
+import { type MemberFailures, narrowed } from './locate/trouble.ts'
 import type { Event } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
 
-export type Period = { readonly trouble: Trouble; readonly draft: Draft | undefined }
-type Classify = (trouble: Trouble) => Draft | undefined
+export type Period = { readonly memberFailures: MemberFailures; readonly draft: Draft | undefined }
+type Classify = (memberFailures: MemberFailures) => Draft | undefined
 
 /** A lasting fault shows at least once per state sync interval, and an outage's aftermath is mostly over by then. */
 const QUIET_S = 30
@@ -23,15 +23,20 @@ const FIRM_MIN = 10
 /** These causes do not keep a member dead: it would be back after the next state sync. */
 const SURVIVABLE: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu', 'packet-loss', 'stalled']
 
-export function periodsOf(whole: Trouble, classify: Classify): Period[] {
+export function periodsOf(whole: MemberFailures, classify: Classify): Period[] {
   const periodOf = (symptoms: readonly Event[]): Period => {
-    const trouble = symptoms.length === whole.symptoms.length ? whole : narrowed(whole, symptoms)
-    return { trouble, draft: classify(trouble) }
+    const memberFailures =
+      symptoms.length === whole.symptoms.length ? whole : narrowed(whole, symptoms)
+    return { memberFailures, draft: classify(memberFailures) }
   }
   const joined = (periods: readonly Period[]): Period =>
     periods.length === 1
       ? (periods[0] as Period)
-      : periodOf(periods.flatMap(({ trouble }) => trouble.symptoms).sort((a, b) => a.atS - b.atS))
+      : periodOf(
+          periods
+            .flatMap(({ memberFailures }) => memberFailures.symptoms)
+            .sort((a, b) => a.atS - b.atS),
+        )
   const merged = (
     periods: readonly Period[],
     belongs: (a: Period, b: Period) => boolean,
@@ -57,7 +62,11 @@ export function periodsOf(whole: Trouble, classify: Classify): Period[] {
 }
 
 /** Splits the symptoms wherever nothing failed for a while and the member was not dead. */
-function burstsBetweenOutages({ symptoms, outages, history }: Trouble): (readonly Event[])[] {
+function burstsBetweenOutages({
+  symptoms,
+  outages,
+  history,
+}: MemberFailures): (readonly Event[])[] {
   const spans = outages.map(durationOf)
   const cuts: { index: number; gapS: number }[] = []
   let [next, busyS] = [0, Number.NEGATIVE_INFINITY]
@@ -77,7 +86,8 @@ function burstsBetweenOutages({ symptoms, outages, history }: Trouble): (readonl
 
 function isSameIncident(earlier: Period, later: Period, returns: number): boolean {
   const [one, other] = [earlier.draft?.cause, later.draft?.cause]
-  const gapS = spanOf(later.trouble.symptoms).fromS - spanOf(earlier.trouble.symptoms).toS
+  const gapS =
+    spanOf(later.memberFailures.symptoms).fromS - spanOf(earlier.memberFailures.symptoms).toS
   if (gapS > RECURRENCE_S) return false
   if (one === undefined || other === undefined) return true
   if (one === 'wrong-address' || other === 'wrong-address') return true
@@ -99,7 +109,7 @@ function splitOffFinalDeath(
   period: Period,
   periodOf: (symptoms: readonly Event[]) => Period,
 ): Period[] | undefined {
-  const { symptoms, outages, outbound, inbound, history } = period.trouble
+  const { symptoms, outages, outbound, inbound, history } = period.memberFailures
   const { death, fromS = 0 } = outages.at(-1) ?? {}
   if (death === undefined || !isFinal(period)) return undefined
   const since = { fromS: death.atS, toS: history.span.toS }
@@ -111,21 +121,21 @@ function splitOffFinalDeath(
   if (cut < FIRM_MIN) return undefined
   const before = periodOf(symptoms.slice(0, cut))
   const isSurvivable = before.draft !== undefined && SURVIVABLE.includes(before.draft.cause)
-  const { fromS: startS, toS: endS } = spanOf(before.trouble.symptoms)
+  const { fromS: startS, toS: endS } = spanOf(before.memberFailures.symptoms)
   return isSurvivable && endS - startS >= QUIET_S
     ? [before, periodOf(symptoms.slice(cut))]
     : undefined
 }
 
-function hasOutage({ trouble }: Period): boolean {
-  return trouble.outages.length > 0
+function hasOutage({ memberFailures }: Period): boolean {
+  return memberFailures.outages.length > 0
 }
 
-function isFinal({ trouble }: Period): boolean {
-  const last = trouble.outages.at(-1)
+function isFinal({ memberFailures }: Period): boolean {
+  const last = memberFailures.outages.at(-1)
   return last !== undefined && last.end === undefined && last.next === undefined
 }
 
 function isFirm(period: Period): boolean {
-  return hasOutage(period) || period.trouble.symptoms.length >= FIRM_MIN
+  return hasOutage(period) || period.memberFailures.symptoms.length >= FIRM_MIN
 }

@@ -24,9 +24,9 @@ import {
   type Block,
   type Cell,
   type Document,
-  type Doubt,
   part,
   presentOf,
+  type ReportWarning,
   type Table,
   type Tone,
   textOf,
@@ -136,7 +136,7 @@ function verdictOf(
 
 type MoreRuns = (runs: number) => string
 
-function tooShort({ point, judged }: TriedPoint, goal: Wish, more: MoreRuns): Doubt {
+function tooShort({ point, judged }: TriedPoint, goal: Wish, more: MoreRuns): ReportWarning {
   const hours = hoursOf(point.records)
   const runs = runsToTell(goal, hours / point.records.length)
   return {
@@ -145,7 +145,7 @@ function tooShort({ point, judged }: TriedPoint, goal: Wish, more: MoreRuns): Do
   }
 }
 
-function notCertain({ point: { name, records } }: TriedPoint, more: MoreRuns): Doubt {
+function notCertain({ point: { name, records } }: TriedPoint, more: MoreRuns): ReportWarning {
   return {
     message: `${name} met the targets on average over ${plural(records.length, 'run')}, but the result is not significant`,
     advice: `Add runs: ${more(MORE_RUNS * records.length)}`,

@@ -55,7 +55,7 @@ export type Block =
   | { readonly kind: 'numbers'; readonly numbers: readonly HeadlineNumber[] }
   | { readonly kind: 'facts'; readonly facts: readonly Fact[] }
   | { readonly kind: 'list'; readonly items: readonly ListItem[] }
-  | { readonly kind: 'warnings'; readonly warnings: readonly Doubt[] }
+  | { readonly kind: 'warnings'; readonly warnings: readonly ReportWarning[] }
   /** Files, by paths that are relative to the document. */
   | { readonly kind: 'links'; readonly links: readonly Link[] }
   | Charts
@@ -84,7 +84,7 @@ export type HeadlineNumber = {
 }
 
 export type Fact = readonly [name: string, text: string]
-export type Doubt = Pick<Warning, 'message' | 'advice'>
+export type ReportWarning = Pick<Warning, 'message' | 'advice'>
 export type Link = {
   readonly label: string
   readonly path: string
@@ -198,7 +198,7 @@ export function asideOf(text: string): Block | undefined {
   return text === '' ? undefined : { kind: 'text', text: { text, look: 'quiet' } }
 }
 
-export function warningsOf(warnings: readonly Doubt[]): Block | undefined {
+export function warningsOf(warnings: readonly ReportWarning[]): Block | undefined {
   return warnings.length === 0 ? undefined : { kind: 'warnings', warnings }
 }
 

@@ -33,9 +33,9 @@ import {
   type Block,
   chartsOf,
   type Document,
-  type Doubt,
   part,
   presentOf,
+  type ReportWarning,
   tableOf,
   textOf,
   warningsOf,
@@ -52,7 +52,7 @@ const TABLES: readonly (readonly Metric['key'][])[] = [
   ['bytesPerS', 'packetsPerS', 'cpuCores', 'rssBytes'],
 ]
 
-const OTHER_ESTIMATORS: Doubt = {
+const OTHER_ESTIMATORS: ReportWarning = {
   message:
     'this file has format 1, and its first report used other estimators: times were means and are now medians, and intervals are computed differently, so values and ranks can differ from that report',
   advice: 'The measurements are unchanged. Do not compare values between the two reports.',
@@ -131,9 +131,9 @@ function listOf(texts: readonly string[]): Block | undefined {
   return texts.length === 0 ? undefined : { kind: 'list', items: texts.map((text) => ({ text })) }
 }
 
-function gaps(field: Field): Doubt[] {
+function gaps(field: Field): ReportWarning[] {
   const { runs, plannedRuns, wholeRounds, unavailable, design } = field
-  const warnings: Doubt[] = unavailable.map(({ name, reason }) => ({
+  const warnings: ReportWarning[] = unavailable.map(({ name, reason }) => ({
     message: `could not measure ${name}: ${reason}`,
     advice: null,
   }))

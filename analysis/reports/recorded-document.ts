@@ -19,7 +19,7 @@ import {
 import { verdictOf } from './run/run-verdict.ts'
 
 /** A stored result, and the path of its report, if any, relative to the list. */
-export type Filed<Thing> = { readonly record: Thing; readonly page?: string | undefined }
+export type StoredResult<Thing> = { readonly record: Thing; readonly page?: string | undefined }
 
 type Progress = {
   readonly id: string
@@ -32,16 +32,16 @@ type Progress = {
 }
 
 export type Recorded = {
-  readonly runs: readonly Filed<RunRecord>[]
-  readonly captures: readonly Filed<CaptureRecord>[]
-  readonly bisections?: readonly Filed<Bisection>[]
-  readonly checks?: readonly Filed<CheckResult>[]
-  readonly fields?: readonly (Filed<Field> & { readonly id: string })[]
+  readonly runs: readonly StoredResult<RunRecord>[]
+  readonly captures: readonly StoredResult<CaptureRecord>[]
+  readonly bisections?: readonly StoredResult<Bisection>[]
+  readonly checks?: readonly StoredResult<CheckResult>[]
+  readonly fields?: readonly (StoredResult<Field> & { readonly id: string })[]
   readonly surveys: readonly Progress[]
   /** Comparisons that were killed before they had a result. */
   readonly unfinished?: readonly Progress[]
   /** Comparisons do not store their own creation time. */
-  readonly comparisons: readonly (Filed<Comparison> & {
+  readonly comparisons: readonly (StoredResult<Comparison> & {
     readonly startedAt: string
     readonly id?: string
   })[]
@@ -80,7 +80,7 @@ export function recordedDocument(recorded: Recorded, where: string): Document {
 
 type Dated = { readonly startedAt: string }
 
-function section<Entry extends Dated | Filed<Dated>>(
+function section<Entry extends Dated | StoredResult<Dated>>(
   id: string,
   noun: string,
   entries: readonly Entry[] | undefined,
@@ -88,7 +88,8 @@ function section<Entry extends Dated | Filed<Dated>>(
   row: (entry: Entry) => Cell[],
 ) {
   if (entries === undefined || entries.length === 0) return undefined
-  const dateOf = (one: Dated | Filed<Dated>) => ('startedAt' in one ? one : one.record).startedAt
+  const dateOf = (one: Dated | StoredResult<Dated>) =>
+    ('startedAt' in one ? one : one.record).startedAt
   const rows = entries.toSorted((a, b) => dateOf(b).localeCompare(dateOf(a))).map(row)
   const label = `${noun.charAt(0).toUpperCase()}${noun.slice(1)}s`
   const columns = [{ name: noun, ...text, rank: 0 }, ...others]
@@ -111,7 +112,7 @@ const RUN_COLUMNS: readonly Column[] = [
   { name: 'commit', ...text, rank: 4 },
 ]
 
-function runRow({ record, page }: Filed<RunRecord>): Cell[] {
+function runRow({ record, page }: StoredResult<RunRecord>): Cell[] {
   const { id, startedAt, config, durationS, rtt, commit } = record
   const verdict = verdictOf(record)
   return [
@@ -146,7 +147,7 @@ function progressColumns(trials: string, subject = 'command'): Column[] {
   ]
 }
 
-function fieldRow({ id, record, page }: Filed<Field> & { readonly id: string }): Cell[] {
+function fieldRow({ id, record, page }: StoredResult<Field> & { readonly id: string }): Cell[] {
   const { startedAt, entries, runs, plannedRuns: planned } = record
   const command = entries.map(({ name }) => name).join(', ')
   return progressRow({ id, page, startedAt, command, finished: runs.length, planned })
@@ -187,7 +188,7 @@ const BISECTION_COLUMNS: readonly Column[] = [
   { name: 'result', ...text, rank: 0 },
 ]
 
-function bisectionRow({ record, page }: Filed<Bisection>): Cell[] {
+function bisectionRow({ record, page }: StoredResult<Bisection>): Cell[] {
   const { id, startedAt, metric, culprit, outcome } = record
   const result = culprit?.sha.slice(0, 8) ?? outcome.replace('-', ' ')
   return [{ text: id, leadsTo: page }, whenText(startedAt), metric, result]
@@ -199,7 +200,7 @@ const CHECK_COLUMNS: readonly Column[] = [
   { name: 'cases', ...text, rank: 0 },
 ]
 
-function checkRow({ record, page }: Filed<CheckResult>): Cell[] {
+function checkRow({ record, page }: StoredResult<CheckResult>): Cell[] {
   const { id, startedAt, implementation, cases } = record
   return [{ text: id, leadsTo: page }, whenText(startedAt), implementation.name, countsText(cases)]
 }
@@ -213,7 +214,7 @@ const CAPTURE_COLUMNS: readonly Column[] = [
   { name: 'commit', ...text, rank: 6 },
 ]
 
-function captureRow({ record, page }: Filed<CaptureRecord>): Cell[] {
+function captureRow({ record, page }: StoredResult<CaptureRecord>): Cell[] {
   const { id, startedAt, target, tool, durationS, outcome, commit } = record
   return [
     { text: id, leadsTo: page },

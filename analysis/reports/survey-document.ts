@@ -1,9 +1,9 @@
 /** The report of a sweep: simulated or real runs of one configuration, or of several side by side. */
 
 import { detectionOverRuns } from '../charts/detection-chart.ts'
-import { speedAndMistakesChart } from '../charts/speed-and-mistakes.ts'
-import { surveySizesChart } from '../charts/survey-sizes.ts'
-import { sweptFigureChart } from '../charts/swept-figure.ts'
+import { detectionVsFalsePositivesChart } from '../charts/speed-and-mistakes.ts'
+import { sweepSizesChart } from '../charts/survey-sizes.ts'
+import { sweptMetricChart } from '../charts/swept-figure.ts'
 import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'
@@ -295,16 +295,16 @@ function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block 
     chartsOf(
       [
         points.length > 1
-          ? speedAndMistakesChart(points)
+          ? detectionVsFalsePositivesChart(points)
           : detectionOverRuns(points.flatMap(({ records }) => records)),
-        surveySizesChart(points),
+        sweepSizesChart(points),
       ],
       [],
     ),
     ...[...flags].map((flag) =>
       part('detail', `by-${flag}`, `By ${flag}`, [
         chartsOf(
-          METRIC_NAMES.map((name) => sweptFigureChart(points, flag, name)),
+          METRIC_NAMES.map((name) => sweptMetricChart(points, flag, name)),
           [],
         ),
       ]),

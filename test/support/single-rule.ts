@@ -1,5 +1,5 @@
 import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
-import { troubleOf } from '../../analysis/diagnosis/locate/trouble.ts'
+import { memberFailuresOf } from '../../analysis/diagnosis/locate/trouble.ts'
 import type { Cause } from '../../analysis/diagnosis/model/finding.ts'
 import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
 import { RULES } from '../../analysis/diagnosis/rules/registry.ts'
@@ -48,7 +48,7 @@ export function ruleOf(cause: Cause, names = NAMES) {
       episodes: new Map([[ME, outages]]),
       blackouts: new Map(),
     }
-    return rule?.classify?.(troubleOf(ME, faults, investigation.history))
+    return rule?.classify?.(memberFailuresOf(ME, faults, investigation.history))
   }
   const word = (found?: { isCertain: boolean }): string =>
     found ? (found.isCertain ? YES : MAYBE) : NO

@@ -11,7 +11,7 @@ import {
 } from '../../readers/profiles/profile.ts'
 import type { GraphSheet, SheetThread } from '../../reports/flamegraph/graph-sheet.ts'
 import { threadLabel } from '../../reports/flamegraph/wording.ts'
-import { type Layout, layoutTree, togetherTree } from './layout.ts'
+import { type Layout, layoutTree, mergedThreadTree } from './layout.ts'
 
 export type Choice = {
   /** An index into the view's threads. The index after the last one means all threads. */
@@ -90,7 +90,7 @@ function treeOf<T extends Pick<StackTree, 'frames' | 'parents'>>(
 ): ChosenTree<T> {
   const thread = threads[place]
   return thread === undefined
-    ? { ...togetherTree(threads, frames), threadLabel: 'all threads', isTogether: true }
+    ? { ...mergedThreadTree(threads, frames), threadLabel: 'all threads', isTogether: true }
     : { tree: thread.tree, frames, threadLabel: threadLabel(thread), isTogether: false }
 }
 

@@ -3,7 +3,7 @@ import { elementOf } from '../page-element.ts'
 import { pathTo } from './arrangement.ts'
 import { drawGraph } from './draw-graph.ts'
 import { boxAt } from './layout.ts'
-import { showPlace } from './place.ts'
+import { showPosition } from './place.ts'
 import { ROW_PX, shownRows } from './shown-boxes.ts'
 import { state } from './state.ts'
 
@@ -59,7 +59,7 @@ export function showArranged(): void {
   if (!isThere(state.selected)) state.selected = state.zoom
   fit()
   pane.scrollTop = state.isFlame ? pane.scrollHeight : 0
-  showPlace(zoomTo)
+  showPosition(zoomTo)
   draw()
 }
 
@@ -71,7 +71,7 @@ export function select(node: number): void {
   const bottom = top + ROW_PX
   if (top < pane.scrollTop) pane.scrollTop = top
   if (bottom > pane.scrollTop + pane.clientHeight) pane.scrollTop = bottom - pane.clientHeight
-  showPlace(zoomTo)
+  showPosition(zoomTo)
   draw()
 }
 

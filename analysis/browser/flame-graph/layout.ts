@@ -81,7 +81,9 @@ export function boxAt(layout: Layout, depth: number, weight: number): number {
 }
 
 /** Merges the threads into one tree, with a box per thread under the root. Every per-node array is carried over. */
-export function togetherTree<T extends { frames: readonly number[]; parents: readonly number[] }>(
+export function mergedThreadTree<
+  T extends { frames: readonly number[]; parents: readonly number[] },
+>(
   threads: readonly Omit<SheetThread<T>, 'busy'>[],
   frames: readonly Frame[],
 ): { tree: T; frames: Frame[] } {

@@ -7,7 +7,7 @@ import { state } from './state.ts'
 /** The number of breadcrumbs shown in addition to the root. */
 const CRUMBS_MAX = 5
 
-export function showPlace(zoomTo: (node: number) => void): void {
+export function showPosition(zoomTo: (node: number) => void): void {
   const { arrangement, selected } = state
   const name = newElement('strong', nameAt(arrangement, selected))
   elementOf('told', HTMLElement).replaceChildren(

@@ -9,7 +9,7 @@ const CONDITIONS = [
   ['delay', 1],
 ] as const
 
-export function showHands({ members, underWay }: LiveUpdate): void {
+export function showControls({ members, underWay }: LiveUpdate): void {
   if (!hasControls) return
   const names = members.filter(({ isRunning }) => isRunning).map(({ address }) => address)
   const choice = elementOf('member', HTMLSelectElement)

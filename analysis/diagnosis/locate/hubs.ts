@@ -87,7 +87,7 @@ export class HubFinder {
     const span = spanOf([...links.values()].flat().sort(byTime))
     const around = this.#history.of(member, widened(span, SUSPICION_S))
     return (
-      wasAccused(member, span, this.#history) ||
+      wasSuspected(member, span, this.#history) ||
       around.some(
         ({ traits, subject }) =>
           traits.kind === 'membership' && traits.confirmations === 0 && !links.has(subject),
@@ -128,7 +128,7 @@ export class HubFinder {
 }
 
 /** Whether the member refuted a suspicion or its own death. It may learn of those only at the next state sync. */
-export function wasAccused(member: string, { fromS, toS }: Span, history: History): boolean {
+export function wasSuspected(member: string, { fromS, toS }: Span, history: History): boolean {
   return history
     .of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
     .some(

@@ -15,11 +15,11 @@ import type { Event, Span } from '../model/event.ts'
 import { BULK, type Hub } from './hubs.ts'
 import { type Investigation, isFailure } from './investigation.ts'
 import { BRIEF_S, hasLostAllPeers, type Outages, takeOutages } from './outages.ts'
-import { type Trouble, troubleOf } from './trouble.ts'
+import { type MemberFailures, memberFailuresOf } from './trouble.ts'
 import { divergence, type Widespread, widespreadIn } from './widespread.ts'
 
 export type Located = {
-  readonly troubles: readonly Trouble[]
+  readonly perMember: readonly MemberFailures[]
   readonly widespread: readonly Widespread[]
   /** Failures all over the cluster that single out no member. */
   readonly scattered: readonly Event[]
@@ -67,8 +67,8 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   )
   takeFalseDeaths(investigation, symptoms, [...disruptions, ...noisy.map(spanOf)])
   takeHealthWarnings(investigation, symptoms)
-  const troubles = [...symptoms.keys()].map((member) => troubleOf(member, outages, history))
-  return { troubles, widespread, scattered }
+  const perMember = [...symptoms.keys()].map((member) => memberFailuresOf(member, outages, history))
+  return { perMember, widespread, scattered }
 }
 
 /**

@@ -4,7 +4,7 @@ import { append, only, overlaps, peersIn, REFUSALS, rangeOf, widened } from '../
 import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import { takeBlackouts } from './blackouts.ts'
-import { wasAccused } from './hubs.ts'
+import { wasSuspected } from './hubs.ts'
 import type { Investigation } from './investigation.ts'
 
 /** In probe intervals: how long before the first suspicion probes may have begun to fail. */
@@ -103,7 +103,7 @@ export function hasLostAllPeers(death: Event, history: History): boolean {
   const [from, to] = rangeOf(history.of(observer), span)
   if (to - from < peers) return false
   const around = history.of(observer, span)
-  if (peers < 4 && !history.hasRoster && !wasAccused(observer, span, history)) return false
+  if (peers < 4 && !history.hasRoster && !wasSuspected(observer, span, history)) return false
   const deaths = only(around, 'membership:dead', 'membership:gone').filter(
     (event) => event.observer === observer,
   )

@@ -5,7 +5,7 @@ import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import type { Outages } from './outages.ts'
 
-export type Trouble = {
+export type MemberFailures = {
   readonly member: string
   readonly history: History
   /** In time order, like all lists here. */
@@ -28,7 +28,11 @@ export type Trouble = {
   readonly isFaulty: (peer: string) => boolean
 }
 
-export function troubleOf(member: string, faults: Outages, history: History): Trouble {
+export function memberFailuresOf(
+  member: string,
+  faults: Outages,
+  history: History,
+): MemberFailures {
   const { symptoms, episodes, blackouts } = faults
   return describe((symptoms.get(member) ?? []).sort(byTime), {
     member,
@@ -40,7 +44,7 @@ export function troubleOf(member: string, faults: Outages, history: History): Tr
 }
 
 /** Restricts a member's failures to the given symptoms. */
-export function narrowed(whole: Trouble, symptoms: readonly Event[]): Trouble {
+export function narrowed(whole: MemberFailures, symptoms: readonly Event[]): MemberFailures {
   const isAmong = (span: Span): boolean => {
     const [from, to] = rangeOf(symptoms, span)
     return to > from
@@ -62,8 +66,8 @@ function describe(
     isFaulty,
     blackouts,
     outages,
-  }: Pick<Trouble, 'member' | 'history' | 'isFaulty' | 'blackouts' | 'outages'>,
-): Trouble {
+  }: Pick<MemberFailures, 'member' | 'history' | 'isFaulty' | 'blackouts' | 'outages'>,
+): MemberFailures {
   const inbound = symptoms.filter(({ subject }) => subject === member)
   const missed = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
   const isMissed = new Set(missed)

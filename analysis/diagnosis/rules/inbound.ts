@@ -1,21 +1,21 @@
 /** Evidence that several rules share: a member runs, and no connection to it is answered. */
 import { byTime, during, only, spanOf } from '../history/events.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 
 /** Loss of 30 % drops the SYN or its answer about every second time, so two timeouts in a row prove little. */
 const TIMEOUTS_MIN = 3
 
-export function unansweredConnections(trouble: Trouble): Conclusion | undefined {
-  const { member, history, inbound, outbound, isCorroborated } = trouble
+export function unansweredConnections(memberFailures: MemberFailures): Conclusion | undefined {
+  const { member, history, inbound, outbound, isCorroborated } = memberFailures
   const timeouts = only(inbound, 'stream:connect-timeout')
   if (timeouts.length < TIMEOUTS_MIN || only(inbound, 'suspicion', 'probe:failed').length === 0)
     return undefined
   // Its own attempts time out too, so it is cut off in both directions.
   if (only(outbound, 'stream:connect-timeout').length * TIMEOUTS_MIN > timeouts.length)
     return undefined
-  if (hasBeenReplaced(trouble)) return undefined
+  if (hasBeenReplaced(memberFailures)) return undefined
   const span = spanOf(timeouts)
   const meanwhile = history.of(member, span)
   const answers = only(meanwhile, 'probe:acked', 'probe:indirect', 'probe:tcp-only', 'stream:ok')
@@ -30,7 +30,7 @@ export function unansweredConnections(trouble: Trouble): Conclusion | undefined 
 }
 
 /** Peers suspect only its earlier processes, so the signs of life are those of a new pod at another address. */
-function hasBeenReplaced({ member, history, inbound }: Trouble): boolean {
+function hasBeenReplaced({ member, history, inbound }: MemberFailures): boolean {
   if (!history.profile.hasRandomSuffix) return false
   const nameIn = (event: Event): string => history.original(event).subject
   const latest = only(history.of(member), 'self').map(nameIn).findLast(Boolean)

@@ -26,7 +26,7 @@ const FAINT_MAX = 4
  * fault is more likely than many.
  */
 export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; distinct: Period[] } {
-  const isFaint = ({ trouble: { symptoms, outages, history }, draft }: Period): boolean =>
+  const isFaint = ({ memberFailures: { symptoms, outages, history }, draft }: Period): boolean =>
     history.hasRoster &&
     history.members.size >= MEMBERS_MIN &&
     outages.length === 0 &&
@@ -34,17 +34,21 @@ export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; di
     symptoms.every(isFailure) &&
     ['unreachable', 'packet-loss', 'udp-blocked'].includes(draft?.cause ?? '')
   const waves: Period[][] = []
-  const startOf = ({ trouble }: Period): number => spanOf(trouble.symptoms).fromS
+  const startOf = ({ memberFailures }: Period): number => spanOf(memberFailures.symptoms).fromS
   let untilS = Number.NEGATIVE_INFINITY
   for (const period of periods.filter(isFaint).sort((a, b) => startOf(a) - startOf(b))) {
     if (startOf(period) > untilS) waves.push([])
     waves.at(-1)?.push(period)
     untilS = startOf(period) + QUIET_S
   }
-  const shared = waves.filter((wave) => new Set(wave.map(({ trouble }) => trouble.member)).size > 1)
+  const shared = waves.filter(
+    (wave) => new Set(wave.map(({ memberFailures }) => memberFailures.member)).size > 1,
+  )
   const taken = new Set(shared.flat())
   return {
-    faint: shared.map((wave) => wave.flatMap(({ trouble }) => trouble.symptoms).sort(byTime)),
+    faint: shared.map((wave) =>
+      wave.flatMap(({ memberFailures }) => memberFailures.symptoms).sort(byTime),
+    ),
     distinct: periods.filter((period) => !taken.has(period)),
   }
 }

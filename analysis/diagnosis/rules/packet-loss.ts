@@ -1,7 +1,7 @@
 /** Some packets to or from a member are lost, so failed and successful probes alternate. */
 import { durationOf, isRestart } from '../history/episodes.ts'
 import { during, MISSED_PINGS, only, widened } from '../history/events.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
 
@@ -26,10 +26,11 @@ const MISSES_PER_SUSPICION_MIN = 1.5
 
 export const packetLoss: Rule = {
   cause: 'packet-loss',
-  classify(trouble) {
-    const { symptoms, missRate, isCorroborated } = trouble
-    if (isMostlyInOutages(trouble)) return undefined
-    const isLossy = missRate === undefined ? recoversByOtherPaths(trouble) : alternates(trouble)
+  classify(memberFailures) {
+    const { symptoms, missRate, isCorroborated } = memberFailures
+    if (isMostlyInOutages(memberFailures)) return undefined
+    const isLossy =
+      missRate === undefined ? recoversByOtherPaths(memberFailures) : alternates(memberFailures)
     const evidence = only(symptoms, 'suspicion', ...MISSED_PINGS)
     const isCertain = isCorroborated && evidence.length >= CERTAIN_FAILURES_MIN
     return isLossy ? { isCertain, evidence } : undefined
@@ -37,7 +38,7 @@ export const packetLoss: Rule = {
 }
 
 /** Loss makes probes fail all the time, not only around deaths. */
-function isMostlyInOutages({ symptoms, outages }: Trouble): boolean {
+function isMostlyInOutages({ symptoms, outages }: MemberFailures): boolean {
   const missed = only(symptoms, ...MISSED_PINGS)
   const inside = new Set(
     outages.flatMap((one) => during(missed, widened(durationOf(one), OUTAGE_MARGIN_S))),
@@ -46,7 +47,7 @@ function isMostlyInOutages({ symptoms, outages }: Trouble): boolean {
   return inside.size > (hasRestarted ? IN_RESTARTS_MAX : IN_OUTAGES_MAX) * missed.length
 }
 
-function alternates({ probes, outages, blackouts, missRate = 0 }: Trouble): boolean {
+function alternates({ probes, outages, blackouts, missRate = 0 }: MemberFailures): boolean {
   const isAcked = (index: number): boolean =>
     (probes[index]?.signal ?? 'probe:acked') === 'probe:acked'
   const streaks = probes.filter((_, index) => !isAcked(index) && isAcked(index - 1)).length
@@ -60,7 +61,7 @@ function alternates({ probes, outages, blackouts, missRate = 0 }: Trouble): bool
 }
 
 /** A silent member fails the whole probe. With loss, a relay or TCP often gets through. */
-function recoversByOtherPaths({ symptoms, history }: Trouble): boolean {
+function recoversByOtherPaths({ symptoms, history }: MemberFailures): boolean {
   const suspicions = only(symptoms, 'suspicion').length
   const overTcp = only(symptoms, 'probe:tcp-only').length
   if (overTcp > 0 && overTcp * SUSPICIONS_PER_RESCUE_MAX >= suspicions)

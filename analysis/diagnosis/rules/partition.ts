@@ -4,7 +4,7 @@ import { durationOf } from '../history/episodes.ts'
 import { byTime, during, MISSED_PINGS, only, peersIn, REFUSALS } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { splitsOf } from '../locate/splits.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 import { unansweredConnections } from './inbound.ts'
@@ -40,7 +40,8 @@ export const partition: Rule = {
           return { member, group, isCertain, evidence, symptoms }
         }),
     ),
-  classify: (trouble) => isolated(trouble) ?? unansweredConnections(trouble) ?? brokenLink(trouble),
+  classify: (memberFailures) =>
+    isolated(memberFailures) ?? unansweredConnections(memberFailures) ?? brokenLink(memberFailures),
 }
 
 /** Peers on the dead member's own side failed to probe it, which the split does not explain. */
@@ -60,8 +61,8 @@ function isIndependent(
 }
 
 /** Detects an isolated member: its peers got no answer from it, while it kept probing them and got no answer either. */
-function isolated(trouble: Trouble): Conclusion | undefined {
-  const { member, outages, inbound, outbound, symptoms, blackouts, isCorroborated } = trouble
+function isolated(memberFailures: MemberFailures): Conclusion | undefined {
+  const { member, outages, inbound, outbound, symptoms, blackouts, isCorroborated } = memberFailures
   if (only(symptoms, 'probe:tcp-only').length > 1) return undefined
   // A host that refuses connections is reachable.
   if (only(inbound, ...REFUSALS).length > 0 && only(outbound, ...REFUSALS).length === 0)
@@ -94,7 +95,7 @@ function isolated(trouble: Trouble): Conclusion | undefined {
 }
 
 /** Every direct probe between two members fails, while relays reach both. */
-function brokenLink({ member, symptoms, probes, outages }: Trouble): Conclusion | undefined {
+function brokenLink({ member, symptoms, probes, outages }: MemberFailures): Conclusion | undefined {
   const evidence = only(symptoms, ...MISSED_PINGS)
   const [peer, ...others] = peersIn(evidence, member)
   if (peer === undefined || others.length > 0 || outages.length > 0) return undefined

@@ -1,6 +1,6 @@
 /** A rule recognizes one cause. It implements one or more of the methods. */
 import type { Investigation } from '../locate/investigation.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import type { Cause, Conclusion, Draft } from '../model/finding.ts'
 
@@ -17,5 +17,5 @@ export type Rule = {
   /** The same, for evidence that may only be the effect of another cause. Runs after all others have been found. */
   readonly detectLast?: (investigation: Investigation, drafts: readonly Draft[]) => Detection[]
   /** Decides whether the failures attributed to one member have this cause. */
-  readonly classify?: (trouble: Trouble) => Conclusion | undefined
+  readonly classify?: (memberFailures: MemberFailures) => Conclusion | undefined
 }

@@ -1,7 +1,7 @@
 /** The process is alive but paused or too slow. */
 import { durationOf, isRestart } from '../history/episodes.ts'
 import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Rule } from './rule.ts'
 
 /** memberlist's default probe timeout on a LAN. */
@@ -21,8 +21,8 @@ const CERTAIN_STALLS_MIN = 10
 
 export const stalled: Rule = {
   cause: 'stalled',
-  classify(trouble) {
-    const { inbound, symptoms, outages, isCorroborated } = trouble
+  classify(memberFailures) {
+    const { inbound, symptoms, outages, isCorroborated } = memberFailures
     if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined
     const missed = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
     const late = only(inbound, 'late-ack', ...MISSED_PINGS).filter(
@@ -35,14 +35,14 @@ export const stalled: Rule = {
     ) {
       return { isCertain: isCorroborated, evidence: late }
     }
-    if (isSuspected && answersSlowly(trouble))
+    if (isSuspected && answersSlowly(memberFailures))
       return { isCertain: isCorroborated, evidence: symptoms }
     if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
     const accepted = only(inbound, 'stream:stalled').length
     // A throttled process answers when it runs, over TCP first now and then. Under loss that is the usual outcome.
     const detours = only(symptoms, 'probe:tcp-only', 'probe:indirect').length
     if (detours > Math.max(outages.length, accepted / 2)) return undefined
-    const isPaused = acceptsWithoutAnswering(trouble) || resumedUnaware(trouble)
+    const isPaused = acceptsWithoutAnswering(memberFailures) || resumedUnaware(memberFailures)
     return isPaused
       ? {
           isCertain: isCorroborated && (outages.length > 0 || accepted >= CERTAIN_STALLS_MIN),
@@ -53,7 +53,7 @@ export const stalled: Rule = {
 }
 
 /** The acks that do arrive are slow, and count only because Lifeguard has stretched the timeouts. */
-function answersSlowly({ probes }: Trouble): boolean {
+function answersSlowly({ probes }: MemberFailures): boolean {
   const answered = probes.filter(
     ({ signal }) => signal === 'probe:acked' || signal === 'probe:indirect',
   )
@@ -62,7 +62,7 @@ function answersSlowly({ probes }: Trouble): boolean {
 }
 
 /** The kernel completes TCP handshakes for a process that does not run. */
-function acceptsWithoutAnswering({ inbound, outages }: Trouble): boolean {
+function acceptsWithoutAnswering({ inbound, outages }: MemberFailures): boolean {
   const accepted = only(inbound, 'stream:stalled').length
   const probes = only(inbound, 'probe:no-direct-ack').length
   const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
@@ -84,7 +84,7 @@ function acceptsWithoutAnswering({ inbound, outages }: Trouble): boolean {
  * Whether the same process resumed without having seen any failure. If it had been cut off, its own probes would have
  * failed.
  */
-function resumedUnaware({ member, history, outages, outbound }: Trouble): boolean {
+function resumedUnaware({ member, history, outages, outbound }: MemberFailures): boolean {
   return (
     outages.length > 0 &&
     outages.every((outage) => {

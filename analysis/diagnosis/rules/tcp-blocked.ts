@@ -10,9 +10,9 @@ const RESTART_S = 20
 
 export const tcpBlocked: Rule = {
   cause: 'tcp-blocked',
-  classify(trouble) {
-    const { member, history, symptoms, outages, isCorroborated } = trouble
-    if (!usesUdp(history.profile)) return unansweredConnections(trouble)
+  classify(memberFailures) {
+    const { member, history, symptoms, outages, isCorroborated } = memberFailures
+    if (!usesUdp(history.profile)) return unansweredConnections(memberFailures)
     if (outages.length > 0) return undefined
     const evidence = only(symptoms, 'stream:connect-timeout', 'stream:no-route', 'stream:refused')
       // A fallback ping is sent only after UDP has failed.

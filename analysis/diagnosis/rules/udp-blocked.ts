@@ -1,6 +1,6 @@
 /** UDP does not pass while TCP does. A blocked port fails every UDP probe; packet loss fails only some. */
 import { gapsOf, only, peersIn, spanOf, widened } from '../history/events.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
@@ -27,12 +27,13 @@ const [INDIRECT_MISS_RATE_MIN, SILENT_MISS_RATE_MIN] = [0.95, 0.98]
 
 export const udpBlocked: Rule = {
   cause: 'udp-blocked',
-  classify(trouble) {
-    const { symptoms, history, missRate, isCorroborated } = trouble
-    if (!usesUdp(history.profile) || unansweredConnections(trouble) !== undefined) return undefined
+  classify(memberFailures) {
+    const { symptoms, history, missRate, isCorroborated } = memberFailures
+    if (!usesUdp(history.profile) || unansweredConnections(memberFailures) !== undefined)
+      return undefined
     const evidence = only(symptoms, 'probe:tcp-only')
     if (evidence.length === 0) {
-      return syncsWhileSilent(trouble) || isOnlyAnsweredOtherwise(trouble)
+      return syncsWhileSilent(memberFailures) || isOnlyAnsweredOtherwise(memberFailures)
         ? { isCertain: false, evidence: symptoms }
         : undefined
     }
@@ -47,7 +48,7 @@ export const udpBlocked: Rule = {
     if (isTcpLossy && (missRate !== 1 || evidence.length < CERTAIN_PROBES_MIN)) return undefined
     const isTotal =
       missRate === undefined
-        ? failsEveryRound(evidence, trouble)
+        ? failsEveryRound(evidence, memberFailures)
         : missRate >= MISS_RATE_MIN && evidence.length > 1
     const isCertain = isCorroborated && evidence.length >= CERTAIN_PROBES_MIN
     return isTotal ? { isCertain, evidence } : undefined
@@ -57,7 +58,7 @@ export const udpBlocked: Rule = {
 /** Logs omit successful probes, but each member probes each peer once per round. */
 function failsEveryRound(
   overTcp: readonly Event[],
-  { member, symptoms, history }: Trouble,
+  { member, symptoms, history }: MemberFailures,
 ): boolean {
   const missed = only(symptoms, 'probe:no-direct-ack').length
   if (missed > 0) return overTcp.length >= OVER_TCP_SHARE_MIN * missed
@@ -91,7 +92,7 @@ function failsEveryRound(
 }
 
 /** Run tables count an ack over TCP as indirect. If no peer gets a direct ack, no relay does either. */
-function isOnlyAnsweredOtherwise({ member, inbound, missRate = 0 }: Trouble): boolean {
+function isOnlyAnsweredOtherwise({ member, inbound, missRate = 0 }: MemberFailures): boolean {
   const answered = only(inbound, 'probe:indirect').filter(({ value }) => value === undefined)
   return (
     missRate > INDIRECT_MISS_RATE_MIN &&
@@ -102,7 +103,13 @@ function isOnlyAnsweredOtherwise({ member, inbound, missRate = 0 }: Trouble): bo
 }
 
 /** Without a TCP fallback, the member misses all probes and still answers state syncs. */
-function syncsWhileSilent({ member, history, probes, inbound, missRate = 0 }: Trouble): boolean {
+function syncsWhileSilent({
+  member,
+  history,
+  probes,
+  inbound,
+  missRate = 0,
+}: MemberFailures): boolean {
   if (missRate < SILENT_MISS_RATE_MIN || probes.some(({ value }) => value !== undefined))
     return false
   if (only(inbound, 'late-ack').length > 0) return false

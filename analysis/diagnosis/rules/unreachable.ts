@@ -1,6 +1,6 @@
 /** A member is silent, and the evidence does not show whether it is down, stalled or cut off. */
 import { burstsOf, hasPurpose, only, SAME_SECOND_S, spanOf, widened } from '../history/events.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
 
@@ -27,32 +27,32 @@ export const unreachable: Rule = {
       isCertain: false,
     }))
   },
-  classify(trouble) {
-    const { member, history, symptoms: evidence, inbound, outbound, outages } = trouble
+  classify(memberFailures) {
+    const { member, history, symptoms: evidence, inbound, outbound, outages } = memberFailures
     if (outages.length > 0) {
       return {
-        variant: hasFallenSilent(trouble) ? 'silent' : undefined,
-        isCertain: trouble.isCorroborated,
+        variant: hasFallenSilent(memberFailures) ? 'silent' : undefined,
+        isCertain: memberFailures.isCorroborated,
         evidence,
       }
     }
-    const overStreams = only(trouble.symptoms, 'probe:tcp-only')
-    if (!usesUdp(history.profile) && overStreams.length > (isPaste(trouble) ? 0 : 1))
+    const overStreams = only(memberFailures.symptoms, 'probe:tcp-only')
+    if (!usesUdp(history.profile) && overStreams.length > (isPaste(memberFailures) ? 0 : 1))
       return { variant: 'slow-probes', isCertain: false, evidence: overStreams }
     const isSuspected =
       only(evidence, 'suspicion', 'degraded', 'membership:dead', 'membership:gone').length > 0
-    if (!isSuspected && !keepsFailing(trouble)) return undefined
+    if (!isSuspected && !keepsFailing(memberFailures)) return undefined
     if (outbound.length > inbound.length) return { variant: 'outbound', isCertain: false, evidence }
     const hasAnswered = history
       .of(member, widened(spanOf(evidence), REFUTATION_S))
       .some(({ signal, observer }) => signal === 'refutation' && observer === member)
     const variant = hasAnswered ? 'intermittent' : undefined
-    return { variant, isCertain: isSuspected && trouble.isCorroborated, evidence }
+    return { variant, isCertain: isSuspected && memberFailures.isCorroborated, evidence }
   },
 }
 
 /** A member that was only cut off would go on to log failed probes of its own. */
-function hasFallenSilent({ member, history, outages }: Trouble): boolean {
+function hasFallenSilent({ member, history, outages }: MemberFailures): boolean {
   const last = outages.at(-1)
   if (last?.death === undefined || last.end !== undefined || !history.writers.has(member))
     return false
@@ -61,7 +61,7 @@ function hasFallenSilent({ member, history, outages }: Trouble): boolean {
 }
 
 /** The input is a few pasted lines that show nothing but these failures. */
-function isPaste({ symptoms, history: { events, span } }: Trouble): boolean {
+function isPaste({ symptoms, history: { events, span } }: MemberFailures): boolean {
   return (
     span.toS - span.fromS <= PASTE_S &&
     symptoms.every(({ traits }) => traits.isLogged) &&
@@ -71,7 +71,7 @@ function isPaste({ symptoms, history: { events, span } }: Trouble): boolean {
 }
 
 /** In a rollout, members that have joined keep sending to the pod that just left. */
-function isGossipToDeparted({ symptoms, history }: Trouble): boolean {
+function isGossipToDeparted({ symptoms, history }: MemberFailures): boolean {
   const { fromS, toS } = spanOf(symptoms)
   return (
     toS - fromS <= GOSSIP_TO_DEAD_S &&
@@ -80,9 +80,9 @@ function isGossipToDeparted({ symptoms, history }: Trouble): boolean {
   )
 }
 
-function keepsFailing(trouble: Trouble): boolean {
-  if (isGossipToDeparted(trouble)) return false
-  const { symptoms, history } = trouble
+function keepsFailing(memberFailures: MemberFailures): boolean {
+  if (isGossipToDeparted(memberFailures)) return false
+  const { symptoms, history } = memberFailures
   // A fallback ping is sent only after UDP has failed, so the whole probe failed.
   const pings = symptoms.filter((event) => event.traits.isLogged && hasPurpose(event, 'ping'))
   const silent = only(symptoms, 'stream:connect-timeout', 'stream:no-route')
@@ -99,7 +99,7 @@ function keepsFailing(trouble: Trouble): boolean {
   return (
     hasNotJoined ||
     Math.max(pings.length, silent.length) > 1 ||
-    (isPaste(trouble) && pings.length + silent.length + stalledJoins.length > 0) ||
+    (isPaste(memberFailures) && pings.length + silent.length + stalledJoins.length > 0) ||
     [others, unexplained].some((some) => burstsOf(some, SAME_SECOND_S).length >= ATTEMPTS_MIN)
   )
 }

@@ -14,7 +14,7 @@ import {
 import { type History, PROBE_S_MAX } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard, parseAddress } from '../history/labels.ts'
 import { type Investigation, isDeath, isFailure } from '../locate/investigation.ts'
-import type { Trouble } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/trouble.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'
@@ -46,8 +46,8 @@ export const wrongAddress: Rule = {
       ...behindOneNat(investigation),
     ]
   },
-  classify(trouble) {
-    const { member, history, inbound, symptoms } = trouble
+  classify(memberFailures) {
+    const { member, history, inbound, symptoms } = memberFailures
     const suspicions = only(inbound, 'suspicion', 'probe:failed', 'membership:dead')
     const sources = only(history.of(member), 'advertises')
     const reached = answeredProbes(history.of(member), sources)
@@ -60,10 +60,16 @@ export const wrongAddress: Rule = {
       return { isCertain: suspicions.length > 0, evidence: sources.concat(symptoms).sort(byTime) }
     }
     if (suspicions.length === 0) return undefined
-    if (advertisesLoopback(trouble)) return { isCertain: true, evidence: suspicions }
-    if (hasVacantAddress(trouble) || isOnlyOneOnBridge(trouble) || failsOnEveryReturn(trouble))
+    if (advertisesLoopback(memberFailures)) return { isCertain: true, evidence: suspicions }
+    if (
+      hasVacantAddress(memberFailures) ||
+      isOnlyOneOnBridge(memberFailures) ||
+      failsOnEveryReturn(memberFailures)
+    )
       return { isCertain: false, evidence: inbound }
-    return onlyConnectsOutward(trouble) ? { isCertain: false, evidence: symptoms } : undefined
+    return onlyConnectsOutward(memberFailures)
+      ? { isCertain: false, evidence: symptoms }
+      : undefined
   },
 }
 
@@ -76,7 +82,7 @@ function answeredProbes(events: readonly Event[], [first, second]: readonly Even
 }
 
 /** Acks go to the advertised address, so only the member's own TCP connections work. */
-function onlyConnectsOutward({ member, inbound, outbound }: Trouble): boolean {
+function onlyConnectsOutward({ member, inbound, outbound }: MemberFailures): boolean {
   const overTcp = only(outbound, 'probe:tcp-only')
   return (
     peersIn(overTcp, member).size >= 2 &&
@@ -89,11 +95,11 @@ function onlyConnectsOutward({ member, inbound, outbound }: Trouble): boolean {
  * The member runs, and nothing answers ARP for its address: connections end in "no route to host" or time out,
  * whichever comes first. A firewall gives only one of these errors.
  */
-function hasVacantAddress(trouble: Trouble): boolean {
+function hasVacantAddress(memberFailures: MemberFailures): boolean {
   return (
-    !usesUdp(trouble.history.profile) &&
-    only(trouble.inbound, 'stream:no-route').length >= NO_ROUTE_MIN &&
-    unansweredConnections(trouble) !== undefined
+    !usesUdp(memberFailures.history.profile) &&
+    only(memberFailures.inbound, 'stream:no-route').length >= NO_ROUTE_MIN &&
+    unansweredConnections(memberFailures) !== undefined
   )
 }
 
@@ -101,7 +107,7 @@ function hasVacantAddress(trouble: Trouble): boolean {
  * It keeps rejoining over its own connections, is declared dead at once each time, and no host has its address.
  * The host of a crashing process would refuse connections, and a flapping link works for a while.
  */
-function failsOnEveryReturn({ outages, inbound, history }: Trouble): boolean {
+function failsOnEveryReturn({ outages, inbound, history }: MemberFailures): boolean {
   const returns = outages.flatMap(({ end }, index) => {
     const death = outages[index + 1]?.death
     return end && death ? { end, death } : []
@@ -117,7 +123,7 @@ function failsOnEveryReturn({ outages, inbound, history }: Trouble): boolean {
   )
 }
 
-function advertisesLoopback({ member, history }: Trouble): boolean {
+function advertisesLoopback({ member, history }: MemberFailures): boolean {
   const isUnspecified = history
     .of(member)
     .some(
@@ -149,7 +155,7 @@ function reused(investigation: Investigation): Detection[] {
 }
 
 /** Whether the member keeps rejoining, so is running, and is the only one with an address on a host-local network. */
-function isOnlyOneOnBridge({ member, history }: Trouble): boolean {
+function isOnlyOneOnBridge({ member, history }: MemberFailures): boolean {
   const hosts = hostsOf(member, history)
   if (hosts.length === 0 || !hosts.every((host) => HOST_LOCAL.test(host))) return false
   const others = [...history.members]

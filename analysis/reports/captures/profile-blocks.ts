@@ -19,7 +19,7 @@ import {
   amount,
   NAME_COLUMN,
   placeOf,
-  roughness,
+  samplingErrorText,
   threadLabel,
   WORDS,
 } from '../flamegraph/wording.ts'
@@ -64,7 +64,10 @@ function summary(view: ProfileView): string {
 function viewPart(view: ProfileView): Part | undefined {
   const { kind, threads, shown } = view
   const thread = threads[shown ?? -1]
-  const precisionNote = roughness(kind, (thread ?? view).busySamples ?? estimateBusySamples(view))
+  const precisionNote = samplingErrorText(
+    kind,
+    (thread ?? view).busySamples ?? estimateBusySamples(view),
+  )
   const isIdle = !view.functions.some(({ self }) => self > 0)
   const isNamed = thread !== undefined && (threads.length > 1 || thread.tid !== null)
   return part('answer', `time-${kind}`, WORDS[kind].time, [

@@ -13,9 +13,9 @@ import {
   asideOf,
   type Block,
   type Document,
-  type Doubt,
   part,
   presentOf,
+  type ReportWarning,
   tableOf,
   textOf,
   type Verdict,
@@ -84,7 +84,7 @@ function verdictOf({ cases, durationS, interrupted, exits = [] }: CheckResult): 
 }
 
 /** The other results show their approximations with their details. */
-function approximatePasses(cases: readonly CaseResult[]): Doubt[] {
+function approximatePasses(cases: readonly CaseResult[]): ReportWarning[] {
   return cases.flatMap(({ name, result, approximations = [], repeat }) =>
     result === 'passed' && approximations.length > 0
       ? {

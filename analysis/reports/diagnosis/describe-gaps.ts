@@ -3,7 +3,7 @@ import type { Diagnosis, Gap } from '../../diagnosis/diagnose.ts'
 import type { Harmless } from '../../diagnosis/harmless.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
-import { type Doubt, presentOf } from '../document.ts'
+import { presentOf, type ReportWarning } from '../document.ts'
 import { countsText, locationText, namesText, referencesTo } from './evidence-text.ts'
 
 const OFFSETS_MAX = 3
@@ -11,12 +11,12 @@ const COLLECT =
   'Collect logs at info level from several members (Alertmanager: debug), or a capture of the gossip port.'
 
 /** Each of these rules out the status "healthy". */
-export function describeGaps(diagnosis: Diagnosis): Doubt[] {
+export function describeGaps(diagnosis: Diagnosis): ReportWarning[] {
   return distinct(diagnosis.gaps.flatMap((gap) => describeGap(gap, diagnosis)))
 }
 
 /** The gaps, followed by warnings that do not affect the status. */
-export function describeWarnings(diagnosis: Diagnosis): Doubt[] {
+export function describeWarnings(diagnosis: Diagnosis): ReportWarning[] {
   const { coverage, history } = diagnosis
   const assumptions = diagnosis.findings
     .flatMap(({ member }) => history.namesakeFile(member) ?? [])
@@ -33,7 +33,9 @@ export function describeWarnings(diagnosis: Diagnosis): Doubt[] {
   ])
 }
 
-function describeClocks({ history: { clockOffsets, unalignedClocks } }: Diagnosis): Doubt[] {
+function describeClocks({
+  history: { clockOffsets, unalignedClocks },
+}: Diagnosis): ReportWarning[] {
   const byOffset = [...Map.groupBy(clockOffsets, ([, offsetS]) => offsetS)]
     .sort(([one], [other]) => Math.abs(other) - Math.abs(one))
     .map(([offsetS, logs]) => {
@@ -65,7 +67,7 @@ function collectText({ history, members }: Diagnosis): string {
     : COLLECT
 }
 
-function describeGap(gap: Gap, diagnosis: Diagnosis): Doubt | Doubt[] {
+function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarning[] {
   const { coverage } = diagnosis
   const where = (events: readonly Event[]): string =>
     referencesTo(events, 1, diagnosis).map(locationText).join('')
@@ -114,7 +116,7 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): Doubt | Doubt[] {
   }
 }
 
-function distinct(warnings: readonly Doubt[]): Doubt[] {
+function distinct(warnings: readonly ReportWarning[]): ReportWarning[] {
   return [
     ...new Map(warnings.map(({ message, advice }) => [message, { message, advice }])).values(),
   ]

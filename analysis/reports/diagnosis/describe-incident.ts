@@ -65,7 +65,7 @@ export function statusText({ fromS, endedAtS }: Incident, diagnosis: Diagnosis):
 }
 
 /** Names the affected members briefly. */
-export function whoText({ scope, members, findings }: Incident): string {
+export function affectedText({ scope, members, findings }: Incident): string {
   if (scope.kind === 'cluster') return 'whole cluster'
   if (scope.kind === 'group') return namesText(members)
   const otherEnd = findings[0]?.otherEnd

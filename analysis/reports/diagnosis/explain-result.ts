@@ -5,7 +5,7 @@ import type { SourceCoverage } from '../../diagnosis/model/coverage.ts'
 import type { Cause, Finding } from '../../diagnosis/model/finding.ts'
 import type { Incident, Place } from '../../diagnosis/model/incident.ts'
 import type { Fault } from '../../records/fault.ts'
-import type { Doubt } from '../document.ts'
+import type { ReportWarning } from '../document.ts'
 import { describeFinding } from './describe-finding.ts'
 import { describeGaps, describeHarmless, describeWarnings } from './describe-gaps.ts'
 import { describeIncident } from './describe-incident.ts'
@@ -57,14 +57,14 @@ export type ExplainIncident = {
 export type ExplainResult = {
   readonly status: Diagnosis['status']
   /** With `inconclusive`: why, and what to collect. */
-  readonly reasons: readonly Doubt[]
+  readonly reasons: readonly ReportWarning[]
   /** Suspicions, counted once per reporter and episode. */
   readonly accusations: number
   readonly members: number
   /** Ongoing ones first, then by impact. */
   readonly incidents: readonly ExplainIncident[]
   readonly findings: readonly ExplainFinding[]
-  readonly warnings: readonly Doubt[]
+  readonly warnings: readonly ReportWarning[]
   /** Warnings in the logs that need no action. */
   readonly harmless: readonly string[]
   readonly coverage: Pick<SourceCoverage, 'read' | 'understood' | 'skipped'> & {

@@ -5,7 +5,7 @@ import { faultText } from '../../formatting/fault-text.ts'
 import { ABSENT, plural } from '../../formatting/format.ts'
 import type { Fault } from '../../records/fault.ts'
 import { type Block, type Fact, part, presentOf, tableOf } from '../document.ts'
-import { describeIncident, evidenceOf, statusText, whoText } from './describe-incident.ts'
+import { affectedText, describeIncident, evidenceOf, statusText } from './describe-incident.ts'
 import { locationText, namesText, referencesTo } from './evidence-text.ts'
 import { spanText, timeText } from './time-text.ts'
 
@@ -27,7 +27,13 @@ export function findingBlocks(incidents: readonly Incident[], diagnosis: Diagnos
   const rows = others.slice(0, SECTIONS_MAX).map((incident) => {
     const { cause, isCertain, fromS, endedAtS } = incident
     const ended = endedAtS === undefined ? ABSENT : timeText(endedAtS, diagnosis)
-    return [whoText(incident), cause, isCertain ? 'yes' : 'no', timeText(fromS, diagnosis), ended]
+    return [
+      affectedText(incident),
+      cause,
+      isCertain ? 'yes' : 'no',
+      timeText(fromS, diagnosis),
+      ended,
+    ]
   })
   const columns = ['members', 'cause', 'confirmed', 'began', 'ended']
   const look = { texts: [0, 1, 2, 3, 4], ranks: [0, 0, 2, 0, 1], rowsShort: 10 }

@@ -24,21 +24,21 @@ export function reporterState(
   )
   if (state === undefined) return []
   const { cpu, garbage, localHealth } = state
-  const troubles: string[] = []
+  const problems: string[] = []
   if (cpu !== null && isShortOfCpu(cpu)) {
     const [waited, used, within] = [cpu.waitedS, cpu.usedS, cpu.withinS].map(formatDuration)
-    troubles.push(
+    problems.push(
       `had threads that waited ${waited} for a CPU and ran for ${used} within ${within}`,
     )
   }
   if (garbage !== null && garbage.tookS >= GARBAGE_S_MIN) {
     const [took, within] = [garbage.tookS, garbage.withinS].map(formatDuration)
-    troubles.push(`collected garbage for ${took} within ${within}`)
+    problems.push(`collected garbage for ${took} within ${within}`)
   }
   if (localHealth !== null && localHealth >= LOCAL_HEALTH_MIN) {
-    troubles.push(`reported a local health of ${localHealth} (0 is healthy)`)
+    problems.push(`reported a local health of ${localHealth} (0 is healthy)`)
   }
-  return troubles.length === 0 ? [] : [`the reporter ${troubles.join('; ')}`]
+  return problems.length === 0 ? [] : [`the reporter ${problems.join('; ')}`]
 }
 
 function isShortOfCpu({ usedS, waitedS, withinS }: NonNullable<AccuserState['cpu']>): boolean {

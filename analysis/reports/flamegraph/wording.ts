@@ -50,7 +50,7 @@ const ROUGH_SAMPLES = 1000
  * at a share of one half, where it is widest. Returns an empty string if there are enough samples, and for waits and
  * objects, which differ in weight.
  */
-export function roughness(kind: ProfileKind, samples: number): string {
+export function samplingErrorText(kind: ProfileKind, samples: number): string {
   if (WORDS[kind].sample !== 'sample' || samples === 0 || samples >= ROUGH_SAMPLES) return ''
   const points = Math.round(100 * 1.96 * Math.sqrt(0.25 / samples))
   return `only ${plural(samples, 'busy sample')}: a share may be off by up to ${plural(points, 'percentage point')}`
@@ -59,7 +59,7 @@ export function roughness(kind: ProfileKind, samples: number): string {
 /** The caption of a function table, which says what its shares are relative to. */
 export function functionsOf(thread: string, kind: ProfileKind, samples: number): string {
   if (WORDS[kind].sample === 'object') return WORDS[kind].time
-  return [`${thread}, excluding idle time`, roughness(kind, samples)]
+  return [`${thread}, excluding idle time`, samplingErrorText(kind, samples)]
     .filter((text) => text !== '')
     .join('; ')
 }

@@ -22,7 +22,7 @@ import {
 } from '../document.ts'
 import { thresholdTable } from '../run/threshold-table.ts'
 import { diagnosisParts } from './live-diagnosis.ts'
-import { newsOf } from './live-news.ts'
+import { stateEventsOf } from './live-news.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 import { runningSuspicions } from './live-suspicions.ts'
 
@@ -151,7 +151,7 @@ function crashesOf({ detection, members }: LiveState): Table | undefined {
 function eventList(state: LiveState, notes: readonly LiveNote[]): Block {
   const short = shortNames(state.members.map(({ address }) => address))
   const done = notes.map(({ atS, text }) => ({ atS, text: text.split(' ').map(short).join(' ') }))
-  const all = [...done, ...newsOf(state)].sort((one, other) => other.atS - one.atS)
+  const all = [...done, ...stateEventsOf(state)].sort((one, other) => other.atS - one.atS)
   if (all.length === 0) return { kind: 'text', text: 'No events yet.' }
   const items = all.slice(0, EVENTS_MAX).map(({ atS, text }) => ({
     text: [{ text: `${formatDuration(atS)}  `, look: 'quiet' as const }, text],

@@ -8,7 +8,10 @@ import type { LiveNote, LiveState } from './live-state.ts'
 const EVENTS_MAX = 50
 
 /** Returns the entries in chronological order. */
-export function newsOf({ story, members }: Pick<LiveState, 'story' | 'members'>): LiveNote[] {
+export function stateEventsOf({
+  story,
+  members,
+}: Pick<LiveState, 'story' | 'members'>): LiveNote[] {
   const short = shortNames(members.map(({ address }) => address))
   const notAlive = new Set<string>()
   const listed = new Set<string>()

@@ -1,10 +1,10 @@
 /** Warnings in HTML, each with its advice. */
 import { plural } from '../../formatting/format.ts'
-import { asSentence, type Doubt } from '../document.ts'
+import { asSentence, type ReportWarning } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 
 /** `framed` renders a section with a heading. `within` renders a list inside another section. */
-export function warningsHtml(warnings: readonly Doubt[], where: 'framed' | 'within'): Html {
+export function warningsHtml(warnings: readonly ReportWarning[], where: 'framed' | 'within'): Html {
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>
       html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${advice}</p>`}</li>`,

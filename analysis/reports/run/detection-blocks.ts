@@ -14,7 +14,7 @@ import { type Block, type Cell, part, type Table, textOf } from '../document.ts'
 const FALSE_POSITIVES_MAX = 200
 
 /** The text and table that replace the detection chart in formats without images. */
-export function detectionWords(record: RunRecord): (Block | undefined)[] {
+export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
   const never = { text: 'never', tone: 'bad' } as const
   const reported = reportedStates(record)
   const after = (afterS: number | null, isReported = reported.membership): Cell =>
@@ -42,7 +42,7 @@ export function detectionWords(record: RunRecord): (Block | undefined)[] {
   return [textOf(agreementText(checkDetection(record)).replace(/\.$/, '')), table]
 }
 
-export function accusationBlocks({
+export function falsePositiveBlocks({
   accusations,
   falsePositives,
 }: RunRecord): (Block | undefined)[] {

@@ -21,7 +21,7 @@ import { syscallBlocks } from '../syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
-import { accusationBlocks, detectionWords } from './detection-blocks.ts'
+import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
@@ -30,11 +30,11 @@ import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { subjectOf, verdictOf } from './run-verdict.ts'
-import { segmentWords } from './segment-words.ts'
+import { segmentBlocks } from './segment-words.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { trafficTable } from './traffic.ts'
-import { answerTimeText, newsAgePart } from './witnessed.ts'
+import { answerTimeText, disseminationPart } from './witnessed.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
 export type RunDetails = RunTables & {
@@ -52,10 +52,10 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   const agents = agentTable(record.perAgent)
   const named = (...ids: readonly string[]) => charts.filter(({ id }) => ids.includes(id))
   const detection = part('detail', 'detection-and-accusations', 'Failure detection', [
-    chartsOf(named('detection'), detectionWords(record)),
+    chartsOf(named('detection'), detectionTableBlocks(record)),
     ...runDiagnosis(record, details),
-    ...accusationBlocks(record),
-    newsAgePart(record),
+    ...falsePositiveBlocks(record),
+    disseminationPart(record),
   ])
   const answer = headlineNumbers(record)
   const hasCrashes = record.detection.length > 0
@@ -81,7 +81,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     ]),
     isSteady ? undefined : latency,
     part('detail', 'where-it-goes', 'RTT breakdown', [
-      chartsOf(named('segments'), segmentWords(record)),
+      chartsOf(named('segments'), segmentBlocks(record)),
     ]),
     hasCrashes ? undefined : detection,
     hostsPart(record, probes),

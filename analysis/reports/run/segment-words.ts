@@ -5,7 +5,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
 import { slowestText } from './why-slow-text.ts'
 
-export function segmentWords({ rtt, slowest }: RunRecord): (Block | undefined)[] {
+export function segmentBlocks({ rtt, slowest }: RunRecord): (Block | undefined)[] {
   const segments = rtt?.segments ?? null
   if (segments === null) return []
   const { cycles, unsplit } = segments

@@ -8,7 +8,7 @@ import { formatDuration, plural } from '../../formatting/format.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import { type Bar, type Part, part, presentOf, type Timeline } from '../document.ts'
-import { blameText } from './why-slow-text.ts'
+import { slowCycleText } from './why-slow-text.ts'
 
 type Span = SlowCycle['spans'][number]
 type NestedSpan = { readonly span: Span; readonly depth: number }
@@ -50,7 +50,7 @@ function timeline(cycle: SlowCycle, short: Short, segments: Segments | null): Om
       { text: took, look: 'strong' },
       `${through} ${short(agent)} → ${short(target)} `,
       { text: `at ${formatDuration(atS)}`, look: 'quiet' },
-      ...(segments !== null && answerS !== null ? [`: ${blameText(cycle)}`] : []),
+      ...(segments !== null && answerS !== null ? [`: ${slowCycleText(cycle)}`] : []),
     ],
     bars: parts ?? inOrder(spans).map(({ span, depth }) => barOf(span, depth, short)),
     note: spans.length === 0 ? 'No span of this cycle reached the receiver.' : `trace ${traceId}`,

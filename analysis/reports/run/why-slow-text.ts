@@ -29,11 +29,13 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
 /** Describes the slowest cycle that could be split: `1.80 ms: 1.50 ms waking up at the peer`. */
 export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
   const cycle = slowest.find(({ blame }) => blame !== null)
-  return cycle === undefined ? undefined : `${formatDuration(cycle.answerS)}: ${blameText(cycle)}`
+  return cycle === undefined
+    ? undefined
+    : `${formatDuration(cycle.answerS)}: ${slowCycleText(cycle)}`
 }
 
 /** Describes the excess over the medians (`1.50 ms waking up at the peer`), or why it is unknown. */
-export function blameText({ answerS, outcome, blame }: SlowCycle): string {
+export function slowCycleText({ answerS, outcome, blame }: SlowCycle): string {
   if (answerS === null) return 'no breakdown: no ack received'
   if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
   if (blame === null) return 'no breakdown: timestamps are missing'

@@ -21,7 +21,7 @@ const UPDATE_KINDS = [
 ] as const
 
 /** Returns undefined if packets were not observed or carried no updates. */
-export function newsAgePart({ witnessed }: RunRecord): Part | undefined {
+export function disseminationPart({ witnessed }: RunRecord): Part | undefined {
   if (witnessed === null) return undefined
   const observed = UPDATE_KINDS.filter(([status]) => witnessed.newsAge[status].count > 0)
   if (observed.length === 0) return undefined

@@ -5,7 +5,7 @@ import {
   boxAt,
   layoutTree,
   matchedWeight,
-  togetherTree,
+  mergedThreadTree,
 } from '../../../../analysis/browser/flame-graph/layout.ts'
 import { totalsOf } from '../../../../analysis/readers/profiles/profile.ts'
 import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profile.ts'
@@ -103,7 +103,7 @@ describe('boxes', () => {
 
 test('merged threads form one tree with a box per thread', () => {
   const { threads, frames } = profileFrom({ 'a;f;g': 1, 'b;f': 2, 'a;f': 4 }, { unit: 'samples' })
-  const together = togetherTree(threads, frames)
+  const together = mergedThreadTree(threads, frames)
   const { tree } = together
   const stacks = tree.frames.map((_, node) => {
     const stack: string[] = []

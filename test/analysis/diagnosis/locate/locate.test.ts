@@ -17,8 +17,8 @@ const TIMEOUT = stream('connect-timeout')
 
 /** The number of symptoms attributed to each member. */
 function blamed(observations: Observations, disruptions = []): string {
-  const { troubles } = locate(investigated(...observations), disruptions)
-  return tally(troubles.map(({ member, symptoms }) => [member, symptoms]))
+  const { perMember } = locate(investigated(...observations), disruptions)
+  return tally(perMember.map(({ member, symptoms }) => [member, symptoms]))
 }
 
 /** Member 5 is suspected at 100 s, declared dead at 105 s, and back at `backS`. */
@@ -144,8 +144,8 @@ describe('failures on every link', () => {
     const noise = log(TCP_ONLY, everyLink(5), 100, 20)
     const located = (extra: number) => {
       const own = log(TCP_ONLY, '1>5 2>5 3>5 4>5 '.repeat(extra), 600, 20)
-      const { troubles, scattered } = locate(investigated(cluster(5), noise, own), [])
-      return [troubles.map(({ member }) => member), scattered.length]
+      const { perMember, scattered } = locate(investigated(cluster(5), noise, own), [])
+      return [perMember.map(({ member }) => member), scattered.length]
     }
     assert.deepEqual(located(0), [[], 20])
     assert.deepEqual(located(4), [[], 36])
@@ -191,7 +191,7 @@ describe('two members in most of the failures', () => {
   const hubCount = (size: number, count: number) => {
     const links = times(count, (at) => `${3 + ((at >> 1) % (size - 2))}>${1 + (at % 2)}`)
     const failures = log(TCP_ONLY, `${links.join(' ')} 3>4 1>2`, 100, 20)
-    return locate(investigated(cluster(size), failures), []).troubles.length
+    return locate(investigated(cluster(size), failures), []).perMember.length
   }
   threshold('are blamed from nine in ten on', (count) => hubCount(5, count) > 0, {
     7: false,
@@ -210,8 +210,8 @@ threshold(
     const first = log(TCP_ONLY, '1>5 2>5 3>5 4>5 '.repeat(15), 100, 11)
     const second = log(TCP_ONLY, times(count, (at) => `${1 + (at % 3)}>4`).join(' '), 800, 11)
     const noise = log(TCP_ONLY, '1>2 2>3 3>1 '.repeat(4), 1500, 11)
-    const { troubles } = locate(investigated(cluster(5), first, second, noise), [])
-    return troubles.map(({ member }) => member).includes('node-4')
+    const { perMember } = locate(investigated(cluster(5), first, second, noise), [])
+    return perMember.map(({ member }) => member).includes('node-4')
   },
   { 36: false, 42: true },
 )
@@ -219,12 +219,12 @@ threshold(
 test('loss in the whole cluster takes only the brief outage of a member that also has a later one', () => {
   const links = times(24, (at) => `${(at % 8) + 1}>${((at + 1 + (at >> 3)) % 8) + 1}`).join(' ')
   const later = outage(200).map((one) => ({ ...one, atS: one.atS + 1000 }))
-  const { troubles, widespread } = locate(
+  const { perMember, widespread } = locate(
     investigated(cluster(8), log(TCP_ONLY, links, 60, 4), outage(135), later),
     [],
   )
   assert.deepEqual(
-    troubles.map(({ member, symptoms, outages }) => [
+    perMember.map(({ member, symptoms, outages }) => [
       member,
       symptoms.length,
       outages.map(({ fromS }) => fromS),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { hasLostAllPeers, takeOutages } from '../../../../analysis/diagnosis/locate/outages.ts'
-import { narrowed, troubleOf } from '../../../../analysis/diagnosis/locate/trouble.ts'
+import { memberFailuresOf, narrowed } from '../../../../analysis/diagnosis/locate/trouble.ts'
 import {
   capture,
   cluster,
@@ -181,7 +181,7 @@ describe('a blackout', () => {
 })
 
 describe('the failures attributed to a member', () => {
-  function trouble(size: number, observations: Observations, faulty: string[] = []) {
+  function memberFailures(size: number, observations: Observations, faulty: string[] = []) {
     const investigation = investigated(cluster(size), ...observations)
     const faults = {
       symptoms: new Map([
@@ -199,28 +199,30 @@ describe('the failures attributed to a member', () => {
         ],
       ]),
     }
-    return troubleOf(node(1), faults as never, investigation.history)
+    return memberFailuresOf(node(1), faults as never, investigation.history)
   }
 
   test('are corroborated by three healthy peers, or by two in a cluster of four', () => {
     const [two, three] = [log(TIMEOUT, '2>1 3>1'), log(TIMEOUT, '2>1 3>1 4>1')]
     assert.deepEqual(
-      [trouble(4, [two]), trouble(5, [three])].map(({ isCorroborated }) => isCorroborated),
+      [memberFailures(4, [two]), memberFailures(5, [three])].map(
+        ({ isCorroborated }) => isCorroborated,
+      ),
       [true, true],
     )
     const doubtful = [
-      trouble(4, [two.slice(1)]),
-      trouble(5, [two]),
-      trouble(5, [three], [node(4)]),
-      trouble(5, [two, log(DEAD, '4>1'), log(TIMEOUT, '1>5')]),
+      memberFailures(4, [two.slice(1)]),
+      memberFailures(5, [two]),
+      memberFailures(5, [three], [node(4)]),
+      memberFailures(5, [two, log(DEAD, '4>1'), log(TIMEOUT, '1>5')]),
     ]
     assert.ok(doubtful.every(({ isCorroborated }) => !isCorroborated))
   })
 
   test('have a miss rate over the captured probes between the first and last miss', () => {
     const acks = capture(ACKED, '2>1 '.repeat(5), 99.5)
-    assert.equal(trouble(5, [capture(FAILED, '2>1 1>3', 100, 3), acks]).missRate, 0.4)
-    assert.equal(trouble(5, [log(FAILED, '2>1 1>3', 100, 3), acks]).missRate, undefined)
+    assert.equal(memberFailures(5, [capture(FAILED, '2>1 1>3', 100, 3), acks]).missRate, 0.4)
+    assert.equal(memberFailures(5, [log(FAILED, '2>1 1>3', 100, 3), acks]).missRate, undefined)
   })
 
   test('keep the outages and blackouts of the symptoms that they are narrowed to', () => {
@@ -229,7 +231,7 @@ describe('the failures attributed to a member', () => {
       log(DEAD, '2>1', atS + 5),
       log(ALIVE, '2>1', atS + 50),
     ])
-    const whole = trouble(5, deaths)
+    const whole = memberFailures(5, deaths)
     const starts = ({ outages, blackouts }) =>
       [outages, blackouts].map((spans) => spans.map(({ fromS }) => fromS))
     assert.deepEqual(starts(whole), [
@@ -283,5 +285,5 @@ test('sampled successes rule out a blackout, and count with their weight in a mi
   const faults = takeOutages(investigation)
   assert.equal(faults.blackouts.size, 0)
   faults.symptoms.set(node(5), investigation.open())
-  assert.equal(troubleOf(node(5), faults, investigation.history).missRate, 0.5)
+  assert.equal(memberFailuresOf(node(5), faults, investigation.history).missRate, 0.5)
 })

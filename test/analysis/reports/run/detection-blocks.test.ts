@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Block } from '../../../../analysis/reports/document.ts'
 import {
-  accusationBlocks,
-  detectionWords,
+  detectionTableBlocks,
+  falsePositiveBlocks,
 } from '../../../../analysis/reports/run/detection-blocks.ts'
 import { rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'
 import { shownRun } from '../../../support/shown-run.ts'
@@ -26,7 +26,7 @@ const holding = (blocks: readonly (Block | undefined)[]) => ({
 
 describe('the detection of crashes', () => {
   test('counts from the crash', () => {
-    const words = holding(detectionWords(shownRun({ detection: [crash] })))
+    const words = holding(detectionTableBlocks(shownRun({ detection: [crash] })))
     assert.deepEqual(rowsIn(words, 'Crashes'), [
       ['127.0.0.1:9001', '10 s', '1.50 s', '3.50 s', '3.75 s', '2 of 2'],
     ])
@@ -34,7 +34,7 @@ describe('the detection of crashes', () => {
 
   test('says unknown for suspicions that an implementation does not report', () => {
     const record = untold(shownRun({ detection: [{ ...crash, firstSuspectS: null }] }))
-    assert.equal(rowsIn(holding(detectionWords(record)), 'Crashes')[0]?.[2], 'unknown')
+    assert.equal(rowsIn(holding(detectionTableBlocks(record)), 'Crashes')[0]?.[2], 'unknown')
   })
 
   test('says never if some or all survivors missed the crash', () => {
@@ -45,7 +45,7 @@ describe('the detection of crashes', () => {
       allDeadS: null,
       detectedBy: 0,
     }
-    const words = holding(detectionWords(shownRun({ detection: [missed] })))
+    const words = holding(detectionTableBlocks(shownRun({ detection: [missed] })))
     const never = { text: 'never', tone: 'bad' }
     assert.deepEqual(tableIn(words, 'Crashes').rows[0]?.slice(2), [never, never, never, '0 of 2'])
   })
@@ -61,14 +61,17 @@ describe('false positives', () => {
   }
 
   test('are reported as absent if there were none', () => {
-    assert.equal(saidIn(holding(accusationBlocks(shownRun()))), 'No false positives were reported.')
+    assert.equal(
+      saidIn(holding(falsePositiveBlocks(shownRun()))),
+      'No false positives were reported.',
+    )
   })
 
   test('are counted and listed', () => {
     const open = { ...accusation, endedAtS: null, outcome: 'open' as const }
     const falsePositives = { suspicions: 2, deaths: 0 }
     const record = shownRun({ falsePositives, accusations: [accusation, open] })
-    const told = holding(accusationBlocks(record))
+    const told = holding(falsePositiveBlocks(record))
     assert.equal(saidIn(told), 'Running members were suspected 2 times and declared dead 0 times.')
     assert.deepEqual(rowsIn(told, 'False positives'), [
       ['b', 'a', 'refuted', '14.5 s', '400 ms'],
@@ -79,7 +82,7 @@ describe('false positives', () => {
   test('that are too many for a page are counted', () => {
     const accusations = Array.from({ length: 1500 }, () => accusation)
     const record = shownRun({ falsePositives: { suspicions: 1500, deaths: 0 }, accusations })
-    const table = tableIn(holding(accusationBlocks(record)), 'False positives')
+    const table = tableIn(holding(falsePositiveBlocks(record)), 'False positives')
     assert.equal(table.rows.length, 200)
     assert.equal(table.more, 'and 1,300 more, in record.json')
   })
@@ -87,7 +90,7 @@ describe('false positives', () => {
   test('that are too many for a record are counted, too', () => {
     const accusations = Array.from({ length: 1000 }, () => accusation)
     const record = shownRun({ falsePositives: { suspicions: 5e6, deaths: 0 }, accusations })
-    const table = tableIn(holding(accusationBlocks(record)), 'False positives')
+    const table = tableIn(holding(falsePositiveBlocks(record)), 'False positives')
     assert.equal(table.more, 'and 4,999,800 more, the first 1,000 in record.json')
   })
 })

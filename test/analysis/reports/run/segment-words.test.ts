@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { RunRecord } from '../../../../analysis/records/run-record.ts'
-import { segmentWords } from '../../../../analysis/reports/run/segment-words.ts'
+import { segmentBlocks } from '../../../../analysis/reports/run/segment-words.ts'
 import { columnsByRank, rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const wordsOf = (record: RunRecord) => ({
-  blocks: segmentWords(record).filter((block) => block !== undefined),
+  blocks: segmentBlocks(record).filter((block) => block !== undefined),
 })
 
 describe('the RTT breakdown as text', () => {
@@ -36,6 +36,6 @@ describe('the RTT breakdown as text', () => {
   })
 
   test('is omitted if no cycle could be split', () => {
-    assert.deepEqual(segmentWords({ ...record, rtt: { ...record.rtt, segments: null } }), [])
+    assert.deepEqual(segmentBlocks({ ...record, rtt: { ...record.rtt, segments: null } }), [])
   })
 })

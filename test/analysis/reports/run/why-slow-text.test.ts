@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Blame, SlowCycle } from '../../../../analysis/records/run-record.ts'
-import { blameText, slowestText } from '../../../../analysis/reports/run/why-slow-text.ts'
+import { slowCycleText, slowestText } from '../../../../analysis/reports/run/why-slow-text.ts'
 
 const QUIET: Blame['segments'] = {
   send: 0,
@@ -46,7 +46,7 @@ describe('the explanation of a slow cycle', () => {
     ['no breakdown: timestamps are missing', cycle({}, { blame: null })],
   ]
   for (const [text, of] of cases) {
-    test(`reads: ${text}`, () => assert.equal(blameText(of), text))
+    test(`reads: ${text}`, () => assert.equal(slowCycleText(of), text))
   }
 
   test('is given for the slowest cycle that could be split', () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { summarizeLatency } from '../../../../analysis/index.ts'
-import { answerTimeText, newsAgePart } from '../../../../analysis/reports/run/witnessed.ts'
+import { answerTimeText, disseminationPart } from '../../../../analysis/reports/run/witnessed.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
 const of = (...samplesS: number[]) => summarizeLatency([Float64Array.from(samplesS)])
@@ -22,12 +22,12 @@ describe('the packet statistics of a run', () => {
   })
 
   test('include the dissemination time of updates, if there were any', () => {
-    const [table] = newsAgePart(shownRun({ witnessed }))?.blocks ?? []
+    const [table] = disseminationPart(shownRun({ witnessed }))?.blocks ?? []
     assert.ok(table?.kind === 'table')
     assert.deepEqual(table.rows, [
       ['suspect', '2', '–', '–', '200 ms'],
       ['dead', '1', '–', '–', '100 ms'],
     ])
-    assert.equal(newsAgePart(shownRun()), undefined)
+    assert.equal(disseminationPart(shownRun()), undefined)
   })
 })
