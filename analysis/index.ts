@@ -2,10 +2,10 @@
 
 export type { Chart, DataTable } from './charts/chart.ts'
 export type { RttHistograms } from './charts/comparison-distribution.ts'
+export { chartsTogether } from './charts/overlay.ts'
 export { DARK, LIGHT, type Palette } from './charts/palette.ts'
 export { renderSvg } from './charts/render-svg.ts'
 export { segmentTable } from './charts/segment-table.ts'
-export { chartsTogether } from './charts/together.ts'
 export * from './compat/d7fabc1/comparisons.ts'
 export * from './compat/d7fabc1/pages.ts'
 export * from './compat/d7fabc1/records.ts'

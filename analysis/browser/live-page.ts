@@ -1,8 +1,8 @@
 /** The script of the live page. It renders the updates that the server sends for a running cluster. */
 import type { LiveUpdate } from '../reports/live/live-update.ts'
 import { LiveAside } from './live/aside.ts'
+import { showControls } from './live/controls.ts'
 import { countDownFrom, showFinishing } from './live/countdown.ts'
-import { showControls } from './live/hands.ts'
 import { LivePlots } from './live/plots.ts'
 import { isPressed, whenReleased } from './live/press.ts'
 import { replaceChanged } from './live/replace-changed.ts'

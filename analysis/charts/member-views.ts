@@ -13,8 +13,8 @@ import type { ViewChange } from '../records/view-change.ts'
 import { axisLook, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
-import { statePeriodsTable } from './doubt-table.ts'
 import { shortNames } from './short-names.ts'
+import { statePeriodsTable } from './state-periods-table.ts'
 
 /** Up to this many members all get a strip of their own. */
 const ALL_ROWS_MAX = 16

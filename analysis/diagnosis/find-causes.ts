@@ -1,11 +1,10 @@
 /** Applies the rules: first those whose evidence identifies a member, then those that classify each member's failures. */
 
-import { withoutSecondaryReports } from './echoes.ts'
 import { burstsOf, byTime, only, overlaps, peersIn, spanOf, widened } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Investigation } from './locate/investigation.ts'
 import { AFTERMATH_S, coincide, locate } from './locate/locate.ts'
-import type { MemberFailures } from './locate/trouble.ts'
+import type { MemberFailures } from './locate/member-failures.ts'
 import { withListings } from './logs/listed-findings.ts'
 import type { Event } from './model/event.ts'
 import { type Cause, type Draft, type Finding, isShallow } from './model/finding.ts'
@@ -15,6 +14,7 @@ import { recoveryOf } from './recovery.ts'
 import { faintPeriods, networkCause, SCATTERED_MIN } from './rules/network.ts'
 import { RULES } from './rules/registry.ts'
 import type { Detection, Rule } from './rules/rule.ts'
+import { withoutSecondaryReports } from './secondary-reports.ts'
 import { withoutUnknownWriters } from './unknown-writers.ts'
 
 export type Causes = {

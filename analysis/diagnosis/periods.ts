@@ -1,7 +1,7 @@
 /** Splits the failures of one member into periods that have different causes, or lie far apart. */
 import { durationOf } from './history/episodes.ts'
 import { during, only, REFUSALS, spanOf } from './history/events.ts'
-import { type MemberFailures, narrowed } from './locate/trouble.ts'
+import { type MemberFailures, narrowed } from './locate/member-failures.ts'
 import type { Event } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/finding.ts'
 

@@ -1,9 +1,9 @@
 /** The report of a sweep: simulated or real runs of one configuration, or of several side by side. */
 
 import { detectionOverRuns } from '../charts/detection-chart.ts'
-import { detectionVsFalsePositivesChart } from '../charts/speed-and-mistakes.ts'
-import { sweepSizesChart } from '../charts/survey-sizes.ts'
-import { sweptMetricChart } from '../charts/swept-figure.ts'
+import { detectionVsFalsePositivesChart } from '../charts/detection-vs-false-positives.ts'
+import { sweepSizesChart } from '../charts/sweep-sizes.ts'
+import { sweptMetricChart } from '../charts/swept-metric.ts'
 import { faultText } from '../formatting/fault-text.ts'
 import { ABSENT, formatDurationShort, plural } from '../formatting/format.ts'
 import { invalidRunWarnings } from '../metrics/invalid-runs.ts'

@@ -1,8 +1,8 @@
 /** The report of `visualize`: charts and percentiles for one or more measurements, which need no run record. */
 import type { Chart } from '../charts/chart.ts'
 import { memberViewsChart } from '../charts/member-views.ts'
+import { chartsTogether, type Measured } from '../charts/overlay.ts'
 import { probeCharts } from '../charts/run-charts.ts'
-import { chartsTogether, type Measured } from '../charts/together.ts'
 import { plural } from '../formatting/format.ts'
 import { figuresOf } from '../metrics/latency/cycle-figures.ts'
 import type { ProbeTable } from '../records/probe-table.ts'

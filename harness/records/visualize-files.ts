@@ -2,7 +2,7 @@
 
 import { stat } from 'node:fs/promises'
 import { basename, dirname, extname, join } from 'node:path'
-import { chartsTogether } from '../../analysis/charts/together.ts'
+import { chartsTogether } from '../../analysis/charts/overlay.ts'
 import { plural } from '../../analysis/formatting/format.ts'
 import { parseSwimRsLog, type SwimRsLog } from '../../analysis/readers/swim-rs/parse-log.ts'
 import { swimRsTables } from '../../analysis/readers/swim-rs/tables.ts'

@@ -1,5 +1,5 @@
 import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
-import { memberFailuresOf } from '../../analysis/diagnosis/locate/trouble.ts'
+import { memberFailuresOf } from '../../analysis/diagnosis/locate/member-failures.ts'
 import type { Cause } from '../../analysis/diagnosis/model/finding.ts'
 import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
 import { RULES } from '../../analysis/diagnosis/rules/registry.ts'

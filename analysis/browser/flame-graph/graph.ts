@@ -3,7 +3,7 @@ import { elementOf } from '../page-element.ts'
 import { pathTo } from './arrangement.ts'
 import { drawGraph } from './draw-graph.ts'
 import { boxAt } from './layout.ts'
-import { showPosition } from './place.ts'
+import { showPosition } from './position.ts'
 import { ROW_PX, shownRows } from './shown-boxes.ts'
 import { state } from './state.ts'
 

@@ -1,5 +1,5 @@
 /** The side panel with details about one member. It is refreshed for as long as it is open. */
-import { choose } from './hands.ts'
+import { choose } from './controls.ts'
 import { isPressed } from './press.ts'
 import { replaceChanged } from './replace-changed.ts'
 

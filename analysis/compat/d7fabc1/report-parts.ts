@@ -21,8 +21,8 @@ import {
 import { bareRttText } from '../../reports/run/bare-rtt-text.ts'
 import * as facts from '../../reports/run/run-facts.ts'
 import * as run from '../../reports/run/run-verdict.ts'
+import * as slow from '../../reports/run/slow-cycle-text.ts'
 import * as thresholds from '../../reports/run/threshold-table.ts'
-import * as slow from '../../reports/run/why-slow-text.ts'
 import { diffTable, diffTexts } from '../../reports/syscalls/syscall-diff.ts'
 import {
   callTable,

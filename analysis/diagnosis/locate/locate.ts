@@ -14,8 +14,8 @@ import {
 import type { Event, Span } from '../model/event.ts'
 import { BULK, type Hub } from './hubs.ts'
 import { type Investigation, isFailure } from './investigation.ts'
+import { type MemberFailures, memberFailuresOf } from './member-failures.ts'
 import { BRIEF_S, hasLostAllPeers, type Outages, takeOutages } from './outages.ts'
-import { type MemberFailures, memberFailuresOf } from './trouble.ts'
 import { divergence, type Widespread, widespreadIn } from './widespread.ts'
 
 export type Located = {

@@ -1,6 +1,6 @@
 /** Evidence that several rules share: a member runs, and no connection to it is answered. */
 import { byTime, during, only, spanOf } from '../history/events.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import type { Conclusion } from '../model/finding.ts'
 

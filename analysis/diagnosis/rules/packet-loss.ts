@@ -1,7 +1,7 @@
 /** Some packets to or from a member are lost, so failed and successful probes alternate. */
 import { durationOf, isRestart } from '../history/episodes.ts'
 import { during, MISSED_PINGS, only, widened } from '../history/events.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
 

@@ -1,6 +1,6 @@
 /** A rule recognizes one cause. It implements one or more of the methods. */
 import type { Investigation } from '../locate/investigation.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import type { Cause, Conclusion, Draft } from '../model/finding.ts'
 

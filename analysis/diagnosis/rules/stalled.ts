@@ -1,7 +1,7 @@
 /** The process is alive but paused or too slow. */
 import { durationOf, isRestart } from '../history/episodes.ts'
 import { during, MISSED_PINGS, only, REFUSALS, widened } from '../history/events.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Rule } from './rule.ts'
 
 /** memberlist's default probe timeout on a LAN. */

@@ -1,6 +1,6 @@
 /** UDP does not pass while TCP does. A blocked port fails every UDP probe; packet loss fails only some. */
 import { gapsOf, only, peersIn, spanOf, widened } from '../history/events.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'

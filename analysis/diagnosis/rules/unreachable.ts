@@ -1,6 +1,6 @@
 /** A member is silent, and the evidence does not show whether it is down, stalled or cut off. */
 import { burstsOf, hasPurpose, only, SAME_SECOND_S, spanOf, widened } from '../history/events.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
 

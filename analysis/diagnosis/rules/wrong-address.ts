@@ -14,7 +14,7 @@ import {
 import { type History, PROBE_S_MAX } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard, parseAddress } from '../history/labels.ts'
 import { type Investigation, isDeath, isFailure } from '../locate/investigation.ts'
-import type { MemberFailures } from '../locate/trouble.ts'
+import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
 import { usesUdp } from '../products/profile.ts'
 import { unansweredConnections } from './inbound.ts'

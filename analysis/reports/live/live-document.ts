@@ -22,7 +22,7 @@ import {
 } from '../document.ts'
 import { thresholdTable } from '../run/threshold-table.ts'
 import { diagnosisParts } from './live-diagnosis.ts'
-import { stateEventsOf } from './live-news.ts'
+import { stateEventsOf } from './live-events.ts'
 import { aboutPath, evidencePath, type LiveNote, type LiveState, runningOf } from './live-state.ts'
 import { runningSuspicions } from './live-suspicions.ts'
 

@@ -8,7 +8,7 @@ import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { HeadlineNumber } from '../document.ts'
-import { healingNumber, interruptionNumbers } from './interruption-words.ts'
+import { healingNumber, interruptionNumbers } from './interruption-text.ts'
 import { groupNumbers, type MetricGroup, unknownNumber } from './run-numbers.ts'
 import { trafficNumbers } from './traffic.ts'
 

@@ -25,16 +25,16 @@ import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
+import { answerTimeText, disseminationPart } from './packet-statistics.ts'
 import { probeText } from './probe-text.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { subjectOf, verdictOf } from './run-verdict.ts'
-import { segmentBlocks } from './segment-words.ts'
+import { segmentBlocks } from './segment-blocks.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { trafficTable } from './traffic.ts'
-import { answerTimeText, disseminationPart } from './witnessed.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
 export type RunDetails = RunTables & {

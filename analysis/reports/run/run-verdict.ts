@@ -20,7 +20,7 @@ import {
 } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type Verdict } from '../document.ts'
-import { healingSentence, interruptionSentences } from './interruption-words.ts'
+import { healingSentence, interruptionSentences } from './interruption-text.ts'
 import { recoveryOf } from './recovery.ts'
 
 export function verdictOf(record: RunRecord): Verdict {

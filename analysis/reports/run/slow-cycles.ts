@@ -8,7 +8,7 @@ import { formatDuration, plural } from '../../formatting/format.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import { type Bar, type Part, part, presentOf, type Timeline } from '../document.ts'
-import { slowCycleText } from './why-slow-text.ts'
+import { slowCycleText } from './slow-cycle-text.ts'
 
 type Span = SlowCycle['spans'][number]
 type NestedSpan = { readonly span: Span; readonly depth: number }

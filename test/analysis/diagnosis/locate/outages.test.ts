@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import {
+  memberFailuresOf,
+  narrowed,
+} from '../../../../analysis/diagnosis/locate/member-failures.ts'
 import { hasLostAllPeers, takeOutages } from '../../../../analysis/diagnosis/locate/outages.ts'
-import { memberFailuresOf, narrowed } from '../../../../analysis/diagnosis/locate/trouble.ts'
 import {
   capture,
   cluster,

@@ -3,7 +3,7 @@ import { segmentTable } from '../../charts/segment-table.ts'
 import { plural } from '../../formatting/format.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
-import { slowestText } from './why-slow-text.ts'
+import { slowestText } from './slow-cycle-text.ts'
 
 export function segmentBlocks({ rtt, slowest }: RunRecord): (Block | undefined)[] {
   const segments = rtt?.segments ?? null

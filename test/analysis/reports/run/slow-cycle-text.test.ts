@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Blame, SlowCycle } from '../../../../analysis/records/run-record.ts'
-import { slowCycleText, slowestText } from '../../../../analysis/reports/run/why-slow-text.ts'
+import { slowCycleText, slowestText } from '../../../../analysis/reports/run/slow-cycle-text.ts'
 
 const QUIET: Blame['segments'] = {
   send: 0,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { chartsTogether } from '../../../analysis/charts/together.ts'
+import { chartsTogether } from '../../../analysis/charts/overlay.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 
 const measured = (name: string, seed: number, durationS = 30) => {

@@ -6,7 +6,7 @@ import type { MeasuredPoint } from '../searches/survey.ts'
 import { axisEnd, axisLook, linearAxis, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
-import { HUES } from './speed-and-mistakes.ts'
+import { HUES } from './detection-vs-false-positives.ts'
 
 const AXES = { seconds: 'duration-short', count: 'number', bytes: 'bytes-short' } as const
 

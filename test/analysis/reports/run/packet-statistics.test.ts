@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { summarizeLatency } from '../../../../analysis/index.ts'
-import { answerTimeText, disseminationPart } from '../../../../analysis/reports/run/witnessed.ts'
+import {
+  answerTimeText,
+  disseminationPart,
+} from '../../../../analysis/reports/run/packet-statistics.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
 const of = (...samplesS: number[]) => summarizeLatency([Float64Array.from(samplesS)])

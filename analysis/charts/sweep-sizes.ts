@@ -8,7 +8,7 @@ import { linearAxis, round, timeAxis } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
 import { type Chart, type ChartOption, fn, legend } from './chart.ts'
 import { axisStart, sizeAxis, sizeLine } from './cluster-size.ts'
-import { HUES } from './speed-and-mistakes.ts'
+import { HUES } from './detection-vs-false-positives.ts'
 
 /** More lines than this could not be distinguished by colour. */
 const LINES_MAX = HUES.length
