@@ -22,6 +22,11 @@ describe('untrusted input reaches the terminal as plain text', () => {
     const hostile = { ...hostileRecord(), id: 'hostile' }
     await mkdir(join(results, 'hostile'), { recursive: true })
     await writeFile(join(results, 'hostile', 'record.json'), JSON.stringify(hostile))
+    // The history leaves out runs in which a member exited.
+    const perAgent = hostile.perAgent.map((agent) => ({ ...agent, outcome: 'stopped' }))
+    const usable = { ...hostile, id: 'usable', perAgent, exits: undefined }
+    await mkdir(join(results, 'usable'))
+    await writeFile(join(results, 'usable', 'record.json'), JSON.stringify(usable))
     await mkdir(join(results, EVIL))
     await writeFile(join(results, EVIL, 'record.json'), `{"${EVIL}":`)
     await mkdir(join(results, 'pipe'))
