@@ -80,6 +80,14 @@ export async function runPlan<T extends Trial>(
   await new Scheduler(plan, context).run()
 }
 
+/** A kill can leave one side's last attempt without a record. Its earlier one began at least a whole run before. */
+function areSimultaneous(results: readonly TrialResult[]): boolean {
+  const records = results.flatMap(({ record }) => record ?? [])
+  const startsMs = records.map(({ startedAt }) => Date.parse(startedAt))
+  const spreadS = (Math.max(...startsMs) - Math.min(...startsMs)) / 1000
+  return records.every(({ durationS, config }) => spreadS < config.warmupS + durationS)
+}
+
 class Scheduler<T extends Trial> {
   readonly #plan: Plan<T>
   readonly #executor: Executor
@@ -108,8 +116,9 @@ class Scheduler<T extends Trial> {
     for (const group of groups) {
       const results: TrialResult<T>[] = []
       for (const trial of group) results.push(this.#restore(trial, await attemptsOf(trial.name)))
-      if (results.every(({ isStored }) => isStored)) await this.#report(results)
-      else pending.push(results)
+      const isPaired = !this.#plan.isTogether || areSimultaneous(results)
+      if (isPaired && results.every(({ isStored }) => isStored)) await this.#report(results)
+      else pending.push(isPaired ? results : results.map((one) => ({ ...one, isStored: false })))
     }
     this.#startedAtMs = performance.now()
     const { width } = this.#executor
@@ -125,7 +134,9 @@ class Scheduler<T extends Trial> {
 
   #restore(trial: T, records: readonly RunRecord[]): TrialResult<T> {
     const problems = records.map((record) => this.#problemOf({ record }, trial))
-    const record = records.findLast((_, index) => problems[index] === undefined)
+    // An earlier attempt of a duet had another partner than the last.
+    const first = this.#plan.isTogether ? records.length - 1 : 0
+    const record = records.findLast((_, index) => index >= first && problems[index] === undefined)
     const rejected = problems.flatMap((one) => (one && one.kind !== 'failed' ? [one] : []))
     return { trial, record, rejected, isStored: record !== undefined }
   }

@@ -74,6 +74,20 @@ describe('a resumed group', () => {
     })
   }
 
+  test('pairs only runs that were simultaneous', async () => {
+    const later = { startedAt: new Date(Date.parse(SAMPLE.startedAt) + 60_000).toISOString() }
+    for (const [second, attempts] of [
+      [{ 'a1-2': FAILED, 'b1-2': {} }, 'a1-3 b1-3'],
+      [{ 'b1-2': later }, 'a1-2 b1-3'],
+      [{ 'a1-2': later, 'b1-2': later }, ''],
+    ]) {
+      await using folder = await temporaryFolder()
+      for (const [id, changes] of Object.entries({ a1: {}, b1: NOT_CONVERGED, ...second }))
+        await store(folder.path, id, changes)
+      assert.equal((await run(folder.path, mockContext(), ['a1 b1'], DUET)).attempts, attempts)
+    }
+  })
+
   test('uses the last usable attempt, and does not count failed ones as invalid', async () => {
     await using folder = await temporaryFolder()
     const attempts = { a1: {}, 'a1-2': {}, 'a1-3': FAILED, 'a1-4': NOT_CONVERGED, a10: {} }
