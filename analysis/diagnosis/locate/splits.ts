@@ -1,6 +1,15 @@
 /** Finds partitions: times at which the cluster split into two groups of running members. */
 import { durationOf, type Episode, isRestart } from '../history/episodes.ts'
-import { append, compareText, during, only, REFUSALS, spanOf, widened } from '../history/events.ts'
+import {
+  append,
+  byTime,
+  compareText,
+  during,
+  only,
+  REFUSALS,
+  spanOf,
+  widened,
+} from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event, Span } from '../model/event.ts'
 import { UNKNOWN_WRITER } from '../model/observation-base.ts'
@@ -94,7 +103,7 @@ function bothSides(
     side.filter((member) => lost.has(member) && reporters.has(member)).length >= 2
   if (!isRunningGroup(near) || !isRunningGroup(far)) return undefined
   const acks = only(
-    during(history.events, widened(spanOf(probes), -1)),
+    during(history.events, widened(spanOf(probes.toSorted(byTime)), -1)),
     'probe:acked',
     'probe:indirect',
     'probe:tcp-only',

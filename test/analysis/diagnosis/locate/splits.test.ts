@@ -62,14 +62,15 @@ describe('a split seen from both sides', () => {
     const refused = (atS: number) =>
       sides(cluster(5), lost(CUT), log(stream('refused', 'ping'), '1>4', atS))
     assert.deepEqual([refused(198), refused(199)], ['', '45'])
-    const acked = (link: string, atS: number) =>
+    const acked = (link: string, atS: number, failed = '1>5') =>
       sides(
         cluster(5),
         lost(CUT),
-        capture(probe('failed'), '1>5', 110),
+        capture(probe('failed'), failed, 110),
         capture(probe('acked'), link, atS),
       )
     assert.deepEqual([acked('2>5', 101), acked('2>5', 100.5), acked('2>3', 101)], ['', '45', '45'])
+    assert.equal(acked('2>5', 101, '1>4'), '')
   })
 
   threshold(
