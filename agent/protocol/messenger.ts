@@ -39,14 +39,6 @@ export class Messenger {
     this.#send(to, bare, sendId, ANSWER_UPDATE_BYTES_MAX)
   }
 
-  /** Sends a status query, with any update about the member that it may need to refute. */
-  ask(member: Address, sequence: number): void {
-    const toRefute = this.#membership.updateToRefute(this.#membership.list.get(member))
-    const updates = toRefute === undefined ? [] : [toRefute]
-    const message = { kind: 'ping-req', sequence, target: member, updates } as const
-    this.#core.effect({ kind: 'send', to: member, message })
-  }
-
   /** Sends only this agent's own status. Metadata that does not fit is omitted, and spreads through gossip. */
   introduce(to: Address, bare: BareMessage): void {
     const { updateSizeBytes } = this.#core
