@@ -256,7 +256,7 @@ class Scheduler<T extends Trial> {
 
   async #report(results: readonly TrialResult<T>[]): Promise<void> {
     const { groups, finished } = this.#plan
-    // Parallel groups finish in waves, so the first to finish stands for its whole wave.
+    // Parallel groups finish in waves, so the first to finish represents its whole wave.
     const timed = Math.max(this.#measured, this.#atOnce / results.length)
     const eachMs =
       this.#measured === 0

@@ -1,6 +1,6 @@
 /**
- * What makes an experiment resumable. Its run folders show which trials are finished, and `experiment.json` pins the
- * programs, machine and settings that all its runs must share, with the arguments and options that started it.
+ * Makes an experiment resumable. Its run folders show which trials are finished. `experiment.json` pins the programs,
+ * machine and settings that all its runs must share, and has the arguments and options that started it.
  */
 
 import { existsSync } from 'node:fs'

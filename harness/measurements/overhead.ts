@@ -1,4 +1,4 @@
-/** Measures what instruments cost: short runs of the same cluster with and without each, in shuffled rounds. */
+/** Measures the overhead of instruments: short runs of the same cluster with and without each, in shuffled rounds. */
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'

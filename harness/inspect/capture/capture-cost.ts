@@ -1,4 +1,4 @@
-/** What a tool cost the process that it watched: how the process did with it and without it. */
+/** The overhead of a tool: the CPU use and RTT of the inspected process, with and without the tool. */
 
 import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'

@@ -1,34 +1,34 @@
-/** Waits while a capture is made, and shows people what they wait for. */
+/** Waits during the phases of a capture, and reports their progress. */
 import { setTimeout as sleep } from 'node:timers/promises'
 
 export type CapturePhase = {
-  /** What is going on, as it is shown: `counting`. */
+  /** The name of the phase as it is displayed, such as `counting`. */
   readonly phase: string
   readonly elapsedMs: number
-  /** Undefined when nobody knows how long it will take. */
+  /** Undefined if the duration is unknown. */
   readonly plannedMs: number | undefined
 }
 
 export interface CaptureObserver {
   progress(progress: CapturePhase): void
-  /** A remark for people that is no warning. */
+  /** An informational message for the user. */
   note(text: string): void
 }
 
 export type Passed = {
   readonly durationS: number
-  /** `over`: there was nothing left to wait for. */
+  /** `over`: `isOver` returned true before the planned time. */
   readonly end: 'planned' | 'interrupted' | 'over'
 }
 
-const LOOK_EVERY_MS = 100
+const POLL_MS = 100
 
-/** Waits for a planned time, and says why it took less. */
+/** Waits for the planned time, and returns how long the wait lasted and why it ended. */
 export async function letPass(options: {
   readonly phase: string
   readonly plannedMs: number
   readonly signal: AbortSignal
-  /** Whether there is nothing left to wait for. Asked ten times a second: it should cost little. */
+  /** Ends the wait early. It is called ten times a second, so it should be cheap. */
   readonly isOver: () => boolean
   readonly observer: Pick<CaptureObserver, 'progress'>
 }): Promise<Passed> {
@@ -41,12 +41,12 @@ export async function letPass(options: {
     if (signal.aborted) return { durationS, end: 'interrupted' }
     if (isOver()) return { durationS, end: 'over' }
     if (elapsedMs >= plannedMs) return { durationS, end: 'planned' }
-    const leftMs = Math.min(plannedMs - elapsedMs, LOOK_EVERY_MS)
+    const leftMs = Math.min(plannedMs - elapsedMs, POLL_MS)
     await sleep(leftMs, undefined, { signal }).catch(() => {})
   }
 }
 
-/** Does some work, and shows for how long it has been going on. */
+/** Runs `work`, and reports the elapsed time while it lasts. */
 export async function whileShown<T>(
   phase: string,
   observer: Pick<CaptureObserver, 'progress'>,
@@ -55,7 +55,7 @@ export async function whileShown<T>(
   const startedMs = performance.now()
   const show = (elapsedMs: number) => observer.progress({ phase, elapsedMs, plannedMs: undefined })
   show(0)
-  const timer = setInterval(() => show(performance.now() - startedMs), LOOK_EVERY_MS)
+  const timer = setInterval(() => show(performance.now() - startedMs), POLL_MS)
   try {
     return await work()
   } finally {

@@ -36,7 +36,7 @@ export type CaptureOptions = {
   readonly durationMs: number
   readonly resultsDir: string
   readonly tracesDir: string
-  /** Aborted by Ctrl-C: what was seen until then is kept. */
+  /** Aborted by Ctrl-C. The data captured until then is kept. */
   readonly signal: AbortSignal
 }
 
@@ -49,13 +49,10 @@ const WARM_UP_MS = 2000
 /** How long the exit code may take after a member is gone. A tool that started the member first writes its report. */
 const EXIT_MS_MAX = { member: 2000, tool: 180_000 }
 
-/** What the record of every capture begins with. */
+/** The fields that start the record of every capture. */
 type Head = Pick<CaptureRecord, 'schemaVersion' | 'id' | 'startedAt' | 'commit' | 'environment'>
 
-/**
- * `make` finds a process, has a tool watch it, writes the pages, and returns the record, which is written
- * last.
- */
+/** `make` finds a process, attaches a tool, writes the pages, and returns the record, which is written last. */
 export async function recordCapture<R extends CaptureRecord>(
   kind: R['kind'],
   options: CaptureOptions,
@@ -79,7 +76,7 @@ export async function recordCapture<R extends CaptureRecord>(
     await writeCapture(folders, record)
     return { record, folders }
   } catch (error) {
-    // `swimbench report` takes a folder without a record for a run that has not ended.
+    // `swimbench report` would mistake a folder without a record for an unfinished run.
     await removeFolder(folders.results)
     if (capturing.hasRawData) await abandonRun(folders)
     else await removeFolder(folders.traces)
@@ -91,7 +88,7 @@ export async function recordCapture<R extends CaptureRecord>(
   }
 }
 
-/** What every record says about the watching, and what this tool has seen. */
+/** The record fields that all captures share, and the tool's own result in `seen`. */
 export type Watched<Seen> = Pick<
   CaptureRecord,
   'durationS' | 'outcome' | 'target' | 'cost' | 'exits'
@@ -102,7 +99,7 @@ export type Watched<Seen> = Pick<
 /** Extends a capture beyond its planned duration until `isEnough`, up to `msMax` in total. */
 export type Overtime = { readonly msMax: number; isEnough(): boolean }
 
-/** A capture that is being made, with what a tool's own file needs for it. */
+/** A capture in progress, with the steps that each tool's recorder calls. */
 export class Capturing {
   readonly folders: RunFolders
   readonly head: Head
@@ -178,8 +175,8 @@ export class Capturing {
   }
 
   /**
-   * Has a tool watch the process until the time is up, Ctrl-C is pressed or the process ends. `control`:
-   * the same process without the tool.
+   * Lets a tool watch the process until the time is up, Ctrl-C is pressed or the process ends. `control` is the
+   * baseline measurement of the same process without the tool.
    */
   async watch<Seen>(
     phase: string,
@@ -205,7 +202,11 @@ export class Capturing {
     using moment = childPid === undefined ? await WatchedMoment.begin(target) : undefined
     const isChildGone = () => childPid !== undefined && readProcess(childPid) === undefined
     const isGone = () => watch.ended === 'target' || !target.isAlive() || isChildGone()
-    const { durationS, end } = await this.#last(phase, () => !!watch.ended || isGone(), more)
+    const { durationS, end } = await this.#waitWithOvertime(
+      phase,
+      () => !!watch.ended || isGone(),
+      more,
+    )
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
     moment?.close()
@@ -232,7 +233,11 @@ export class Capturing {
   }
 
   /** Waits for the planned duration of the capture, and then for its overtime. */
-  async #last(phase: string, isOver: () => boolean, more: Overtime | undefined): Promise<Passed> {
+  async #waitWithOvertime(
+    phase: string,
+    isOver: () => boolean,
+    more: Overtime | undefined,
+  ): Promise<Passed> {
     const { durationMs } = this.#options
     const planned = await this.#wait(phase, durationMs, isOver)
     const needsMore = more !== undefined && more.msMax > durationMs && !more.isEnough()

@@ -16,7 +16,7 @@ export type Moment = {
 
 type Measured = Pick<Target, 'pid' | 'address' | 'probes'>
 
-/** It begins when it is made, and stops measuring when it is disposed of. */
+/** The window starts when this is created, and ends at the latest when it is disposed of. */
 export class WatchedMoment implements Disposable {
   readonly #target: Measured
   readonly #sampler: ProcessSampler

@@ -1,4 +1,4 @@
-/** The tools that clinic.js has. Each looks at an agent in its own way and makes a page of it. */
+/** The tools of clinic.js. Each analyzes a process in its own way and writes an HTML report. */
 
 export type ClinicTool = 'doctor' | 'flame' | 'bubbleprof' | 'heapprofiler'
 
@@ -7,7 +7,7 @@ export const CLINIC_TOOLS: Readonly<
     ClinicTool,
     {
       readonly summary: string
-      /** clinic closes the agent's stdin, so a signal has to tell the agent to end. */
+      /** clinic closes the agent's stdin, so the agent must be stopped with a signal. */
       readonly closesStdin: boolean
     }
   >

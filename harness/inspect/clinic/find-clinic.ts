@@ -1,4 +1,4 @@
-/** Finds clinic.js. It is for users to install: it is large, and most people never need it. */
+/** Finds clinic.js. Users install it themselves, because it is large and few of them need it. */
 import { join } from 'node:path'
 import { ToolUnavailableError } from '../../machine/errors.ts'
 import { findPackage } from '../../machine/npm-package.ts'

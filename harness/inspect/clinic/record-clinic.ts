@@ -28,9 +28,9 @@ type ClinicRecord = CaptureRecord & { readonly kind: 'clinic' }
 
 /** Its files are called `agent.clinic-doctor…`. */
 const NAME = 'agent'
-/** clinic bundles its page anew for every capture, which takes long on a busy machine. */
+/** clinic bundles its page for every capture, which is slow on a busy machine. */
 const PAGE_MS_MAX = 180_000
-const LAST_WORDS = 3
+const ERROR_LINES = 3
 
 export async function recordClinic(
   options: ClinicOptions,
@@ -44,10 +44,10 @@ export async function recordClinic(
     await using target = await capture.open(options, launcherOf(tool, clinic))
     const attach = async () => watchOf(target, tool)
     const phase = `profiling with clinic ${tool}`
-    const { seen: words, ...facts } = await capture.watch(phase, target, attach, undefined)
+    const { seen: output, ...facts } = await capture.watch(phase, target, attach, undefined)
     if (!existsSync(join(folder, page))) {
       if (signal.aborted) throw interrupted('interrupted before clinic had collected enough data')
-      throw new UserError(`clinic ${tool} wrote no report: ${words}`, {
+      throw new UserError(`clinic ${tool} wrote no report: ${output}`, {
         suggestion: 'Try swimbench flamegraph, which does not need clinic.',
       })
     }
@@ -121,7 +121,7 @@ function watchOf(target: Target, tool: ClinicTool): Watch<string> {
         await Promise.race([agent.process.exited, sleep(PAGE_MS_MAX, undefined, { ref: false })])
       }
       await agent.stop(PAGE_MS_MAX)
-      return lastWords(agent)
+      return errorOutput(agent)
     },
     [Symbol.asyncDispose]: () => agent[Symbol.asyncDispose](),
   }
@@ -131,9 +131,9 @@ function isBuiltIn({ program }: Target): boolean {
   return program?.isOurs !== false
 }
 
-function lastWords({ process: { stderrTail } }: StartedMember): string {
-  const words = stderrTail.trim().split('\n').slice(-LAST_WORDS).join('; ')
-  return words === '' ? 'no error output' : words
+function errorOutput({ process: { stderrTail } }: StartedMember): string {
+  const output = stderrTail.trim().split('\n').slice(-ERROR_LINES).join('; ')
+  return output === '' ? 'no error output' : output
 }
 
 const ONE_THREAD: Warning = {

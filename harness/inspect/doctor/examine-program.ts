@@ -21,11 +21,11 @@ import { learnPatterns } from './learn-patterns.ts'
 const MEMBERS = 3
 /** A server may need a majority to declare a failure, and two members will be gone. */
 const SERVERS = 5
-/** As long as the slowest of memberlist's presets takes for a crash among so few. */
-const PATIENCE_MS = 30_000
+/** The time that memberlist's slowest preset needs to detect a crash in a cluster this small. */
+const DETECTION_TIMEOUT_MS = 30_000
 
-/** Even on a slow machine, a line is read sooner than this. */
-const HEARD_NS_MAX = 60e9
+/** A line is read within this time even on a slow machine, so a larger difference means another clock. */
+const READ_DELAY_NS_MAX = 60e9
 
 /** The optional parts of the contract: a word that shows each, what it adds to a run, and an example. */
 const OPTIONAL_PARTS = [
@@ -45,12 +45,13 @@ export async function examineImplementation(
   const server = adapter && !speaksContract(adapter) ? adapter : undefined
   const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
   const nodes = server ? SERVERS : MEMBERS
-  const patienceMs = PATIENCE_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
+  const timeoutMs =
+    DETECTION_TIMEOUT_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
   const texts: string[] = []
   let isOtherClock = false
   const event = (_: unknown, event: AgentEvent): void => {
     texts.push(JSON.stringify(event))
-    isOtherClock ||= Math.abs(event.timeNs - nowNs()) > HEARD_NS_MAX
+    isOtherClock ||= Math.abs(event.timeNs - nowNs()) > READ_DELAY_NS_MAX
   }
   const spec = { program, protocol, nodes, seed: 1, isVirtual: true, signal }
   let started: StartedCluster
@@ -65,14 +66,14 @@ export async function examineImplementation(
     note('Crashing one of three members, to see how the program logs it.')
     const draft = startingAdapter(program.typedCommand, await learnPatterns(adapter, signal))
     const advice = `Save this adapter as mine.ts, and check it with: swimbench doctor ./mine.ts\n\n${draft}`
-    return [{ ...needed('ready', false, '', advice), detail: cluster.startError.message }]
+    return [{ ...requiredCheck('ready', false, '', advice), detail: cluster.startError.message }]
   }
   if (cluster.startError !== undefined) return [notReady(cluster.startError, server)]
   const { problem } = formation
   return [
-    needed('ready', true, 'members report that they are listening', ''),
+    requiredCheck('ready', true, 'members report that they are listening', ''),
     ...(problem === undefined
-      ? await examineVerdicts(cluster, server, patienceMs, signal)
+      ? await examineLeaveAndCrash(cluster, server, timeoutMs, signal)
       : [notConverged(problem, server)]),
     ...warnings
       .filter((one) => one !== problem)
@@ -84,12 +85,12 @@ export async function examineImplementation(
 function notReady(error: unknown, server: Adapter | undefined): Finding {
   const advice = error instanceof UserError ? error.suggestion : undefined
   const fallback = server ? 'See docs/your-implementation.md.' : '{"event": "ready"}'
-  return needed('ready', false, messageOf(error), advice ?? fallback)
+  return requiredCheck('ready', false, messageOf(error), advice ?? fallback)
 }
 
 function notConverged({ code, message, advice }: Warning, server: Adapter | undefined): Finding {
   const fallback = code === NOT_FORMED ? 'Fix the cause of the exit.' : howToReport('alive', server)
-  return needed('alive', false, message, advice ?? fallback)
+  return requiredCheck('alive', false, message, advice ?? fallback)
 }
 
 /** Checks the lines of a program that speaks the contract. `events` has them all as JSON. */
@@ -114,15 +115,15 @@ function examineOutput(cluster: ProcessCluster, events: string, isOtherClock: bo
 }
 
 /** Checks that the members of a converged cluster obey a leave command, and report a leave and a crash. */
-async function examineVerdicts(
+async function examineLeaveAndCrash(
   cluster: ProcessCluster,
   server: Adapter | undefined,
-  patienceMs: number,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<Finding[]> {
   const member = (state: string) => cluster.brokenBy ?? howToReport(state, server)
   const until = async (condition: () => boolean) => {
-    await cluster.until(() => condition() || cluster.brokenBy !== undefined, patienceMs, signal)
+    await cluster.until(() => condition() || cluster.brokenBy !== undefined, timeoutMs, signal)
     return condition()
   }
   const { views, addresses } = cluster
@@ -136,8 +137,8 @@ async function examineVerdicts(
   await cluster.kill(crashing)
   const isDead = await until(() => isSeen(crashing, 'dead'))
   return [
-    needed('alive', true, 'every member sees every other', ''),
-    needed('dead', isDead, 'a member that is killed is declared dead', member('dead')),
+    requiredCheck('alive', true, 'every member sees every other', ''),
+    requiredCheck('dead', isDead, 'a member that is killed is declared dead', member('dead')),
     isGone && isSeen(leaving, 'left')
       ? finding('left', 'ok', 'a graceful leave is reported as left')
       : finding('left', 'warn', 'a graceful leave is not reported as left', member('left')),
@@ -162,8 +163,8 @@ function howToReport(state: string, server: Adapter | undefined): string {
     : `If the program logs this, make patterns.${state} match the line. swimbench run saves the output in events.jsonl.`
 }
 
-function needed(name: string, isThere: boolean, detail: string, line: string): Finding {
-  return isThere
+function requiredCheck(name: string, hasPassed: boolean, detail: string, line: string): Finding {
+  return hasPassed
     ? { ...finding(name, 'ok', detail), required: true }
     : { ...finding(name, 'missing', `check failed: ${detail}`, line), required: true }
 }

@@ -42,8 +42,8 @@ export async function learnPatterns(adapter: Adapter, signal: AbortSignal): Prom
     exampleIn(lines.get(seed)?.filter((line) => !unless.test(line)) ?? [], victim, words)
   const dead = (): Example | undefined =>
     afterCrash(WORDS.dead, new RegExp(`${WORDS.suspect.source}|${PROBE_FAILURE.source}`, 'i'))
-  const patience = AbortSignal.any([signal, AbortSignal.timeout(DETECTION_MS)])
-  while (dead() === undefined && !patience.aborted) await waitFor(100, patience)
+  const deadline = AbortSignal.any([signal, AbortSignal.timeout(DETECTION_MS)])
+  while (dead() === undefined && !deadline.aborted) await waitFor(100, deadline)
   return {
     ready: exampleIn(steady, seed, WORDS.ready),
     alive: exampleIn(steady, victim, WORDS.alive),

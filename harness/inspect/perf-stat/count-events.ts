@@ -19,12 +19,10 @@ const EVENTS = [
   'cache-misses',
 ]
 
-/** perf opens a descriptor for every event of every thread, and there is a limit to those. */
+/** perf opens a file descriptor for every event of every thread, and descriptors are limited. */
 export const THREADS_MAX = 64
 
-/**
- * Counts until it is stopped, then writes `capturePath`: a count for every thread, or one for all together.
- */
+/** Counts until it is stopped, and then writes `capturePath`, with counts per thread or in total. */
 export function attachPerfStat(
   options: AttachOptions & { readonly isPerThread: boolean; readonly events?: readonly string[] },
 ): Promise<Attachment> {
@@ -38,7 +36,7 @@ export function attachPerfStat(
         ...(isPerThread ? ['--per-thread'] : []),
         ...['-p', pids.join(',')],
       ],
-      // In some languages perf would write numbers with a decimal comma.
+      // In some locales perf would write numbers with a decimal comma.
       environment: { LC_ALL: 'C' },
       install: 'sudo apt-get install linux-perf',
       isWatching: hasEvents,

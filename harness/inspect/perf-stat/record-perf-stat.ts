@@ -1,7 +1,4 @@
-/**
- * `swimbench perf-stat`: what a process costs the machine by the second and by the probe cycle, as `perf
- * stat` counts it.
- */
+/** `swimbench perf-stat`: a process's performance counters from `perf stat`, per second and per probe cycle. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
@@ -30,7 +27,7 @@ import { counterWarnings } from './counter-warnings.ts'
 
 export type PerfStatOptions = CaptureOptions &
   TargetOrClusterOptions & {
-    /** Measure a moment without perf first, to tell what counting costs. */
+    /** Measure a short baseline without perf first, to report its overhead. */
     readonly hasControl: boolean
   }
 

@@ -1,7 +1,4 @@
-/**
- * What swimbench needs to know about a profiler: whether it can be used here, how an agent is started for
- * it, and how it watches.
- */
+/** The interface of a profiler: whether it is available, how members are started for it, and how it attaches. */
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
@@ -10,7 +7,7 @@ import type { Availability } from '../../machine/tools/tool.ts'
 import type { Target } from '../target/target.ts'
 import type { MemberLauncher } from '../target/target-or-cluster.ts'
 
-/** These names stand in records. */
+/** These names are stored in records. */
 export type BackendName = 'inspector' | 'perf' | '0x' | 'async-profiler'
 
 export interface Backend extends MemberLauncher {
@@ -28,20 +25,17 @@ export interface Backend extends MemberLauncher {
   availability(machine: Machine): Promise<Availability>
   /** Throws a `UserError` for a process that it must not touch. */
   requireWatchable?(pid: number): void
-  /**
-   * Resolves when the process is being watched. Rejects with a `UserError` when that is not possible; then
-   * nobody is watched.
-   */
+  /** Resolves once it has attached. If it cannot, it rejects with a `UserError` and leaves nothing attached. */
   watch(target: Target, options: ProfilerOptions): Promise<Watch<Profiled>>
 }
 
 export type ProfilerOptions = {
   readonly frequencyHz: number
-  /** Also what threads wait for. */
+  /** Also profile the time that threads spend waiting. */
   readonly isOffCpu: boolean
   /** Where the profiler may write files of its own. */
   readonly folder: string
-  /** When this is aborted during attaching, the profiler lets go of the process and `watch` rejects. */
+  /** If this is aborted while attaching, the profiler detaches and `watch` rejects. */
   readonly signal: AbortSignal
 }
 

@@ -1,4 +1,4 @@
-/** All profilers by their names, and the choice between them. */
+/** The registry of profilers, and the choice between them. */
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
@@ -18,8 +18,8 @@ export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
 }
 
 /**
- * Chooses the profiler for a member that swimbench has started as `planned` needs it. Only then is its runtime known.
- * A JVM gets async-profiler if that works, for which perf's launch is suitable too.
+ * Chooses the profiler for a member that swimbench has started for `planned`, because its runtime is known only then.
+ * A JVM gets async-profiler if that works. A member that was started for perf suits async-profiler too.
  */
 export async function chooseProfiler(
   pid: number,

@@ -1,4 +1,4 @@
-/** Two stored profiles side by side: one page for each kind of time that both have. */
+/** Compares two stored profiles, with one page for each kind of profile that both have. */
 import { join } from 'node:path'
 import {
   type DiffResult,
@@ -29,9 +29,9 @@ export async function diffStored(
   options: {
     readonly resultsDir: string
     readonly tracesDir: string
-    /** Where to write; beside comparisons when nobody says. */
+    /** The output folder. Default: a new folder among the comparisons. */
     readonly to?: string | undefined
-    /** Compare time per second of watching, instead of shares of the whole. */
+    /** Compare time per second of capture, instead of shares of the total. */
     readonly isPerSecond: boolean
   },
 ): Promise<DiffedProfiles> {

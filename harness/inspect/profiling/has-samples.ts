@@ -1,4 +1,4 @@
-/** Whether a profiler has seen anything at all. */
+/** Checks whether any of the profiles has a sample. */
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 
 export function hasSamples(profiles: readonly Profile[]): boolean {

@@ -52,7 +52,7 @@ export type ProfileOptions = CaptureOptions &
     /** If set, the capture goes on up to this duration when `durationMs` gives too few samples. */
     readonly durationMsMax?: number
     readonly isOffCpu: boolean
-    /** Measure a moment without the profiler first, to tell what it costs. */
+    /** Measure a short baseline without the profiler first, to report its overhead. */
     readonly hasControl: boolean
   }
 
@@ -65,7 +65,7 @@ type Recorded = Watched<Profiled> & {
 }
 
 const CONTROL_MS_MAX = 2000
-/** At least one probe interval of a frugal member. */
+/** At least one probe interval of a member that probes slowly. */
 const CPU_READING_MS = 1000
 /** Added members get no full warm-up: with it, the waits of a default capture would add up to 29 s. */
 const JOINING_MS = 1000
@@ -121,7 +121,7 @@ export async function backendFor({ pid, address, subject }: TargetRequest): Prom
   return found === undefined || isNode(found.pid) ? 'inspector' : 'perf'
 }
 
-/** When this returns, the profiler has let go of the process, and what was started for it has ended. */
+/** When this returns, the profiler has detached and any started members have stopped. */
 async function profile(
   capture: Capturing,
   planned: Backend,
@@ -193,7 +193,7 @@ async function profile(
   }
 }
 
-/** Whether any were added. */
+/** Starts more members if the current ones give too few samples. Returns whether it did. */
 async function addMembers(
   target: Target,
   demand: Demand | undefined,

@@ -12,7 +12,7 @@ import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 export const SAMPLES_MIN = 1000
 /** The scheduler counts more CPU time than a profiler can sample, and load varies. */
 const SAMPLES_PLANNED = 3000
-/** Prime numbers, so that samples do not keep step with timers. */
+/** Frequencies are prime numbers, so that sampling does not run in lockstep with timers. */
 export const USUAL_HZ = 997
 const HIGH_HZ = 19_997
 /** A last resort, because the interrupts then take a noticeable part of the time. */

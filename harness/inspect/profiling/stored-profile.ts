@@ -1,6 +1,6 @@
 /**
- * Reads profiles from disk: a capture by its id, or a file of stacks that any tool wrote. Of a capture its
- * folded stacks are read, which have everything but the order of the samples.
+ * Reads profiles from disk: a capture by its id, or a profile file from any tool. For a capture it reads the folded
+ * stacks, which have everything except the order of the samples.
  */
 import { stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
@@ -14,7 +14,7 @@ import { readProfileFile } from './profile-file.ts'
 import { foldedName } from './write-profile.ts'
 
 export type StoredProfiles = {
-  /** What the profile is called in a comparison. */
+  /** The name of the profile in a comparison. */
   readonly name: string
   readonly profiles: readonly Profile[]
   /** How many members were profiled together, if known. */
@@ -73,7 +73,7 @@ async function textOf(path: string): Promise<string> {
   }
 }
 
-/** A folder names a capture, and so does its capture.json; those are for the store to find. */
+/** A folder or a capture.json names a capture, which the result store resolves. */
 async function isFile(path: string): Promise<boolean> {
   const name = basename(path)
   if (name === 'capture.json') return false

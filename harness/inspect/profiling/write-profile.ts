@@ -1,4 +1,4 @@
-/** Keeps a profile as the profiler wrote it, and in the forms that other tools read. */
+/** Stores a profile as the profiler wrote it, and in the formats that other tools read. */
 import { gzipSync } from 'node:zlib'
 import { foldedStacks } from '../../../analysis/readers/profiles/folded.ts'
 import { encodePprof } from '../../../analysis/readers/profiles/pprof.ts'
@@ -19,7 +19,7 @@ export async function writeProfile(
   await writeWhole(traces, 'profile.speedscope.json', speedscopeJson(title, profiles))
 }
 
-/** The file with a profile's stacks and how often each was seen, which `stored-profile.ts` reads again. */
+/** The name of the file with a profile's folded stacks, which `stored-profile.ts` reads back. */
 export function foldedName(kind: string): string {
   return `${kind}.folded`
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the process that is bound to an address. When several sockets have the port, the one on exactly
- * this address comes before one that listens on all addresses, as it does when a datagram arrives. Where
- * this network namespace has none, the others are searched, such as those of containers.
+ * Finds the process that is bound to an address. If several sockets have the port, an exact match takes precedence
+ * over a wildcard, as it does when a datagram arrives. If this network namespace has no match, the others are
+ * searched, such as those of containers.
  */
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -29,8 +29,8 @@ export async function findByAddress(wanted: TargetAddress): Promise<FoundProcess
   const hidden = sockets.find(({ inode }) => !seen.has(inode))
   const [holder] = holders
   if (holder === undefined || hidden !== undefined) {
-    // A socket without an owner that we may see is another user's, or its process has ended meanwhile and
-    // it is gone.
+    // A socket without a visible owner belongs to another user, or its process has just exited. If it still exists,
+    // it is the former.
     const remaining = hidden && (await findSockets(wanted)).find(isSame(hidden))
     if (remaining !== undefined) throw notOurs(remaining)
     if (holder === undefined) return undefined
@@ -83,7 +83,7 @@ function socketsAt(sockets: readonly BoundSocket[], wanted: TargetAddress): Boun
   if (host === undefined) return ofPort
   const exact = ofPort.filter((socket) => socket.host === host)
   if (exact.length > 0) return exact
-  // IPv6's wildcard takes IPv4 too, unless it was told not to, which the tables do not show.
+  // An IPv6 wildcard accepts IPv4 too, unless IPV6_V6ONLY is set, which the socket tables do not show.
   const anywhere = ofPort.filter((one) => one.host === (host.includes(':') ? '::' : '0.0.0.0'))
   return anywhere.length > 0 ? anywhere : ofPort.filter((one) => one.host === '::')
 }

@@ -1,6 +1,6 @@
-/** How often an agent of ours probes that somebody else has started, from what its command line says. */
+/** Reads the probe rate of a swimbench agent that was started elsewhere from its command line. */
 
-/** Cycles a second of all agents in the process; undefined where it is another program. */
+/** Probe cycles per second of all agents in the process. Undefined for any other program. */
 export function probesPerSecond(commandLine: readonly string[]): number | undefined {
   if (!isAgentCommand(commandLine)) return undefined
   const agents = commandLine.filter((word) => word === '--bind').length

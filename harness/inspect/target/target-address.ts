@@ -1,4 +1,4 @@
-/** An address as commands take it: a port on any address of this machine, or on one of them. */
+/** Parses the address of a process to inspect: a port, with or without one of this machine's addresses. */
 import { parseAddress } from '../../../agent/wire/address.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isWildcard } from '../../machine/socket-table.ts'
@@ -12,7 +12,7 @@ export type TargetAddress = {
 const ANY_HOST = /^:(\d{1,5})$/
 const PORT_MAX = 65_535
 
-/** `mayBeProcess`: its id is as good as an address. */
+/** `mayBeProcess`: the command also accepts --pid, so the error message may suggest it. */
 export function parseTargetAddress(text: string, mayBeProcess = true): TargetAddress {
   const port = Number(ANY_HOST.exec(text)?.[1] ?? Number.NaN)
   const parsed = Number.isNaN(port) ? parseAddress(text) : { host: undefined, port }

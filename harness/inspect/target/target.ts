@@ -42,7 +42,7 @@ export interface Target extends AsyncDisposable {
   readonly program?: MemberProgram
   /** The probe cycles of all started members. */
   readonly probes?: ProbeLog
-  /** When it started, in clock ticks (/proc/<pid>/stat): tells a process from a later one of its pid. */
+  /** Its start time in clock ticks (/proc/<pid>/stat), which distinguishes it from a later process with the same pid. */
   readonly startTicks: number
   /** The cluster that was started for the capture, including the inspected member. */
   readonly cluster?: CaptureRecord['target']['cluster']
@@ -57,7 +57,7 @@ export interface Target extends AsyncDisposable {
   pids(): readonly number[]
   /** The process tree of each running member, the inspected one first. */
   memberPids(): readonly (readonly number[])[]
-  /** Of all its `pids`. */
+  /** The threads of all its `pids`. */
   threads(): readonly { readonly tid: number; readonly name: string }[]
   /** Starts more members of its cluster, without waiting for them to converge. */
   addMembers?(count: number): Promise<void>

@@ -1,6 +1,6 @@
 /**
- * Analyses files that a tool wrote, and makes a page of them. When they belong to a run, the round trips
- * that they show are set beside those that its agents reported.
+ * Analyzes the files that a tracer wrote, and writes a report page. If they belong to a run, the RTTs in the trace are
+ * compared with those that the run's agents reported.
  */
 import { basename, join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
@@ -14,7 +14,7 @@ import { readRunRtts } from '../../records/syscalls/reported-rtts.ts'
 import { writePage } from '../../records/write-report.ts'
 
 export type AnalyzeRequest = {
-  /** The run that the files belong to: its id, the beginning of its id, or a path. */
+  /** The run that the files belong to: its id, a prefix of its id, or a path. */
   readonly run: string | undefined
   /** Where to write the page. */
   readonly page: string | undefined

@@ -1,7 +1,7 @@
 /**
- * How a process does without the tool. An agent of ours reports its round trips itself; those of any other
- * process only show in its system calls. So before strace, which makes them longer, bpftrace watches the
- * same calls, at little cost.
+ * Measures the baseline of a process before it is traced. A member that swimbench started has its own source of RTTs.
+ * Those of any other process show only in its system calls. So before strace, which inflates RTTs, bpftrace records
+ * the same calls with little overhead.
  */
 import { join } from 'node:path'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
@@ -17,7 +17,7 @@ import type { Target } from '../target/target.ts'
 
 export type Control = {
   readonly moment: Moment
-  /** Round trips as bpftrace saw them. */
+  /** The RTTs that bpftrace measured. */
   readonly rtt?: CallTiming | undefined
 }
 
@@ -30,8 +30,10 @@ export async function measureControl(
   signal: AbortSignal,
 ): Promise<Control> {
   const capturePath = join(capture.folders.traces, CONTROL_NAME)
-  const isTold = target.agent !== undefined || tool !== 'strace'
-  await using watching = isTold ? undefined : await watchLightly(target, capturePath, signal)
+  const skipsBpftrace = target.agent !== undefined || tool !== 'strace'
+  await using watching = skipsBpftrace
+    ? undefined
+    : await attachBpftrace(target, capturePath, signal)
   const moment = await capture.leaveAlone(target)
   if (watching === undefined) return { moment }
   await watching.stop()
@@ -39,8 +41,8 @@ export async function measureControl(
   return { moment, rtt: roundTripsOf(report) }
 }
 
-/** Undefined where bpftrace cannot be used. */
-async function watchLightly(
+/** Undefined if bpftrace cannot be used. */
+async function attachBpftrace(
   { pid }: Target,
   capturePath: string,
   signal: AbortSignal,
@@ -51,7 +53,7 @@ async function watchLightly(
   return bpftrace.attach(options).catch(() => undefined)
 }
 
-/** For processes that report no round trips themselves: adds to the cost those that system calls show. */
+/** For processes that report no RTTs themselves: adds the RTTs from system calls to the tool's overhead. */
 export function withRoundTrips(
   cost: CaptureCost | null,
   before: CallTiming | undefined,
@@ -68,10 +70,7 @@ export function withRoundTrips(
   }
 }
 
-/**
- * Those of probe cycles. Where datagrams cannot be read, round trips are guessed from when they came and
- * went.
- */
+/** The RTTs of probe cycles. If datagrams cannot be decoded, RTTs are inferred from their timing. */
 function roundTripsOf({ protocol, inferred }: SyscallReport): CallTiming | undefined {
   return protocol?.cycles.rtt ?? inferred?.rtt
 }

@@ -1,4 +1,4 @@
-/** Finds what somebody wants to compare: a recorded capture, or files that a tool wrote. */
+/** Loads one side of a trace comparison: a recorded capture, or a file that a tracer wrote. */
 import { existsSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
@@ -14,7 +14,7 @@ export type LoadedTrace = {
   readonly report: SyscallReport
 }
 
-/** `argument`: an id, its beginning, `latest`, a folder, or a file. */
+/** `argument` is an id, a prefix of an id, `latest`, a folder, or a file. */
 export async function loadTrace(argument: string, resultsDir: string): Promise<LoadedTrace> {
   const file = rawFile(argument)
   if (file !== undefined) {

@@ -1,19 +1,19 @@
 /**
- * Keeps the last packets of a capture that may go on for weeks: in two files, of which the older one gives way when the
- * younger one is full. Each is a capture by itself.
+ * Keeps the most recent packets of a capture that may run for weeks. It rotates between two files: when the current
+ * one is full, it replaces the older one. Each file is a valid pcap file by itself.
  */
 import { join } from 'node:path'
 import { Capture } from '../../machine/files/capture.ts'
 import { finishFile } from '../../machine/files/write.ts'
 
-/** Of a pcap file, and of each packet in it. */
+/** The header sizes of a pcap file and of each packet, and the offset of the length in a packet's header. */
 const [FILE_HEADER_BYTES, PACKET_HEADER_BYTES, LENGTH_AT] = [24, 16, 8]
 const FILE_BYTES_MAX = 256 * 1024 * 1024
 
 export class LastPackets implements AsyncDisposable {
   readonly path: string
   #isRotated = false
-  readonly #before: string
+  readonly #previousPath: string
   readonly #fileBytesMax: number
   #file: Capture
   #header: Buffer = Buffer.alloc(0)
@@ -22,19 +22,19 @@ export class LastPackets implements AsyncDisposable {
 
   constructor(folder: string, fileBytesMax = FILE_BYTES_MAX) {
     this.path = join(folder, 'packets.pcap')
-    this.#before = join(folder, 'packets-before.pcap')
+    this.#previousPath = join(folder, 'packets-before.pcap')
     this.#fileBytesMax = fileBytesMax
     this.#file = new Capture(this.path)
   }
 
   /** The older one first. */
   get paths(): readonly string[] {
-    return this.#isRotated ? [this.#before, this.path] : [this.path]
+    return this.#isRotated ? [this.#previousPath, this.path] : [this.path]
   }
 
-  /** What tcpdump writes, in pieces of any size. On disk there are only whole packets. */
-  async write(piece: Buffer): Promise<void> {
-    let bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece])
+  /** Takes tcpdump's output in chunks of any size. Only complete packets are written to disk. */
+  async write(chunk: Buffer): Promise<void> {
+    let bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk])
     if (this.#header.length === 0) {
       this.#rest = bytes
       if (bytes.length < FILE_HEADER_BYTES) return
@@ -45,7 +45,7 @@ export class LastPackets implements AsyncDisposable {
     const end = endOfPackets(bytes)
     this.#rest = Buffer.from(bytes.subarray(end))
     if (end === 0) return
-    if (this.#written + end > this.#fileBytesMax) await this.#beginAnew()
+    if (this.#written + end > this.#fileBytesMax) await this.#rotate()
     await this.#append(bytes.subarray(0, end))
   }
 
@@ -58,9 +58,9 @@ export class LastPackets implements AsyncDisposable {
     await this.#file.write(bytes)
   }
 
-  async #beginAnew(): Promise<void> {
+  async #rotate(): Promise<void> {
     await this.#file[Symbol.asyncDispose]()
-    await finishFile(this.path, this.#before)
+    await finishFile(this.path, this.#previousPath)
     this.#isRotated = true
     this.#file = new Capture(this.path)
     this.#written = 0
@@ -68,7 +68,7 @@ export class LastPackets implements AsyncDisposable {
   }
 }
 
-/** Where the last whole packet ends. tcpdump writes numbers as this machine has them. */
+/** The offset at which the last complete packet ends. tcpdump writes numbers in this machine's byte order. */
 function endOfPackets(bytes: Buffer): number {
   let at = 0
   while (at + PACKET_HEADER_BYTES <= bytes.length) {

@@ -66,7 +66,7 @@ export function parseSubnet(text: string): Subnet {
 export function podSubnets(table: string, isUplink: (device: string) => boolean): Subnet[] {
   const routes = table.trim().split('\n').slice(1).map(parseRoute)
   const byDevice = [...Map.groupBy(routes, ({ device }) => device)]
-  // A host with one device routes for nobody.
+  // A host with a single device does not route for any pods.
   if (byDevice.length < 2) return []
   return byDevice
     .filter(

@@ -30,7 +30,7 @@ export class WatchedSource implements LiveSource, Watcher {
   readonly #unanswered = new UnansweredLog()
   readonly #changes: ViewChange[] = []
   readonly #views = new ViewTracker({ onChange: (event) => this.#onChange(event) }, SHOWN_MAX)
-  /** Pairs of prober and target. A quiet cluster sends no updates, but a member probes only peers that it counts in. */
+  /** Pairs of prober and target. A quiet cluster sends no updates, but a member probes only peers that it considers members. */
   readonly #probed = new RecentMap<string, 'alive'>(CHANGES_MAX)
 
   constructor(capture: LiveCapture, port: number, store: ObservationStore) {

@@ -1,6 +1,6 @@
 /**
  * Finds the commit that changed a metric: BAD is measured against GOOD, then a binary search follows. Each commit gets
- * a few blocks, and more while they decide nothing. Every verdict is saved before the next commit is built.
+ * a few blocks, and more while the result is undecided. Every verdict is saved before the next commit is built.
  */
 
 import { randomInt } from 'node:crypto'
@@ -146,7 +146,7 @@ function revisionOf({ sha, subject }: BisectionCommit): Revision {
   return { name: sha.slice(0, 8), commit: { sha, dirty: false, ref: null }, checkout: sha, subject }
 }
 
-/** Compares it with its parent, because the commits since GOOD may have changed other things. */
+/** Compares the culprit with its parent, because the commits since GOOD may have changed other things. */
 async function explainCulprit({ request, folder, base, bisection }: Search): Promise<void> {
   const { repositoryFolder = process.cwd(), runOptions, signal, observer } = request
   const { culprit, commits } = bisection
@@ -166,7 +166,7 @@ async function explainCulprit({ request, folder, base, bisection }: Search): Pro
   await writePage(join(folder, 'report.html'), await bisectionReport(bisection, folder))
 }
 
-/** With the flame graph of the culprit, if it was profiled. */
+/** The report of a bisection, with the flame graph of the culprit if it was profiled. */
 export async function bisectionReport(bisection: Bisection, folder: string): Promise<Document> {
   const explanation = await storedExplanation(folder)
   return bisectionDocument(bisection, explanation && profileDiffOf(explanation))
@@ -276,7 +276,7 @@ async function measureCommit(
     schemaVersion: 1,
     id,
     startedAt: new Date().toISOString(),
-    // Gives the blocks of each commit an order of their own.
+    // Gives the blocks of each commit their own order.
     seed: seedOf(bisection.seed, Number.parseInt(id.slice(0, 6), 16)),
     planned: looks.at(-1) ?? 0,
     base: base.revision,

@@ -12,7 +12,7 @@ const COLUMN_TITLES: Readonly<Record<string, string>> = {
   'detection.all': 'full',
 }
 
-/** Shows no verdict: stopping by hand on a pleasing interim result finds differences that do not exist. */
+/** Shows no verdict, because stopping manually at a favourable interim result would produce false positives. */
 export function blockRow(
   { block, first, base, candidate }: MeasuredBlock,
   { planned, leftMs }: Position,

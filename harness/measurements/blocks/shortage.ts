@@ -1,6 +1,6 @@
 /**
  * Decides whether a run that was short of CPU enters its block. A shortage that both sides share only widens the
- * intervals, and waiting for a quiet moment may never end on a shared runner. A shortage of one side is repeated.
+ * intervals, and a shared runner may never be quiet. A run that was short of CPU on one side only is repeated.
  */
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'

@@ -33,11 +33,11 @@ const DURATION_MS_MIN = 5000
 const DURATION_MS_MAX = 10_000
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
-/** Members that probe slowly get company, if they start quickly. */
+/** Members that probe slowly get a larger cluster, if they start quickly. */
 const LARGER_NODES = 16
 const SLOW_SAMPLES_PER_S = 20
 const QUICK_SETUP_MS = 5000
-/** Of all cores. Busier clusters would take CPU from each other. */
+/** A share of all cores. Busier clusters would take CPU from each other. */
 const DUET_CPU_SHARE_MAX = 0.25
 
 export function withFastProbes(settings: SettingsRequest = {}): SettingsRequest {
@@ -133,7 +133,7 @@ async function chooseDuet(sides: Sides, context: Context): Promise<Choice> {
 async function chooseNodes(sides: Sides, small: Choice, context: Context): Promise<Choice> {
   const runOptions = { ...small.runOptions, nodes: LARGER_NODES }
   const large = await attempt({ ...sides, runOptions }, context)
-  // The user did not ask for this size, so failing to converge at it is no finding. An exit is.
+  // The user did not ask for this size, so a failure to converge is not reported. An unexpected exit is.
   if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
     return { ...small, warmUps: large.warmUps }
   const hasFormed = large?.records.every(({ convergenceS }) => convergenceS !== null)

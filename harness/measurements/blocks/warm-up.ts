@@ -60,7 +60,7 @@ export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal>
           return void context.observer.note({ text: text + advice, tone: 'attention' })
         }
         const problem = usualProblem(attempt)
-        // The blocks deal with a busy machine, which is no fault of the build.
+        // The blocks handle a busy machine, which is not the build's fault.
         if (problem?.kind !== 'failed') return
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
         const Failure = arm === 'base' ? UserError : UnmeasurableError

@@ -109,7 +109,7 @@ export function noiseOf(
   return floors.length === 0 ? undefined : Math.max(...floors)
 }
 
-/** A condition that an older release did not record is no difference. */
+/** A condition that an older release did not record does not count as a difference. */
 function isSame(one: Circumstances, other: Circumstances): boolean {
   return contradictions(one, other).length === 0
 }
@@ -122,7 +122,7 @@ async function readStored(resultsDir: string): Promise<readonly NoiseFloor[]> {
   return (await readJson(path, parse, 'noise floor', { suggestion })).value.noise
 }
 
-/** Version 1 stored the conditions as its reports worded them. */
+/** Version 1 stored the conditions as the text of its reports. */
 const VERSION_1 = z
   .object({
     noise: z.array(
@@ -133,12 +133,15 @@ const VERSION_1 = z
     schemaVersion: SCHEMA_VERSION,
     noise: noise.map(({ facts, floors, ...rest }) => ({
       ...rest,
-      circumstances: Object.assign({ world: 'local' }, ...Object.entries(facts).map(fromWords)),
+      circumstances: Object.assign(
+        { world: 'local' },
+        ...Object.entries(facts).map(parseVersion1Fact),
+      ),
       floors: Object.fromEntries(Object.entries(floors).map(([id, one]) => [currentName(id), one])),
     })),
   }))
 
-function fromWords([name, text]: readonly [string, string]): Circumstances {
+function parseVersion1Fact([name, text]: readonly [string, string]): Circumstances {
   const [first = '', second = ''] = text.split(' ')
   const count = Number(text.replaceAll(',', ''))
   const duration = parseDuration(text === 'off' ? '0' : text.replaceAll(' ', ''))

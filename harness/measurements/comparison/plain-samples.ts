@@ -1,7 +1,7 @@
 /**
- * Reads results of other tools, named as `label=file` or with a unit as `label:ms=file`. A file has one
- * number a line, or JSON. Where a pattern names several files, each is a run; where a JSON file has several
- * lists, each list is. In a single flat list, every number is taken for the result of a run.
+ * Reads results from other tools, named as `label=file`, or with a unit as `label:ms=file`. A file has one number per
+ * line, or JSON. If a pattern matches several files, each file is a run. If a JSON file has several lists, each list
+ * is a run. In a single flat list, each number is the result of one run.
  */
 
 import { existsSync } from 'node:fs'
@@ -16,7 +16,7 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { readTextOrPipe } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
 
-/** A label has no slash, so that a path with a = in one of its folders is a path. */
+/** A label has no slash, so a path with `=` in a folder name is not mistaken for a label. */
 const ARGUMENT = /^(?<label>[^=/\\:]+)(?::(?<unit>[^=]+))?=(?<pattern>.+)$/s
 /** A longer list probably holds the samples of a few runs. */
 const RUNS_MAX = 10_000
@@ -32,7 +32,7 @@ export type PlainSamples = {
 
 type SampleFile = ParsedSamples & { readonly path: string }
 
-/** Whether `argument` is plain samples and not the name of something recorded. */
+/** Whether `argument` names plain samples, and not an existing path. */
 export function isPlainSamples(argument: string): boolean {
   return ARGUMENT.test(argument) && !existsSync(argument)
 }

@@ -89,7 +89,7 @@ export async function explainSides(
   }
 }
 
-/** Undefined if the measurement has none. A damaged file does not cost the verdict. */
+/** Undefined if the measurement has no explanation. A damaged file gives a warning, so the verdict is still reported. */
 export async function storedExplanation(folder: string): Promise<Explanation | undefined> {
   const path = join(folder, EXPLANATION_FILE)
   if (!existsSync(path)) return undefined

@@ -105,7 +105,7 @@ async function watchEach(
   return new Map((await allEnded(watched)).flat())
 }
 
-/** A tool that fails because its members have exited must not cost the readings of the others. */
+/** Ignores the failure of a tool whose members have exited, so that the readings of the others are kept. */
 function unlessExited<T>(members: readonly TrialMember[], fallback: T): (error: unknown) => T {
   return (error) => {
     if (error instanceof UserError && !members.some((one) => one.isAlive())) return fallback
@@ -239,7 +239,7 @@ export class StackTable {
     return byThread
   }
 
-  /** Each commit is built in a folder of its own, so a script is known by its last name. */
+  /** Each commit is built in its own folder, so a script is identified by its base name. */
   #frame({ name, file: path, layer: given }: Frame): number {
     const file = isAbsolute(path) ? basename(path) : path
     const repository = goPackage(name)?.split('/')[2] ?? ''

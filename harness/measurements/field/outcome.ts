@@ -1,4 +1,4 @@
-/** What one attempt at a field run yields, and whether it is worth another. */
+/** The values from one attempt at a field run, and whether the run should be repeated. */
 import { cpuShortage } from '../../../analysis/metrics/cpu-shortage.ts'
 import { costValues, fieldValues } from '../../../analysis/metrics/field/run-values.ts'
 import { hasValues } from '../../../analysis/metrics/field/standings.ts'

@@ -34,10 +34,10 @@ export const DESIGN: FullDesign = {
 
 /** Cost runs are serial and need no calibrated failure detector, so they cut a long warm-up short. */
 const COST_WARMUP_S_MAX = 20
-/** Intermittent faults come this many times in a phase. */
-const SPELLS = 4
-/** The part of each spell for which members are slow or cut off. They catch up in the rest. */
-const SPELL_SHARE = 0.8
+/** The number of episodes of an intermittent fault in a phase. */
+const EPISODES = 4
+/** The share of each episode for which members are slow or cut off. They catch up in the rest. */
+const FAULT_SHARE = 0.8
 /** Loss starts this long before a failure, so that local health scores have risen. */
 const LOSS_LEAD_MS = 10_000
 /** How long a cluster may take to repair itself before its missing members are restarted. */
@@ -92,7 +92,7 @@ const SCRIPTS: Readonly<Record<RunKind, (run: Run) => Promise<void>>> = {
   async accuracy(run) {
     const { stage, design } = run
     await requireConverged(run, 'start-up')
-    await spells(run, 'slow', { starvedMs: 1000 * design.lateS })
+    await intermittentFault(run, 'slow', { starvedMs: 1000 * design.lateS })
     await settle(run, design.phaseS / 2, 'the slow-member phase')
     await stage.disturb({ loss: design.loss })
     await phase(stage, 'loss', [], () => stage.wait(1000 * design.phaseS))
@@ -101,18 +101,18 @@ const SCRIPTS: Readonly<Record<RunKind, (run: Run) => Promise<void>>> = {
   async outages(run) {
     const { stage, design } = run
     await requireConverged(run, 'start-up')
-    for (const member of stage.pick(stage.members, SPELLS)) {
+    for (const member of stage.pick(stage.members, EPISODES)) {
       await stage.wait(stage.random() * stage.probeIntervalMs)
       await phase(stage, 'pause', [member], async () => {
         const resume = await stage.pause(member)
         await stage.wait(1000 * design.pauseS)
         await resume()
-        await stage.wait(1000 * (design.phaseS / SPELLS - design.pauseS))
+        await stage.wait(1000 * (design.phaseS / EPISODES - design.pauseS))
       })
       await settle(run, 0, 'a pause')
     }
     await stage.wait(1000 * design.settleS)
-    await spells(run, 'one-way', { cut: true })
+    await intermittentFault(run, 'one-way', { cut: true })
   },
 }
 
@@ -201,16 +201,20 @@ async function endAll(ends: readonly End[]): Promise<void> {
   for (const end of ends) await end()
 }
 
-/** A phase in which the conditions come and go for the packets to a few members. */
-async function spells({ stage, design }: Run, name: Phase, conditions: Conditions): Promise<void> {
+/** A phase in which the conditions apply intermittently to the packets sent to a few members. */
+async function intermittentFault(
+  { stage, design }: Run,
+  name: Phase,
+  conditions: Conditions,
+): Promise<void> {
   const affected = stage.pick(stage.members, design.slowMembers)
-  const spellMs = (1000 * design.phaseS) / SPELLS
+  const episodeMs = (1000 * design.phaseS) / EPISODES
   await phase(stage, name, affected, async () => {
-    for (let spell = 0; spell < SPELLS; spell++) {
+    for (let episode = 0; episode < EPISODES; episode++) {
       const end = await stage.disturb({ ...conditions, to: affected })
-      await stage.wait(SPELL_SHARE * spellMs)
+      await stage.wait(FAULT_SHARE * episodeMs)
       await end()
-      await stage.wait((1 - SPELL_SHARE) * spellMs)
+      await stage.wait((1 - FAULT_SHARE) * episodeMs)
     }
   })
 }
@@ -227,7 +231,10 @@ async function phase<T>(
   return result
 }
 
-/** Waits for a whole cluster. Ending the run instead would drop the later values of those that repair badly. */
+/**
+ * Waits for the cluster to converge, and restarts members that stay missing. Ending the run instead would drop the
+ * later values of implementations that repair badly.
+ */
 async function settle(run: Run, quietS: number, after: string): Promise<void> {
   const { stage, warmupS } = run
   await stage.wait(1000 * quietS)
@@ -245,16 +252,16 @@ async function settle(run: Run, quietS: number, after: string): Promise<void> {
   await requireConverged(run, after)
 }
 
-/** Ends the run unless the cluster is whole, so that one fault's damage is never charged to the next. */
+/** Ends the run unless the cluster converges, so that one fault's damage is never charged to the next. */
 async function requireConverged(run: Run, after: string): Promise<void> {
   if (await converged(run)) return
   throw new UserError(`the cluster did not converge within ${run.design.timeoutS} s after ${after}`)
 }
 
 function converged({ stage, design }: Run, timeoutMs = 1000 * design.timeoutS): Promise<boolean> {
-  const isWhole = (): boolean =>
+  const isConverged = (): boolean =>
     stage.members.every((agent) => missingFrom(stage, agent).length === 0)
-  return stage.until(isWhole, timeoutMs)
+  return stage.until(isConverged, timeoutMs)
 }
 
 function missingPairs(stage: Stage): Pair[] {

@@ -101,7 +101,7 @@ export async function readSampleHistory(
   return { history: sampleHistory(side, chosen, about, since?.commits), problems }
 }
 
-/** The repository around `folder`, or else that of swimbench itself: the first that knows a commit of these. */
+/** The history of the repository around `folder`, or else of swimbench's own: the first that has one of these commits. */
 async function lineOf(shas: ReadonlySet<string>, folder: string): Promise<CommitLine | undefined> {
   let first: CommitLine | undefined
   for (const place of [folder, dirname(fileURLToPath(import.meta.url))]) {
@@ -179,7 +179,7 @@ export async function recordedRuns(resultsDir: string, prefix = ''): Promise<Rec
   return { runs, broken }
 }
 
-/** The id of the run that `argument` names: an id, the only one that begins with it, `latest`, or a folder. */
+/** The id of the run that `argument` names: an id, a unique prefix, `latest`, or a folder. */
 export function idNamed(argument: string, { runs }: RecordedRuns): string {
   const [newest] = runs.toSorted((a, b) => (a.record.startedAt < b.record.startedAt ? 1 : -1))
   if (argument === 'latest' && newest !== undefined) return newest.id

@@ -47,7 +47,7 @@ type Search = AdviceRequest & { readonly library: AdvisedLibrary; readonly clust
 
 /** The distance between the seeds of the search and of each confirmation. */
 const SEEDS_PER_STAGE = 1_000_000
-/** What one machine can run as processes. */
+/** The most members that one machine can run as real processes. */
 const REAL_MEMBERS_MAX = 32
 /** The other flags describe the faults, and mean the same to `run`. */
 const SEARCH_FLAGS = /^--(?:advise|false-deaths|runs|seed|out|nodes|duration|scenario|crashes)$/
@@ -76,7 +76,7 @@ export async function adviseSubject(
   let problems: readonly string[] = []
 
   const measure = async (batches: readonly Batch[]): Promise<readonly RunRecord[]> => {
-    const indexes = batches.map((batch) => place(pointOf(batch), points))
+    const indexes = batches.map((batch) => addPoint(pointOf(batch), points))
     await writeSurveyPlan(survey)
     const runs: (RunOptions | undefined)[] = points.map(() => undefined)
     for (const [at, batch] of batches.entries())
@@ -122,8 +122,8 @@ async function searchOf(asked: AdviceRequest): Promise<Search> {
   return { ...asked, library, cluster: { members: nodes, loss, delayMs: delayMs + jitterMs } }
 }
 
-/** Adds the point to the plan, or gives the one that is there more runs. Returns its index. */
-function place(point: Point, points: Point[]): number {
+/** Adds the point to the plan or, if it is already there, raises its number of runs. Returns its index. */
+function addPoint(point: Point, points: Point[]): number {
   const index = points.findIndex(
     ({ role }) => role?.label === point.role?.label && role?.stage === point.role?.stage,
   )

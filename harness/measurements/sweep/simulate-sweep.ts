@@ -159,8 +159,8 @@ const PROBE_INTERVALS_MS = [5000, 2000, 1000, 500, 200, 100]
 const SUSPICIONS = [12, 8, 6, 5, 4, 3, 2]
 
 /**
- * The settings that `--advise` tries, in order: first the presets of memberlist and Serf, then from little traffic to
- * much, and for each probe interval from the longest suspicion timeout to the shortest. memberlist accepts them all.
+ * The settings that `--advise` tries, in order: first the presets of memberlist and Serf, then by increasing traffic,
+ * and for each probe interval from the longest suspicion timeout to the shortest. memberlist accepts them all.
  * Leaves out settings that miss the target time even in the best case.
  */
 export function candidatesFor(members: number, withinMs: number): AdvisableSettings[] {
@@ -183,12 +183,12 @@ function suspicionsAt(probeIntervalMs: number): AdvisableSettings[] {
   return SUSPICIONS.map((multiple) => {
     const suspicionMs = multiple * probeIntervalMs
     const protocol = configure('lan', { probeIntervalMs, suspicionMs })
-    const turned = { 'probe-interval': interval, suspicion: writeDuration(suspicionMs) }
-    return { family: interval, preset: 'lan', protocol, settings: { ...turned, preset: 'lan' } }
+    const changed = { 'probe-interval': interval, suspicion: writeDuration(suspicionMs) }
+    return { family: interval, preset: 'lan', protocol, settings: { ...changed, preset: 'lan' } }
   })
 }
 
-/** A probe has to fail first, and then the suspicion lasts as long as it does when all confirm it. */
+/** The best-case detection time: one failed probe, and then the suspicion timeout with all confirmations. */
 function soonestMs(protocol: ProtocolConfig, members: number): number {
   return protocol.probeIntervalMs + suspicionTimeoutMs(protocol, members, members)
 }
@@ -198,31 +198,31 @@ const DEFAULTS = { wan: 'DefaultWANConfig', lan: 'DefaultLANConfig', local: 'Def
 /** The same settings as lines of configuration for swimbench, memberlist and Serf. */
 export function inOtherWords(advisable: AdvisableSettings): Record<string, string[]> {
   const { preset, protocol, settings } = advisable
-  const turned = turnedOptions(advisable)
+  const changed = goAssignments(advisable)
   const flags = Object.entries({
     ...settings,
     // memberlist derives this from its suspicion timeout; our agent needs the flag.
-    ...(turned.length > 0 && { confirmations: protocol.confirmationCount }),
+    ...(changed.length > 0 && { confirmations: protocol.confirmationCount }),
   }).map(([flag, value]) => `--${flag} ${value}`)
   return {
     swimbench: [`swimbench run ${flags.join(' ')}`],
     memberlist: [
       `config := memberlist.${DEFAULTS[preset]}()`,
-      ...turned.map((option) => `config.${option}`),
+      ...changed.map((option) => `config.${option}`),
     ],
     // The Serf agent only has profiles; the library has memberlist's options.
     Serf:
-      turned.length === 0
+      changed.length === 0
         ? [`serf agent -profile=${preset}`]
         : [
             'config := serf.DefaultConfig()',
-            ...turned.map((option) => `config.MemberlistConfig.${option}`),
+            ...changed.map((option) => `config.MemberlistConfig.${option}`),
           ],
   }
 }
 
-/** What differs from the preset, as Go assigns it. */
-function turnedOptions({ preset, protocol }: AdvisableSettings): string[] {
+/** The settings that differ from the preset, as Go assignments. */
+function goAssignments({ preset, protocol }: AdvisableSettings): string[] {
   return Object.entries(configOverrides(preset, protocol, [])).map(([name, value]) => {
     const isDuration = /(Interval|Timeout)$/.test(name)
     return `${name} = ${isDuration ? `${value / 1e6} * time.Millisecond` : value}`

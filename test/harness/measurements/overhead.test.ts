@@ -58,7 +58,7 @@ describe('measuring overhead', () => {
     assert.ok(warnings.some(({ code }) => code === 'short-of-cpu'))
   })
 
-  test('interrupted before any run was finished has nothing to tell', async () => {
+  test('has no result if it is interrupted before any run has finished', async () => {
     const controller = new AbortController()
     controller.abort()
     await assert.rejects(

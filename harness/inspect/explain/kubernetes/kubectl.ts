@@ -1,4 +1,4 @@
-/** Runs the user's kubectl, and words its failures. */
+/** Runs the user's kubectl, and turns its failures into error messages. */
 import { quotable } from '../../../../analysis/readers/logs/redact.ts'
 import { startCommand } from '../../../machine/command.ts'
 import { interrupted, UserError } from '../../../machine/errors.ts'
@@ -85,7 +85,7 @@ export function listFailure(message: string): UserError {
   })
 }
 
-/** The same words for the same reason, so that pods can be reported together. */
+/** Returns one fixed message per cause, so that pods with the same problem can be reported together. */
 export function logFailure(message: string): string {
   if (/forbidden/i.test(message)) return 'the request was denied'
   if (/\(NotFound\)/.test(message)) return 'the pod was deleted during the collection'

@@ -1,6 +1,6 @@
 /**
- * Talks to the inspector of a process over its WebSocket. What is meant for a worker goes through the main
- * thread, which passes it on.
+ * A client for the inspector of a Node process, over its WebSocket. Messages for a worker thread are relayed by the
+ * main thread.
  */
 import { UserError } from '../../../machine/errors.ts'
 
@@ -11,7 +11,7 @@ export interface InspectedThread {
 }
 
 export type InspectorEvents = {
-  /** A worker that runs, or has just been started. */
+  /** Called for each running worker, and for each one that starts later. */
   readonly thread: (thread: InspectedThread) => void
   readonly threadEnded: (thread: InspectedThread) => void
   /** The main thread has nothing left to do, and waits for us to disconnect. */
@@ -80,7 +80,7 @@ export class InspectorClient {
     this.main = { name: MAIN_THREAD, call: (method, params) => this.#call(method, params) }
     const closed = Promise.withResolvers<void>()
     this.closed = closed.promise
-    socket.onmessage = ({ data }) => this.#hear(JSON.parse(String(data)))
+    socket.onmessage = ({ data }) => this.#receive(JSON.parse(String(data)))
     socket.onerror = () => socket.close()
     socket.onclose = () => {
       this.#isClosed = true
@@ -111,7 +111,7 @@ export class InspectorClient {
     this.#answers.set(key, answer)
     const message = JSON.stringify({ id, method, params })
     if (sessionId === '') this.#socket.send(message)
-    else this.#pass(message, sessionId)
+    else this.#sendToWorker(message, sessionId)
     try {
       return await answer.promise
     } finally {
@@ -120,14 +120,14 @@ export class InspectorClient {
     }
   }
 
-  /** The main thread answers that it has passed the message on, and nobody needs to know that. */
-  #pass(message: string, sessionId: string): void {
+  /** The main thread's confirmation that it has relayed the message is ignored. */
+  #sendToWorker(message: string, sessionId: string): void {
     const params = { sessionId, message }
     const method = 'NodeWorker.sendMessageToWorker'
     this.#socket.send(JSON.stringify({ id: ++this.#lastId, method, params }))
   }
 
-  #hear(message: Message, sessionId = ''): void {
+  #receive(message: Message, sessionId = ''): void {
     if (message.id !== undefined) {
       const answer = this.#answers.get(`${sessionId} ${message.id}`)
       if (message.error === undefined) answer?.resolve(message.result)
@@ -153,7 +153,7 @@ export class InspectorClient {
         return
       }
       case 'NodeWorker.receivedMessageFromWorker':
-        this.#hear(JSON.parse(params.message ?? '{}'), params.sessionId)
+        this.#receive(JSON.parse(params.message ?? '{}'), params.sessionId)
         return
     }
   }

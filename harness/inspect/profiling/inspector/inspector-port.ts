@@ -1,6 +1,6 @@
 /**
- * The inspector of a running Node process, opened from outside by a signal and found by the socket that
- * the process then listens on. It is open to every user of this machine as long as it is open.
+ * Opens the inspector of a running Node process with SIGUSR1, and finds it by the socket on which the process then
+ * listens. While the inspector is open, every user of this machine can connect to it.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf, UserError } from '../../../machine/errors.ts'
@@ -10,16 +10,16 @@ import { requireNode } from './node-process.ts'
 
 export type InspectorPort = {
   readonly webSocketUrl: string
-  /** It was open before we came, so it has to stay open when we leave. */
+  /** It was already open, so it must stay open afterwards. */
   readonly wasOpen: boolean
-  /** Waits until it is closed; false when it is still open after a while. */
+  /** Waits until it is closed. Returns false on timeout. */
   closed(): Promise<boolean>
 }
 
 const OPEN_MS_MAX = 5000
 const CLOSE_MS_MAX = 2000
 const ANSWER_MS_MAX = 10_000
-const LOOK_EVERY_MS = 10
+const POLL_MS = 10
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
 export async function openInspector(pid: number, signal: AbortSignal): Promise<InspectorPort> {
@@ -38,7 +38,7 @@ export async function openInspector(pid: number, signal: AbortSignal): Promise<I
   while (performance.now() < deadlineMs) {
     const opened = (await listening(pid)).find(({ inode }) => !known.has(inode))
     if (opened !== undefined) return portAt(pid, opened, false, signal)
-    await sleep(LOOK_EVERY_MS, undefined, { signal })
+    await sleep(POLL_MS, undefined, { signal })
   }
   throw await unopened(pid, inspectorPort)
 }
@@ -65,7 +65,7 @@ async function portAt(
       const isOpen = async () => (await listening(pid)).some((socket) => socket.inode === inode)
       while (await isOpen()) {
         if (performance.now() > deadlineMs) return false
-        await sleep(LOOK_EVERY_MS)
+        await sleep(POLL_MS)
       }
       return true
     },

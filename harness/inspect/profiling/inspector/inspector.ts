@@ -1,7 +1,7 @@
 /**
- * V8's own profiler, used through the inspector of a running Node process. It needs no flags, and no
- * privileges but those to send the process a signal. It sees the JavaScript of every thread by name, and
- * nothing below JavaScript. It samples by the clock, so a thread that waits is seen waiting.
+ * V8's own profiler, used through the inspector of a running Node process. It needs no flags, and only the permission
+ * to signal the process. It names the JavaScript functions of every thread, but shows no native code. It samples
+ * wall-clock time, so waiting shows in the profile too.
  */
 
 import { plural } from '../../../../analysis/formatting/format.ts'
@@ -25,7 +25,7 @@ export const inspector: Backend = {
   name: 'inspector',
   attaches: true,
   seesOffCpu: false,
-  // The default port may be taken, by another agent or by somebody else's program.
+  // The default port may be taken by another agent or another program.
   launch: () => ({ nodeOptions: ['--inspect-port=0'] }),
 
   requireWatchable(pid) {
@@ -66,7 +66,7 @@ class InspectorWatch implements Watch<Profiled> {
   #isSampling = false
   #isEnding = false
   #lost = 0
-  #letGo: Promise<readonly Warning[]> | undefined
+  #released: Promise<readonly Warning[]> | undefined
 
   constructor(target: Target, port: InspectorPort, { frequencyHz }: ProfilerOptions) {
     this.#target = target
@@ -74,9 +74,7 @@ class InspectorWatch implements Watch<Profiled> {
     this.#intervalUs = Math.max(1, Math.round(1e6 / frequencyHz))
   }
 
-  /**
-   * Node does not exit while somebody is connected to its inspector: a process that is done waits for us.
-   */
+  /** Node does not exit while a client is connected to its inspector, so a finished process waits for us. */
   get ended(): 'target' | undefined {
     return this.#isEnding || this.#client?.isClosed === true ? 'target' : undefined
   }
@@ -148,20 +146,20 @@ class InspectorWatch implements Watch<Profiled> {
     ])
   }
 
-  /** The kernel's id of the thread, found by its name: the inspector has numbers of its own. */
+  /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
   #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
     if (thread === this.#client?.main) return { tid: this.#target.pid }
     const named = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
     return named.length === 1 && named[0] !== undefined ? { tid: named[0].tid } : undefined
   }
 
-  /** Closes the inspector if it was us who opened it. Only the first call does anything. */
+  /** Closes the inspector if we opened it. Only the first call has an effect. */
   #release(): Promise<readonly Warning[]> {
-    this.#letGo ??= this.#leave()
-    return this.#letGo
+    this.#released ??= this.#disconnect()
+    return this.#released
   }
 
-  async #leave(): Promise<readonly Warning[]> {
+  async #disconnect(): Promise<readonly Warning[]> {
     const left: Warning = {
       code: 'inspector-open',
       message: `the inspector of process ${this.#target.pid} is still open`,
@@ -191,9 +189,7 @@ class InspectorWatch implements Watch<Profiled> {
     }
   }
 
-  /**
-   * For when there never was a connection, or it has broken. Undefined when nothing is left to be closed.
-   */
+  /** Connects again if the connection failed or broke. Undefined if the inspector does not need to be closed. */
   async #reconnect(): Promise<InspectorClient | undefined> {
     if (!this.#target.isAlive() || this.#port.wasOpen) return undefined
     const nothing = () => {}
@@ -205,7 +201,7 @@ class InspectorWatch implements Watch<Profiled> {
   }
 }
 
-/** A process names its threads as it likes: what cannot stand in a file's name is replaced. */
+/** A thread can have any name, so characters that are unsafe in a file name are replaced. */
 function fileName(thread: string): string {
   return thread.replace(/[^\w.-]+/g, '_').slice(0, 60) || 'thread'
 }

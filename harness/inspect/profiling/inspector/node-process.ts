@@ -1,13 +1,13 @@
 /**
- * Whether a running process is Node and opens its inspector when it gets SIGUSR1. Any process that does not
- * expect this signal ends by it, so /proc is asked first.
+ * Checks that a running process is Node and will open its inspector on SIGUSR1. That signal kills any process that
+ * does not handle it, so /proc is checked first.
  */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { UserError } from '../../../machine/errors.ts'
 import { executableOf, isNode } from '../process-runtime.ts'
 
 export type NodeProcess = {
-  /** Where its inspector listens when it is open, as far as its command line tells. */
+  /** The port of its inspector, according to its command line and NODE_OPTIONS. */
   readonly inspectorPort: number
   /** It handles SIGUSR1, so the signal opens its inspector and does not end it. */
   readonly opensOnSignal: boolean

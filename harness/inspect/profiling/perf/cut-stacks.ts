@@ -1,4 +1,4 @@
-/** Warns of stacks that end before the function that their thread began in, and of functions without names. */
+/** Warns of truncated stacks, which do not reach their thread's entry function, and of functions without names. */
 import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
@@ -6,7 +6,7 @@ import type { Runtime } from '../process-runtime.ts'
 
 const CUT_SHARE_MIN = 0.02
 const UNNAMED_SHARE_MIN = 0.1
-/** Go's begin in its runtime, whose scheduler has a stack of its own. */
+/** Entry functions of threads. Go's stacks begin in its runtime, whose scheduler has its own stack. */
 const THREAD_START =
   /^(?:main|_?_?start(?:_thread)?|thread_(?:start|native_entry)|_?_?clone3?|_?_?libc_start\w*|runtime\.(?:goexit|mstart|mcall|systemstack|sysmon|morestack|rt0_go))$/
 

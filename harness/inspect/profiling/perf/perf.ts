@@ -29,7 +29,7 @@ import { mapStackPages } from './map-stacks.ts'
 import { readPerfData } from './read-samples.ts'
 
 const CAPTURE = 'perf.data'
-/** V8 writes down where each function lies in memory, also those that it interprets. */
+/** These make V8 write the address of each function to a perf map, including interpreted functions. */
 const NAMES_OPTIONS = ['--perf-basic-prof', '--interpreted-frames-native-stack'] as const
 
 export const perf: Backend = {

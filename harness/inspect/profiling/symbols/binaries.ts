@@ -1,4 +1,4 @@
-/** Adds what perf does not tell from the binaries in a recording: inlined functions, Go's names, and own code. */
+/** Adds information that perf lacks from the recorded binaries: inlined functions, Go names, and which code is the program's own. */
 import { regroup } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { objectName } from '../../../../analysis/readers/profiles/frame-name.ts'
 import { layerOf } from '../../../../analysis/readers/profiles/layers.ts'

@@ -1,8 +1,7 @@
 /**
- * 0x: starts an agent under V8's `--prof`, which writes a tick down every millisecond, and makes a page of its
- * own of it. V8 writes a log for each thread and 0x reads only one of them, so the agent runs its protocol in
- * the main thread (`--one-thread`): what 0x shows is the protocol thread's code, with the telemetry thread's
- * beside it.
+ * The 0x profiler. It starts an agent under V8's `--prof`, which takes a sample every millisecond, and writes its own
+ * flame graph page. V8 writes one log per thread and 0x reads only one of them, so the agent runs its protocol in the
+ * main thread (`--one-thread`). The profile therefore shows protocol and telemetry code together.
  * To check: leave `--one-thread` out below; `swimbench flamegraph --backend 0x` then shows no protocol.
  */
 import { readdirSync, readFileSync } from 'node:fs'
@@ -17,15 +16,15 @@ import type { StartedMember } from '../../target/started-member.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { sourceLocator } from '../source-maps.ts'
 
-/** The folder for what 0x writes, among the raw data. */
+/** The subfolder of the raw data that 0x writes to. */
 const OUTPUT = '0x'
 const THREAD = 'main (protocol)'
 /**
- * V8's clock starts a little later than the process. The end is cut by this much, so that what the agent
- * does to shut down is not in the profile.
+ * V8's clock starts a little later than the process. This much is cut from the end, so that the agent's shutdown is
+ * not in the profile.
  */
 const END_MARGIN_S = 0.2
-/** 0x bundles its page anew for every capture, which takes long on a busy machine. */
+/** 0x bundles its page for every capture, which is slow on a busy machine. */
 const RENDER_MS_MAX = 120_000
 const ONE_THREAD: Warning = {
   code: 'one-thread',
@@ -49,7 +48,7 @@ export const zeroX: Backend = {
   },
 
   launch(folder) {
-    // It is started in the folder, from where a relative path would lead elsewhere.
+    // 0x starts in this folder, where a relative path would resolve differently.
     const working = resolve(folder)
     return {
       nodeOptions: [
@@ -64,8 +63,7 @@ export const zeroX: Backend = {
         ],
       ],
       agentOptions: ['--one-thread'],
-      // 0x deletes what looks like a log of --prof from the folder that it is started in, whoever left it
-      // there.
+      // 0x deletes every file in its working directory that looks like a --prof log, so it gets its own folder.
       cwd: folder,
     }
   },
@@ -90,7 +88,7 @@ export const zeroX: Backend = {
   },
 }
 
-/** Ends the agent, waits for 0x to make its page, and reads the ticks of the time that was watched. */
+/** Stops the agent, waits for 0x to write its page, and reads the samples of the capture's time window. */
 async function finish(
   agent: StartedMember,
   folder: string,
@@ -101,8 +99,8 @@ async function finish(
   const own = join(folder, OUTPUT)
   const log = names(own).find((name) => name.endsWith('-v8.log.json'))
   if (log === undefined) {
-    const words = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
-    throw new UserError(`0x recorded no samples: ${words}`, {
+    const output = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
+    throw new UserError(`0x recorded no samples: ${output}`, {
       suggestion: 'Try --backend inspector or --backend perf.',
     })
   }
@@ -114,9 +112,9 @@ async function finish(
     toS,
     locate: sourceLocator(),
   })
-  // The log itself stays; what 0x made of it on the way to its page is larger and nobody needs it.
-  const passing = names(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
-  await removeLeftovers(passing.map((name) => join(own, name)))
+  // The log itself is kept. The intermediate files of 0x are larger, and no longer needed.
+  const intermediate = names(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
+  await removeLeftovers(intermediate.map((name) => join(own, name)))
   return { profiles: [profile], raw: [], warnings: [ONE_THREAD] }
 }
 

@@ -10,8 +10,8 @@ function options(more: Partial<Parameters<typeof letPass>[0]> = {}) {
   return { seen, all }
 }
 
-describe('time that passes', () => {
-  test('lasts as long as planned, and is shown', async () => {
+describe('the wait of a capture phase', () => {
+  test('lasts as long as planned, and reports its progress', async () => {
     const { seen, all } = options()
     const { durationS, end } = await letPass(all)
     assert.equal(end, 'planned')
@@ -20,7 +20,7 @@ describe('time that passes', () => {
     assert.ok(seen.length >= 2)
   })
 
-  test('ends when somebody interrupts', async () => {
+  test('ends when it is interrupted', async () => {
     const interruption = new AbortController()
     const passing = letPass(options({ plannedMs: 60_000, signal: interruption.signal }).all)
     interruption.abort()

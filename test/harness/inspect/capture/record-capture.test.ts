@@ -1,4 +1,4 @@
-/** What is left of a capture that comes to nothing, whichever tool was to make it: nothing. */
+/** A capture that fails before it starts leaves no files behind, whichever tool it uses. */
 import assert from 'node:assert/strict'
 import { chmod, mkdir, readdir, writeFile } from 'node:fs/promises'
 import { syncBuiltinESMExports } from 'node:module'
@@ -56,13 +56,13 @@ const RECORDERS: Readonly<
   },
   clinic: (wanted, observer) => recordClinic({ ...wanted, ...CLUSTER, tool: 'doctor' }, observer),
 }
-/** Begins the file that it is told to write, and gives up. */
+/** A tool that creates its output file and then fails. */
 const REFUSING = `
 while [ $# -gt 0 ]; do [ "$1" = -o ] && echo "# begun" > "$2"; shift; done
 echo "not permitted" >&2; exit 1`
 const silent = { progress() {}, note() {} }
 
-/** A process to watch, and folders for what is seen of it. */
+/** A process to inspect, and the folders for its capture. */
 async function wantedIn(t: TestContext): Promise<Wanted & { readonly folder: string }> {
   const folder = await temporaryFolder()
   t.after(() => folder[Symbol.asyncDispose]())
@@ -81,7 +81,7 @@ async function left({ resultsDir, tracesDir }: CaptureOptions): Promise<string[]
   return (await Promise.all(names)).flat()
 }
 
-/** Puts a strace and a perf first on the PATH that tell their version and then do as `script` says. */
+/** Puts a mock strace and perf first on the PATH. They print their version, and otherwise run `script`. */
 async function replaceTools(t: TestContext, folder: string, script: string): Promise<void> {
   const programs = join(folder, 'programs')
   await mkdir(programs)
@@ -100,7 +100,7 @@ async function replaceTools(t: TestContext, folder: string, script: string): Pro
 
 for (const [name, record] of Object.entries(RECORDERS)) {
   describe(`${name} leaves nothing behind`, () => {
-    test('when the machine cannot be looked at', async (t) => {
+    test("when the machine's details cannot be read", async (t) => {
       const wanted = await wantedIn(t)
       await replaceTools(t, wanted.folder, 'exit 0')
       t.mock.method(os, 'hostname', () => {
@@ -122,7 +122,7 @@ for (const [name, record] of Object.entries(RECORDERS)) {
       assert.deepEqual(await left(wanted), [])
     })
 
-    test('when it is interrupted before the tool watches', async (t) => {
+    test('when it is interrupted before the tool attaches', async (t) => {
       const wanted = await wantedIn(t)
       await replaceTools(t, wanted.folder, 'exec sleep 60')
       const interruption = new AbortController()
@@ -130,7 +130,7 @@ for (const [name, record] of Object.entries(RECORDERS)) {
       const progress = () => {
         setTimeout(() => interruption.abort(), 100)
       }
-      // clinic watches nobody who runs already: there it is the start of an agent that is cut short.
+      // clinic cannot attach to a running process, so for clinic the start of an agent is interrupted.
       const request = name === 'clinic' ? {} : wanted.request
       const recording = record({ ...wanted, request, signal }, { ...silent, progress })
       await assert.rejects(recording, { exitCode: INTERRUPTED_EXIT_CODE })
@@ -139,7 +139,7 @@ for (const [name, record] of Object.entries(RECORDERS)) {
   })
 }
 
-test('raw data stays of a tool that has watched, and pages without a record do not', async (t) => {
+test('after a failure, the raw data of a tool that attached is kept, and pages without a record are removed', async (t) => {
   const wanted = { ...(await wantedIn(t)), durationMs: 0 }
   const failing = recordCapture<CaptureRecord>('syscalls', wanted, silent, async (capture) => {
     await using target = await openTarget(wanted.request, { join: [], signal: wanted.signal })

@@ -1,4 +1,4 @@
-/** How a process does for a moment. */
+/** Measures the CPU use and RTTs of a process over a short window. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -12,7 +12,7 @@ import { startAgent } from '../../../support/agent-child.ts'
 
 const NOBODY = { address: undefined }
 
-test('a process that spins keeps a core busy, one that is gone has no CPU', async () => {
+test('a busy process uses a core, and an exited one has no CPU reading', async () => {
   await using spinning = await startCommand(process.execPath, ['-e', 'for (;;);'])
   using moment = await WatchedMoment.begin({ ...NOBODY, pid: spinning.pid })
   await sleep(500)
@@ -28,7 +28,7 @@ test('a process that spins keeps a core busy, one that is gone has no CPU', asyn
   assert.equal(cost.rttSource, null)
 })
 
-test('an agent of ours tells its round trips of the moment', async (t) => {
+test('our agent reports the RTTs within the window', async (t) => {
   const seed = startAgent(t)
   const join = await seed.addresses()
   const { signal } = new AbortController()

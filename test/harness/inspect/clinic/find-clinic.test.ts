@@ -15,7 +15,7 @@ const SCRIPT = `
     console.log(error.name + ': ' + error.message + '\\n' + error.suggestion)
   }`
 
-/** What is found by a swimbench that has no clinic beside it. */
+/** Looks for clinic from a copy of swimbench that has none installed beside it. */
 async function found(base: string, project: string): Promise<string> {
   const harness = new URL('../../../../harness/', import.meta.url)
   for (const name of SOURCES) await cp(new URL(name, harness), join(base, 'harness', name))

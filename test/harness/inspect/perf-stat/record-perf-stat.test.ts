@@ -51,7 +51,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     assert.ok(Number(clock?.value) > 0)
     assert.ok(threads.some(({ name }) => name === 'protocol'))
     assert.equal(unrecognized.count, 0)
-    // It tells only its parent how often it probed; its command line says how often it does.
+    // The agent reports its cycles only to its parent, so the count is estimated from its command line.
     assert.ok(Number(cycles) > 0)
     assert.ok(record.warnings.some(({ code }) => code === 'cycles-reckoned'))
     assert.ok(wallS >= 0.5)
@@ -117,7 +117,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     assert.ok(record.perfStat.counters.length > 0)
   })
 
-  test('leaves nothing behind when there is nobody to count', async (t) => {
+  test('leaves nothing behind when there is no process to measure', async (t) => {
     const { pid, child } = await holdSocket(t)
     child.kill('SIGKILL')
     await once(child, 'exit')

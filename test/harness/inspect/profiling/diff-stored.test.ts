@@ -1,4 +1,4 @@
-/** Two stored profiles side by side, as files. */
+/** Compares two stored profiles, and checks the files that are written. */
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ async function diff(before: string, after: string, names = ['a.folded', 'b.folde
   return { diffs, files, texts: await Promise.all(files.map((path) => readFile(path, 'utf8'))) }
 }
 
-test('what grew and what shrank is in the page and in the list', async () => {
+test('functions that grew or shrank are in the page and in the Markdown list', async () => {
   const { diffs, files, texts } = await diff(
     'main;one 900\nmain;two 100\n',
     'main;one 500\nmain;two 500\n',
@@ -37,7 +37,7 @@ test('what grew and what shrank is in the page and in the list', async () => {
   assert.match(files[0] ?? '', /flamegraph-diff\.html$/)
 })
 
-test('time on the CPU and time off it are not compared', async () => {
+test('on-CPU and off-CPU profiles are not compared', async () => {
   const names = ['on-cpu.folded', 'off-cpu.folded']
   await assert.rejects(diff('t-1;one 5\n', 't-1;one 5\n', names), (error: UserError) => {
     assert.match(error.message, /on-cpu\.folded.*off-cpu\.folded/)

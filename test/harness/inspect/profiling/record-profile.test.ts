@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { backendFor } from '../../../../harness/inspect/profiling/record-profile.ts'
 import { startCommand } from '../../../../harness/machine/command.ts'
 
-test('Node is looked at by its inspector, and any other process by perf', async () => {
+test('Node is profiled through its inspector, and any other process with perf', async () => {
   await using other = await startCommand('sleep', ['60'])
   assert.equal(await backendFor({ pid: process.pid }), 'inspector')
   assert.equal(await backendFor({ pid: other.pid }), 'perf')

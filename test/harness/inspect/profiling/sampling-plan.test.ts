@@ -36,7 +36,7 @@ test('too few samples come with a duration that would be enough', () => {
   assert.doesNotMatch(fewSamplesWarning(1, 10, false)?.advice ?? '', /--nodes/)
 })
 
-test('CPU use is unknown for a process that is gone, so nobody waits for its samples', () => {
+test('CPU use is unknown for an exited process, so the capture does not wait for its samples', () => {
   const meter = new CpuMeter([2 ** 30])
   assert.deepEqual([meter.cores, meter.hasEnough(997)], [undefined, true])
 })

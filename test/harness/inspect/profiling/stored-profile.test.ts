@@ -1,4 +1,4 @@
-/** Profiles that are read back, ours and others'. */
+/** Reads stored profiles, both swimbench's and those of other tools. */
 import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -29,7 +29,7 @@ async function read(name: string, text: string) {
   })
 }
 
-test("V8's file is a thread of its name", async () => {
+test('a .cpuprofile becomes one thread, named after the file', async () => {
   const { name, profiles } = await read('protocol.cpuprofile', CPU_PROFILE)
   assert.equal(name, 'protocol.cpuprofile')
   assert.deepEqual(
@@ -38,7 +38,7 @@ test("V8's file is a thread of its name", async () => {
   )
 })
 
-test('folded stacks of any tool are time on the CPU', async () => {
+test('folded stacks from another tool count as on-CPU time', async () => {
   const { profiles } = await read('out.folded', 'main;work 3\nmain;rest 1\n')
   assert.equal(profiles[0]?.kind, 'on-cpu')
   assert.deepEqual(
@@ -47,13 +47,13 @@ test('folded stacks of any tool are time on the CPU', async () => {
   )
 })
 
-test('folded stacks of ours say by their name what they are', async () => {
+test('the kind of our own folded stacks follows from the file name', async () => {
   const { profiles } = await read('off-cpu.folded', 'protocol-7;wait 1500\n')
   assert.equal(profiles[0]?.kind, 'off-cpu')
   assert.deepEqual(profiles[0]?.threads[0]?.name, 'protocol')
 })
 
-test('what holds no stacks is refused, and it is said what would do', async () => {
+test('a file without stacks is refused, with the accepted formats', async () => {
   for (const [name, text] of [
     ['a.folded', 'nothing here'],
     ['b.cpuprofile', '{"nodes":[]}'],
@@ -66,7 +66,7 @@ test('what holds no stacks is refused, and it is said what would do', async () =
   }
 })
 
-test('a name that nothing has is refused', async () => {
+test('an unknown name is refused', async () => {
   await using folder = await temporaryFolder()
   await mkdir(join(folder.path, 'results'))
   const folders = { resultsDir: join(folder.path, 'results'), tracesDir: folder.path }

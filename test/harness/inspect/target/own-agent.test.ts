@@ -5,7 +5,7 @@ import { type StartAgent, startOwnAgent } from '../../../../harness/inspect/targ
 import { takePorts } from '../../../../harness/machine/ports.ts'
 import { descendantsOf, readProcess } from '../../../../harness/machine/process-info.ts'
 
-/** Starts what follows as its child, as profilers do, and outlives nobody: it waits for its end. */
+/** A wrapper that starts its arguments as a child process, as profilers do, and waits for it to exit. */
 const WRAPPER = `
   const [node, ...args] = process.argv.slice(1)
   const options = { stdio: process.env.WRAPPED_STDIN === 'ignore' ? ['ignore', 1, 2] : 'inherit' }
@@ -24,7 +24,7 @@ function wrapped(more: Partial<StartAgent> = {}): StartAgent {
 }
 
 describe('an agent of ours', () => {
-  test('takes options of its own, and reports when it is asked', async () => {
+  test('takes extra options, and reports on request', async () => {
     const options = { join: [], agentOptions: ['--metadata', 'seen'], signal }
     await using agent = await startOwnAgent(await freeAddress(), options)
     const stats = await agent.report()
@@ -32,7 +32,7 @@ describe('an agent of ours', () => {
     assert.equal(agent.process.condition, 'running')
   })
 
-  test('behind a profiler ends in order with it', async () => {
+  test('under a profiler shuts down cleanly with it', async () => {
     const agent = await startOwnAgent(await freeAddress(), wrapped())
     const [child] = descendantsOf(agent.process.pid)
     assert.ok(child)
@@ -41,7 +41,7 @@ describe('an agent of ours', () => {
     assert.equal(readProcess(child.pid), undefined)
   })
 
-  test('behind a profiler that does not pass on its stdin is ended by force', async () => {
+  test('under a profiler that does not forward stdin is killed', async () => {
     const start = wrapped({
       environment: { WRAPPED_STDIN: 'ignore' },
       agentOptions: ['--ignore-stdin'],

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { probesPerSecond } from '../../../../harness/inspect/target/probe-rate.ts'
 
-test('an agent of ours says on its command line how often it probes', () => {
+test('the probe rate of our agent is read from its command line', () => {
   const agent = ['node', '/x/dist/agent/main.js', '--bind', 'a:1', '--config']
   assert.equal(probesPerSecond([...agent, '{"probeIntervalMs":200,"relayCount":2}']), 5)
   assert.equal(probesPerSecond([...agent, '{"probeIntervalMs":1000}', '--bind', 'a:2']), 2)

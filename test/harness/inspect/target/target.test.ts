@@ -22,7 +22,7 @@ const HASTY = configFrom('default', { joinTimeoutMs: 1000 })
 const TARGET = new URL('../../../../harness/inspect/target/target.ts', import.meta.url).href
 const NO_START = { join: [], signal: new AbortController().signal }
 
-/** Opens what has to be there already: nothing may be started for it. */
+/** Opens a target that must already be running, and does not start one. */
 async function open(t: TestContext, request: TargetRequest): Promise<Target> {
   const target = await openTarget(request, NO_START)
   t.after(() => target[Symbol.asyncDispose]())
@@ -46,7 +46,7 @@ const NOT_ROOT =
     : 'only root can become another user, with setpriv (util-linux)'
 const NOBODY = ['--reuid', '65534', '--regid', '65534', '--clear-groups', '--']
 
-/** What a user is told who may see nobody else's processes. */
+/** The error for a user who may not inspect other users' processes. */
 async function asNobody(request: TargetRequest): Promise<string> {
   const script = `
     const { openTarget } = await import(${JSON.stringify(TARGET)})
@@ -75,7 +75,7 @@ describe('the owner of an address', async () => {
     }
   })
 
-  test('is found in a container, too, unless another here has the port', {
+  test('is also found in a container, unless a local process has the port', {
     skip: await networkMissing(),
   }, async (t) => {
     const { pid, port } = await holdSocket(t, { host: '0.0.0.0', apart: true })
@@ -86,7 +86,7 @@ describe('the owner of an address', async () => {
     assert.equal((await open(t, { address: `:${port}` })).pid, here.pid)
   })
 
-  test('is told with its command, its threads and whether it lives', async (t) => {
+  test('is described by its command, its threads and whether it is alive', async (t) => {
     const { pid, port, child } = await holdSocket(t)
     const target = await open(t, { address: `:${port}` })
     assert.match(target.command, /node.* -e /)
@@ -99,7 +99,7 @@ describe('the owner of an address', async () => {
     assert.deepEqual(target.threads(), [])
   })
 
-  test('lives on when the target is disposed of', async (t) => {
+  test('keeps running when the target is disposed of', async (t) => {
     const { port, child } = await holdSocket(t)
     const target = await openTarget({ address: `:${port}` }, NO_START)
     await target[Symbol.asyncDispose]()
@@ -107,7 +107,7 @@ describe('the owner of an address', async () => {
     assert.equal(child.exitCode, null)
   })
 
-  test('on that very address comes before one that listens everywhere', async (t) => {
+  test('takes precedence over a process that listens on all addresses', async (t) => {
     const everywhere = await holdSocket(t, { host: '0.0.0.0', reusePort: true })
     const { port } = everywhere
     const exact = await holdSocket(t, { host: '127.0.0.2', port, reusePort: true })
@@ -115,7 +115,7 @@ describe('the owner of an address', async () => {
     assert.equal((await open(t, { address: `127.0.0.1:${port}` })).pid, everywhere.pid)
   })
 
-  test('of another user is one clear error, by its address and by its pid', {
+  test('gives a clear error if it belongs to another user, by address and by pid', {
     skip: NOT_ROOT,
   }, async (t) => {
     const { pid, port } = await holdSocket(t)
@@ -158,7 +158,7 @@ describe('several owners', () => {
 })
 
 describe('a process by its id', () => {
-  test('is told with the address that it is bound to', async (t) => {
+  test('has the address that it is bound to', async (t) => {
     const { pid, port } = await holdSocket(t)
     assert.equal((await open(t, { pid })).address, `127.0.0.1:${port}`)
   })
@@ -184,8 +184,8 @@ describe('a process by its id', () => {
     assert.match((await refusal(open(t, { pid }))).message, /^there is no process \d+$/)
   })
 
-  test('that has ended and still has its entry is refused', async (t) => {
-    // The parent's event loop stands still, so that it never takes notice of its child's end.
+  test('that is a zombie is refused', async (t) => {
+    // The parent's event loop is blocked, so it never reaps its child.
     const script = `
       const { pid } = require('node:child_process').spawn('true')
       require('node:fs').writeSync(1, pid + '\\n')
@@ -199,7 +199,7 @@ describe('a process by its id', () => {
   })
 })
 
-test('what is no address is refused, with how one is written', async (t) => {
+test('an invalid address is refused, with the accepted forms', async (t) => {
   for (const address of [
     '9000',
     ':0',
@@ -218,7 +218,7 @@ test('what is no address is refused, with how one is written', async (t) => {
   assert.equal((await refusal(open(t, {}))).exitCode, 2)
 })
 
-describe('where nothing is bound', () => {
+describe('at a free address', () => {
   test('an agent of ours is started, and ends with the target', async () => {
     const [port] = await takePorts('127.0.0.1', 0, 1)
     const target = await openTarget({ address: `:${port}` }, NO_START)
@@ -232,7 +232,7 @@ describe('where nothing is bound', () => {
     assert.equal(target.isAlive(), false)
   })
 
-  test('it joins whom it is told to, and what it says can be read', async (t) => {
+  test('the agent joins the given seeds, and its events can be read', async (t) => {
     const seed = startAgent(t)
     const [member = ''] = await seed.addresses()
     const [port] = await takePorts('127.0.0.1', 0, 1)
@@ -250,14 +250,14 @@ describe('where nothing is bound', () => {
     assert.ok(lines.some((line) => line.includes('"event":"probes"')))
   })
 
-  test('a seed that is not there is one clear error, and no process is left', async () => {
+  test('a missing seed gives a clear error, and no process is left', async () => {
     const [port, nobody] = await takePorts('127.0.0.1', 0, 2)
     const start = { ...NO_START, join: [`127.0.0.1:${nobody}`], protocol: HASTY }
     const { message } = await refusal(openTarget({ address: `:${port}` }, start))
     assert.match(message, /exited during start-up \(exit code 1: .*no seed answered/)
   })
 
-  test('an interruption while it starts ends it', async () => {
+  test('an interruption during start-up stops the agent', async () => {
     const [port] = await takePorts('127.0.0.1', 0, 1)
     const interruption = new AbortController()
     const opening = openTarget({ address: `:${port}` }, { join: [], signal: interruption.signal })
@@ -265,14 +265,14 @@ describe('where nothing is bound', () => {
     await assert.rejects(opening, { name: 'UserError', exitCode: 130 })
   })
 
-  test('to listen beyond loopback it needs a key, and says so', async () => {
+  test('the agent needs a key to listen beyond loopback, and the error says so', async () => {
     const { message } = await refusal(openTarget({ address: '192.0.2.1:9000' }, NO_START))
     assert.match(message, /192\.0\.2\.1/)
     assert.match(message, /can be reached from other machines.*--key-file/)
   })
 })
 
-test('--join is refused where somebody is bound already', async (t) => {
+test('--join is refused if the address is already bound', async (t) => {
   const { pid, port } = await holdSocket(t)
   const start = { ...NO_START, join: ['127.0.0.1:1'] }
   for (const request of [{ address: `:${port}` }, { pid }]) {

@@ -11,7 +11,7 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 const STRACE = '12 1795395364.000000000 read(3</srv/<b>>, "a", 1) = 1 <0.000010000>\n'
 const { signal } = new AbortController()
 
-test('a capture is analysed, and its page is written where that was asked for', async () => {
+test('a capture is analysed, and its page is written to the requested path', async () => {
   await using folder = await temporaryFolder()
   const [file, page] = [join(folder.path, 'x.strace'), join(folder.path, 'pages', 'x.html')]
   await writeFile(file, STRACE)
@@ -26,7 +26,7 @@ test('a capture is analysed, and its page is written where that was asked for', 
   assert.ok(!text.includes('/srv/<b>'))
 })
 
-test('what is no capture is refused, with how to make one', async () => {
+test('a file that is not a capture is refused, with advice on how to record one', async () => {
   await using folder = await temporaryFolder()
   const folders = { resultsDir: folder.path, tracesDir: folder.path }
   const refusal = async (name: string, text: string) => {
@@ -48,7 +48,7 @@ test('what is no capture is refused, with how to make one', async () => {
   assert.match(await refusal('c.txt', table.join('\n')), /strace -c .* without -c: strace/)
 })
 
-test('a run has what its tool saw, and nothing where no tool watched', async () => {
+test('a traced run has its system calls, and an untraced run has none', async () => {
   await using folder = await temporaryFolder()
   const { record } = sampleRun({ agents: 3, durationS: 20 })
   assert.equal(await findingsOfRun(folder.path, record), undefined)

@@ -23,8 +23,8 @@ async function chosen(machine: FakeMachine): Promise<string> {
   return `${tool.name}: ${why}`
 }
 
-describe('the tool that is chosen', () => {
-  test('is the one that disturbs least of those that work here', async () => {
+describe('the choice of tracer', () => {
+  test('is the available one with the lowest overhead', async () => {
     assert.match(await chosen(WHOLE), /^bpftrace: it has the lowest overhead$/)
     const { 'bpftrace --version': _, ...others } = TOOLS
     assert.match(
@@ -37,7 +37,7 @@ describe('the tool that is chosen', () => {
     )
   })
 
-  test('is what was asked for, or nothing', async () => {
+  test('is the requested one, or an error', async () => {
     const { tool, version, why } = await chooseTool('strace', fakeMachine(WHOLE))
     assert.deepEqual([tool.name, version, why], ['strace', '6.1', undefined])
     await assert.rejects(
@@ -49,7 +49,7 @@ describe('the tool that is chosen', () => {
     )
   })
 
-  test('is none where none works, and that is told of each', async () => {
+  test('fails if none is available, with the reason for each', async () => {
     await assert.rejects(
       chooseTool('auto', fakeMachine()),
       /no system call tracer is available: bpftrace is not installed; perf is not installed.*; strace is not installed/,

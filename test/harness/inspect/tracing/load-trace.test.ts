@@ -10,7 +10,7 @@ const STRACE = `12 1795395364.000000000 read(3</srv/x>, "a", 1) = 1 <0.000010000
 12 1795395365.000000000 write(1</srv/y>, "a", 1) = 1 <0.000020000>
 `
 
-describe('what a person names to compare', () => {
+describe('a trace to compare', () => {
   test('may be a file, or the folder of traces that it is in', async () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'strace.txt')
@@ -21,12 +21,12 @@ describe('what a person names to compare', () => {
     }
   })
 
-  test('is missed when it is nothing of the kind', async () => {
+  test('is refused if it is neither a file nor a capture', async () => {
     await using folder = await temporaryFolder()
     await assert.rejects(loadTrace('20261122', folder.path), /there is no capture 20261122/)
   })
 
-  test('is compared by the second where there are no probe cycles', async () => {
+  test('is compared per second if it has no probe cycles', async () => {
     await using folder = await temporaryFolder()
     const [a, b] = ['a.txt', 'b.txt'].map((name) => join(folder.path, name)) as [string, string]
     await writeFile(a, STRACE)
@@ -48,7 +48,7 @@ describe('what a person names to compare', () => {
     ])
   })
 
-  test('cannot be compared without times', async () => {
+  test('cannot be compared without timestamps', async () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'strace.txt')
     await writeFile(path, 'read(3, "a", 1) = 1\n')

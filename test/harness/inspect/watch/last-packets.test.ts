@@ -17,7 +17,7 @@ function timesIn(bytes: Uint8Array): number[] {
   return times
 }
 
-test('of a long capture the last packets are kept, in files that are whole', async () => {
+test('a long capture keeps its last packets, in valid pcap files', async () => {
   await using folder = await temporaryFolder()
   const all = gunzipSync(await readFile(CAPTURE))
   const limit = Math.ceil(all.length / 5)

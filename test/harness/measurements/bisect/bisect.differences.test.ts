@@ -14,8 +14,8 @@ function run(p50: number | null): RunRecord {
 
 const block = { block: 1, first: 'base', problems: [] } as const
 
-describe('what a bisection decides by', () => {
-  test('is the logarithm of commit over GOOD, of complete blocks alone', () => {
+describe('the differences that a bisection judges', () => {
+  test('are the log ratios of the commit to GOOD, from complete blocks only', () => {
     const blocks = [
       { ...block, base: run(1e-3), candidate: run(2e-3) },
       { ...block, base: run(1e-3), candidate: undefined },
@@ -28,13 +28,13 @@ describe('what a bisection decides by', () => {
     )
   })
 
-  test('does without a block in which one run had no sample', () => {
+  test('omit a block in which one run had no sample', () => {
     const whole = { ...block, base: run(1e-3), candidate: run(2e-3) }
     const lacking = { ...block, base: run(1e-3), candidate: run(null) }
     assert.equal(blockDifferences([whole, lacking, whole], metric).length, 2)
   })
 
-  test('cannot be made of what was not measured, and the way to measure it is said', () => {
+  test('are refused for a metric that was not measured, with advice on how to measure it', () => {
     const blocks = [{ ...block, base: run(null), candidate: run(1) }]
     assert.throws(() => blockDifferences(blocks, metric), {
       message: /^rtt\.p50 was not measured in /,
@@ -42,7 +42,7 @@ describe('what a bisection decides by', () => {
     })
   })
 
-  test('cannot be made of zero', () => {
+  test('are refused for a value of zero', () => {
     const blocks = [{ ...block, base: run(0), candidate: run(1) }]
     assert.throws(() => blockDifferences(blocks, metric), /rtt\.p50 was 0 in/)
   })

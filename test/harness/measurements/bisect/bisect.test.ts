@@ -55,7 +55,7 @@ describe('a bisection', () => {
     await base[Symbol.asyncDispose]()
   })
 
-  test('that is interrupted goes on where it was, and walks around what does not build', async () => {
+  test('resumes after an interruption, and skips commits that do not build', async () => {
     const interruption = new AbortController()
     const first = await start(
       { signal: interruption.signal },
@@ -90,7 +90,7 @@ describe('a bisection', () => {
     )
   })
 
-  test('of one commit that made it slow names that commit', async () => {
+  test('finds the commit that caused a slowdown', async () => {
     const [, , culprit = ''] = repository.shas
     repository.git('branch', '--force', 'straight', 'HEAD~3')
     repository.git('checkout', '--quiet', 'straight')

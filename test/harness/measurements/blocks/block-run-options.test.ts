@@ -31,7 +31,7 @@ describe('the stored options of a measurement', () => {
     ])
   })
 
-  test('that were written under an older name differ in nothing', () => {
+  test('that were stored under an older name count as equal', () => {
     const { bareRtt, ...rest } = storedOptions(tinyRuns('/a'))
     const older = { ...rest, floor: bareRtt }
     assert.deepEqual(differences(upgradedOptions(older), storedOptions(tinyRuns('/a'))), [])

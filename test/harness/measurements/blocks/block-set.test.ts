@@ -51,7 +51,7 @@ describe('a set of blocks on disk', () => {
     assert.deepEqual(await readBlockSet(base.path), SET)
   })
 
-  test('from when the bare round trip was the floor has its options as they are called now', async () => {
+  test('with the old option name floor reads it as bareRtt', async () => {
     await using base = await temporaryFolder()
     const options = { nodes: 4, floor: true, crashes: 2 }
     await writeBlockSet(base.path, { ...SET, options })
@@ -62,12 +62,12 @@ describe('a set of blocks on disk', () => {
     })
   })
 
-  test('may not be there', async () => {
+  test('may be missing', async () => {
     await using base = await temporaryFolder()
     await assert.rejects(readBlockSet(base.path), { exitCode: 2 })
   })
 
-  test('that is broken is one error which says where', async () => {
+  test('that is corrupt gives one error that names the location', async () => {
     await using base = await temporaryFolder()
     const path = join(base.path, 'blocks.json')
     await writeFile(path, JSON.stringify({ ...SET, planned: 0 }))

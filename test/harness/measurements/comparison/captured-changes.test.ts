@@ -36,8 +36,8 @@ const runsOf = (commit: CaptureRecord['commit']) => [
   { id: 'x', folder: '', record: shownRun({ commit }) },
 ]
 
-describe('what explains a change', () => {
-  test('is what was captured of both commits', async () => {
+describe('the explanation of a change', () => {
+  test('comes from the captures of both commits', async () => {
     await using folder = await temporaryFolder()
     await storeSyscalls(folder.path, commitOf('a'), 40)
     await storeSyscalls(folder.path, commitOf('b'), 80)

@@ -33,8 +33,8 @@ async function stored(factor: number) {
   return { folder, resultsDir, compare }
 }
 
-describe('comparing what is on disk', () => {
-  test('comes to a verdict, with everything that a report shows', async () => {
+describe('comparing stored results', () => {
+  test('gives a verdict, with all the data for a report', async () => {
     const { folder, compare } = await stored(1.2)
     await using _ = folder
     const { comparison, rtts, shift, segments, about } = await compare('before-', 'after-')
@@ -47,7 +47,7 @@ describe('comparing what is on disk', () => {
     assert.ok(comparison.warnings.some(({ message }) => /not interleaved/.test(message)))
   })
 
-  test('refuses a margin that this machine cannot tell, and says which it can', async () => {
+  test('refuses a margin below the noise floor, and names one that is possible', async () => {
     const { folder, resultsDir, compare } = await stored(1)
     await using _ = folder
     const { sides } = await compare('before-', 'after-')
@@ -61,13 +61,13 @@ describe('comparing what is on disk', () => {
     assert.match(facts.join(' · '), /noise floor of the machine \d/)
   })
 
-  test('refuses metrics that nobody knows', async () => {
+  test('refuses unknown metrics', async () => {
     const { folder, compare } = await stored(1)
     await using _ = folder
     await assert.rejects(compare('before-', 'after-', { primary: ['rtt.p51'] }), /rtt\.p51/)
   })
 
-  test('judges samples of other tools alike, by their own metrics', async () => {
+  test('judges samples from other tools the same way, by their own metrics', async () => {
     const { folder, compare } = await stored(1)
     await using _ = folder
     const write = async (name: string, level: number) => {
@@ -83,7 +83,7 @@ describe('comparing what is on disk', () => {
   })
 })
 
-test('round trips are read of the runs that left some', async () => {
+test('RTT samples are read from the runs that stored them', async () => {
   await using folder = await temporaryFolder()
   const resultsDir = join(folder.path, 'results')
   await storeSide(folder.path, { name: 'a', commit: null, runs: 2 })

@@ -26,7 +26,7 @@ describe('a comparison on disk', () => {
     assert.deepEqual(parsed, { ok: true, comparison: view.comparison })
   })
 
-  test('tells how much identical builds differ here, where that was measured', async () => {
+  test('shows the noise floor of this machine, if it was measured', async () => {
     await using folder = await temporaryFolder()
     const noise = { circumstances: {}, measuredAt: '2026-11-23T00:00:00Z', build: 'x', blocks: 10 }
     const floors = { 'rtt.p50': 0.021, 'cpu.per-agent': 0.5 }
@@ -35,7 +35,7 @@ describe('a comparison on disk', () => {
     assert.match(text, /identical builds differ by up to ±2\.10 % in RTT p50/)
   })
 
-  test('is also where it was asked for, or on stdout', async () => {
+  test('is also written to a requested path, or to stdout', async () => {
     await using folder = await temporaryFolder()
     const markdown = join(folder.path, 'elsewhere', 'comment.md')
     const destinations = { ...NOWHERE, markdown, csv: '-' }

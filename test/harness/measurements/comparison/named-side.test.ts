@@ -32,8 +32,8 @@ async function stored() {
   return { folder, resultsDir, repository, young, idsOf }
 }
 
-describe('what is named to be compared', () => {
-  test('may be a commit, whose own runs are found, without those of changes', async () => {
+describe('a side of a comparison', () => {
+  test('may be a commit, whose runs are found, except those with uncommitted changes', async () => {
     const { folder, idsOf, young } = await stored()
     await using _ = folder
     assert.deepEqual(await idsOf('main'), ['young-0', 'young-1', 'young-2'])
@@ -41,7 +41,7 @@ describe('what is named to be compared', () => {
     assert.deepEqual(await idsOf(young.slice(0, 9)), ['young-0', 'young-1', 'young-2'])
   })
 
-  test('is the working tree when it is not named: with its changes, or without', async () => {
+  test('defaults to the working tree, with or without uncommitted changes', async () => {
     const { folder, idsOf, repository } = await stored()
     await using _ = folder
     assert.deepEqual(await idsOf(undefined), ['young-0', 'young-1', 'young-2'])
@@ -49,7 +49,7 @@ describe('what is named to be compared', () => {
     assert.deepEqual(await idsOf(undefined), ['dirty-0'])
   })
 
-  test('may be runs: an id, its beginning, a path, a folder, a pattern', async () => {
+  test('may be runs, named by id, id prefix, path, folder or pattern', async () => {
     const { folder, idsOf, resultsDir } = await stored()
     await using _ = folder
     assert.deepEqual(await idsOf('old-1'), ['old-1'])
@@ -70,7 +70,7 @@ describe('what is named to be compared', () => {
     assert.equal(side.label, 'before')
   })
 
-  test('that is none of these is refused, with the way to name it', async () => {
+  test('that is none of these is refused, with the accepted forms', async () => {
     const { folder, idsOf } = await stored()
     await using _ = folder
     const path = join(folder.path, 'samples.txt')
@@ -100,7 +100,7 @@ function side(label: string, runs: readonly string[], commit?: string): Recorded
   } as RecordedSide
 }
 
-test('two names of one commit are refused in a sentence, with what to do instead', () => {
+test('two names for the same commit are refused, with advice', () => {
   assert.throws(() => refuseSame(side('main', [], 'a'), side('HEAD', [], 'a')), {
     message: 'main and HEAD are both aaaaaaaa: there is nothing to compare',
     suggestion: /Name an older commit, such as HEAD~1\./,
@@ -111,7 +111,7 @@ test('two names of one commit are refused in a sentence, with what to do instead
   })
 })
 
-test('two names of one run are refused, too', () => {
+test('two names for the same run are refused', () => {
   assert.throws(() => refuseSame(side('latest', ['x']), side('x', ['x'])), {
     message: 'latest and x are both run x: there is nothing to compare',
   })
@@ -120,7 +120,7 @@ test('two names of one run are refused, too', () => {
   })
 })
 
-test('whatever differs may be compared', () => {
+test('any two different sides may be compared', () => {
   refuseSame(side('main', ['x'], 'a'), side('HEAD', ['y'], 'b'))
   refuseSame(side('main', [], 'a'), side('HEAD', [], 'b'))
   refuseSame(side('a*', ['x', 'y']), side('y', ['y']))

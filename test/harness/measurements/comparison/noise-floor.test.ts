@@ -25,7 +25,7 @@ describe('the noise floor', () => {
   const { comparison, sides } = sampleView({ change: 0, spread: 0.02 })
   const here = on('here', 10, sides.base)
 
-  test('is kept for the machine and the way of measuring, and read for nothing else', async () => {
+  test('is stored per machine and measurement setup, and applies to no other', async () => {
     await using folder = await temporaryFolder()
     const read = (side: Side) => readNoiseFloor(folder.path, side)
     assert.equal(await read(here), undefined)
@@ -128,7 +128,7 @@ describe('the noise floor', () => {
     assert.deepEqual(await readNoiseFloor(folder.path, { label: 'x', runs }), migrated)
   })
 
-  test('that cannot be read says how to get another', async () => {
+  test('that cannot be read gives an error that says how to measure it again', async () => {
     await using folder = await temporaryFolder()
     await writeFile(join(folder.path, 'noise-floor.json'), '{"schemaVersion": 7}')
     await assert.rejects(readNoiseFloor(folder.path, here), { suggestion: /compare HEAD --aa/ })

@@ -27,13 +27,13 @@ function refusing(message: RegExp, suggestion = /./) {
 }
 
 describe('an argument', () => {
-  test('with a label is plain samples', () => {
+  test('with a label names plain samples', () => {
     for (const argument of ['main=a.txt', 'main:ms=a.txt', 'old build=x/*.txt', 'a=b=c']) {
       assert.ok(isPlainSamples(argument), argument)
     }
   })
 
-  test('without one is not, nor is the name of something that is there', async () => {
+  test('without a label does not, nor does the name of an existing file', async () => {
     for (const argument of ['main', 'results/a=b', '=a.txt', 'main=', 'HEAD~1']) {
       assert.ok(!isPlainSamples(argument), argument)
     }
@@ -44,7 +44,7 @@ describe('an argument', () => {
 })
 
 describe('plain samples', () => {
-  test('of one file are a run for each number', async () => {
+  test('in one file give a run for each number', async () => {
     const { side, quantities, about, problems } = await readFrom(
       { 'a.txt': '1.5\n2\r\n# end\n' },
       'main:ms=a.txt',
@@ -62,7 +62,7 @@ describe('plain samples', () => {
     assert.deepEqual(problems, [])
   })
 
-  test('of a file with lists are a run for each list', async () => {
+  test('in a file with lists give a run for each list', async () => {
     const { side, about } = await readFrom({ 'a.json': '{"runs": [[1, 2], [3]]}' }, 'main=a.json')
     assert.deepEqual(
       side.runs.map(({ id, values }) => [id, values['mean']]),
@@ -74,7 +74,7 @@ describe('plain samples', () => {
     assert.equal(about, '2 lists, each treated as the samples of one run')
   })
 
-  test('of a pattern are a run for each file, in the order of their numbers', async () => {
+  test('from a pattern give a run for each file, in numeric order', async () => {
     const files = {
       'run-10.txt': '3\n',
       'run-2.txt': '1\n2\n',
@@ -92,7 +92,7 @@ describe('plain samples', () => {
     )
   })
 
-  test('say in which file and line something is no number', async () => {
+  test('with an invalid number give an error that names the file and line', async () => {
     const many = Array.from({ length: 9 }, () => 'x').join('\n')
     const { side, problems } = await readFrom(
       { 'a.txt': `1\n${many}`, 'b.txt': '', 'c.txt': '2' },
@@ -112,7 +112,7 @@ describe('plain samples', () => {
     )
   })
 
-  test('that are too many for runs are refused, and their files advised', async () => {
+  test('with too many values for single runs are refused, with advice to use one file per run', async () => {
     const text = '1\n'.repeat(10_001)
     await assert.rejects(
       readFrom({ 'a.txt': text }, 'main=a.txt'),
@@ -122,12 +122,12 @@ describe('plain samples', () => {
     assert.equal(side.runs[0]?.values['p99.9'], 1)
   })
 
-  test('that are not there, or are a folder, are refused with advice', async () => {
+  test('from a missing path or a folder are refused with advice', async () => {
     await assert.rejects(readFrom({}, 'main=no.txt'), refusing(/no file/, /glob/))
     await assert.rejects(readFrom({}, 'main='), refusing(/it is a folder/, /^/))
   })
 
-  test('of an unknown unit are refused', async () => {
+  test('with an unknown unit are refused', async () => {
     await assert.rejects(readFrom({}, 'main:min=a.txt'), refusing(/no unit min/, /ns, us, µs, ms/))
   })
 })

@@ -25,14 +25,14 @@ function side(
 const ids = (runs: readonly { readonly id: string }[]) => runs.map(({ id }) => id)
 
 describe('runs of two sides', () => {
-  test('are all compared when they were made alike, whatever seed and load they had', () => {
+  test('are all compared if their settings match, whatever their seed and load', () => {
     const other = { seed: 99, environment: { ...environment, loadAverage1m: 9 } }
     const chosen = comparableRuns(side('revision', {}, other), side('revision', {}))
     assert.deepEqual(ids(chosen.base), ['run-0', 'run-1'])
     assert.deepEqual(chosen.warnings, [])
   })
 
-  test('are chosen so that both were made alike, and what was left out is said', () => {
+  test('are filtered to matching settings, and the omitted ones are reported', () => {
     const base = side('revision', {}, eight, eight, {})
     const chosen = comparableRuns(base, side('revision', eight, dgram))
     assert.deepEqual(ids(chosen.base), ['run-1', 'run-2'])
@@ -46,14 +46,14 @@ describe('runs of two sides', () => {
     )
   })
 
-  test('of commits are not compared when something else differs, and it is said what', () => {
+  test('of commits are not compared if other settings differ, and the difference is named', () => {
     const refused = () =>
       comparableRuns(side('revision', {}), side('revision', { ...eight, ...elsewhere }))
     assert.throws(refused, /agents 3 against 8; machine bench-1 against elsewhere/)
     assert.throws(refused, { suggestion: /--measure/ })
   })
 
-  test('that somebody picked are compared also where that is the difference', () => {
+  test('that the user named are compared even if their settings differ', () => {
     const chosen = comparableRuns(side('records', {}), side('records', dgram))
     assert.equal(chosen.base.length + chosen.candidate.length, 2)
   })

@@ -29,8 +29,8 @@ const measured = {
   invalidRuns: { cpuShortage: 0, notConverged: 0 },
 }
 
-describe('what was measured in blocks', () => {
-  test('is compared by block and order, with every run that there is', () => {
+describe('a measurement in blocks', () => {
+  test('is compared by block and order, using all of its runs', () => {
     const { design, base, candidate, plannedBlocks, isSelf } = measuredSides(measured)
     assert.equal(design, 'interleaved')
     assert.deepEqual(
@@ -64,7 +64,7 @@ describe('what was measured in blocks', () => {
     )
   })
 
-  test('says what went wrong on the way, and knows a build against itself', () => {
+  test('reports problems during the measurement, and recognizes a build compared with itself', () => {
     assert.equal(measuredSides(measured).warnings[0]?.message, 'it died')
     const own = measuredSides({ ...measured, candidate: revision('a') })
     assert.equal(own.isSelf, true)

@@ -33,7 +33,7 @@ describe('recorded runs', () => {
     )
   })
 
-  test('are named by id, by its beginning, by folder, and the newest as latest', async () => {
+  test('are named by id, id prefix or folder, and the newest as latest', async () => {
     const { folder, results } = await stored()
     await using _ = folder
     const recorded = await recordedRuns(results)

@@ -10,7 +10,7 @@ const named = (members: number, withinMs: number) =>
   candidatesFor(members, withinMs).map(({ settings }) => Object.values(settings).join(' '))
 
 describe('settings that can be advised', () => {
-  test('begin with the profiles of others, and go on from few messages to many', () => {
+  test("begin with other programs' profiles, and continue in order of message load", () => {
     const all = candidatesFor(10, 1e9)
     const profiles = all.slice(0, 3).map(({ preset }) => preset)
     assert.deepEqual(profiles, ['wan', 'lan', 'local'])
@@ -24,18 +24,18 @@ describe('settings that can be advised', () => {
     assert.equal(different.size, all.length)
   })
 
-  test('are only those that can be in time in a cluster of that size', () => {
+  test('include only those that can meet the detection goal at that cluster size', () => {
     assert.equal(named(10, 5500)[0], 'lan')
-    // Suspicions grow with the logarithm of the members.
+    // The suspicion timeout grows with the logarithm of the cluster size.
     assert.equal(named(1000, 5500)[0], '500ms 1.5s lan')
     assert.deepEqual(named(1000, 100), [])
   })
 })
 
-describe('in the words of other programs', () => {
+describe('in the configuration of other programs', () => {
   const [lan, ...others] = candidatesFor(10, 5500)
 
-  test('a profile is its name', () => {
+  test('a profile is given by its name', () => {
     assert.ok(lan)
     assert.deepEqual(lan.protocol, configFrom('lan'))
     assert.deepEqual(inOtherWords(lan), {
@@ -45,7 +45,7 @@ describe('in the words of other programs', () => {
     })
   })
 
-  test('other settings are what differs from the profile', () => {
+  test('other settings are given as differences from the profile', () => {
     const quick = others.find(({ settings }) => settings['probe-interval'] === '500ms')
     assert.ok(quick)
     const turned = [

@@ -1,4 +1,4 @@
-/** V8's profiler in processes that run: what it sees, and that it leaves nothing behind. */
+/** V8's profiler in running processes: its samples, and that it leaves nothing behind. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Watch } from '../../../../../harness/inspect/capture/record-capture.ts'
@@ -49,7 +49,7 @@ describe('the inspector backend', () => {
         tids.map(({ tid }) => tid),
         [protocol?.tid],
       )
-      // An agent listens for exchanges, and for nothing else any more.
+      // The agent listens only for state syncs now: its inspector is closed again.
       assert.equal(await listening(target.pid), 1)
       assert.ok(target.isAlive())
       assert.equal((await target.agent?.report())?.members.dead, 0, 'it answers')
@@ -80,7 +80,7 @@ describe('the inspector backend', () => {
   })
 
   test('samples workers that start while it watches', async () => {
-    // However busy the machine is, it is sampled before it has done that often.
+    // The worker loops long enough to be sampled, however busy the machine is.
     const busy = `${HOT}; let left = 1000; setInterval(() => { spin(); if (--left === 0) console.log('done') }, 1)`
     const script = `process.stdin.once('data', () => new (require('node:worker_threads').Worker)(${JSON.stringify(busy)}, { eval: true, name: 'late' })); console.log('up')`
     await using running = await startCommand(process.execPath, [ON_ANY_PORT, '-e', script], {
@@ -97,7 +97,7 @@ describe('the inspector backend', () => {
     assert.ok(functionsOf(profiles[0] ?? { frames: [] }).some((one) => one.endsWith(':spin')))
   })
 
-  test('does not hold up a process that wants to end, and keeps what its main thread did', async () => {
+  test('does not keep a finished process from exiting, and keeps the samples of its main thread', async () => {
     const script = `${HOT}; const timer = setInterval(spin, 1); process.stdin.on('data', () => { clearInterval(timer); process.stdin.destroy() })`
     const running = await startCommand(
       process.execPath,
@@ -114,7 +114,7 @@ describe('the inspector backend', () => {
     assert.ok(profiles.length > 0)
   })
 
-  test('has nothing of a process that is killed, and does not wait for it', async () => {
+  test('has no samples from a killed process, and does not wait for it', async () => {
     await using running = await startNode(`${HOT}; setInterval(spin, 1)`, [ON_ANY_PORT])
     const watching = await watch(running.pid)
     running.signal('SIGKILL')
@@ -123,7 +123,7 @@ describe('the inspector backend', () => {
     assert.deepEqual(profiles, [])
   })
 
-  test('does not touch what is not Node', async () => {
+  test('refuses a process that is not Node', async () => {
     await using sleeping = await startCommand('sleep', ['60'])
     await assert.rejects(watch(sleeping.pid), (error: UserError) => {
       assert.match(error.message, /is not Node\.js: it runs sleep/)
@@ -133,13 +133,13 @@ describe('the inspector backend', () => {
     assert.equal(sleeping.exit, undefined)
   })
 
-  test('does not send the signal to a process that it would end', async () => {
+  test('does not send SIGUSR1 to a process that would die of it', async () => {
     await using running = await startNode('setInterval(() => {}, 1000)', ['--disable-sigusr1'])
     await assert.rejects(watch(running.pid), /does not open its inspector on a signal/)
     assert.equal(running.exit, undefined)
   })
 
-  test('says who holds the port that the inspector needs', async () => {
+  test("names the process that holds the inspector's port", async () => {
     await using first = await startNode('setInterval(() => {}, 1000)', ['--inspect=127.0.0.1:0'])
     const [held] = (await heldBy(first.pid, await boundSockets())).filter(
       ({ protocol }) => protocol === 'tcp',

@@ -1,4 +1,4 @@
-/** Which stacks are told to be cut. */
+/** The warning about truncated stacks. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parsePerfScript } from '../../../../../analysis/index.ts'
@@ -11,24 +11,24 @@ function warningOf(text: string): string | undefined {
   return cutStacksWarning(parsePerfScript(text, { title: 't' }))?.message
 }
 
-test('stacks that begin where threads begin are whole', () => {
+test("stacks that start at a thread's entry function are complete", () => {
   assert.equal(warningOf(WHOLE.repeat(5)), undefined)
 })
 
-test('so are those of Go, which begin in its runtime', () => {
+test('Go stacks that start in its runtime are complete', () => {
   for (const start of ['runtime.goexit.abi0', 'runtime.mstart']) {
     assert.equal(warningOf(WHOLE.replace('start_thread', start)), undefined)
   }
 })
 
-test('the share of stacks without a beginning is told', () => {
+test('the warning gives the share of truncated stacks', () => {
   assert.match(warningOf(WHOLE.repeat(3) + CUT) ?? '', /^25 % of the stacks/)
 })
 
-test('a few in a hundred are not worth a word', () => {
+test('a small share of truncated stacks causes no warning', () => {
   assert.equal(warningOf(WHOLE.repeat(99) + CUT), undefined)
 })
 
-test('nothing is said about nothing', () => {
+test('an empty profile causes no warning', () => {
   assert.equal(warningOf(''), undefined)
 })

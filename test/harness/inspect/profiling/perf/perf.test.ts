@@ -1,4 +1,4 @@
-/** perf on agents that run: names of JavaScript beside the kernel's, and time off the CPU. */
+/** perf on running agents: JavaScript and kernel function names, and off-CPU time. */
 import assert from 'node:assert/strict'
 import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -16,7 +16,7 @@ import { temporaryFolder } from '../../../../support/temporary-folder.ts'
 
 const signal = new AbortController().signal
 
-/** What the process said while perf attached is heard first. */
+/** Output that the process wrote while perf attached is read first. */
 async function chatFor(ms: number, chat: (datagrams: number) => Promise<void>): Promise<void> {
   const startedMs = performance.now()
   while (performance.now() < startedMs + ms) await chat(10)
@@ -50,13 +50,13 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
     })
   })
 
-  test('tells what threads wait for', async () => {
+  test('shows what threads wait for', async () => {
     await watchAgent(perf, { isOffCpu: true }, ({ watched }) => {
       const offCpu = watched.profiles.find(({ kind }) => kind === 'off-cpu')
       const protocol = offCpu?.threads.find(({ name }) => name === 'protocol')
       assert.ok(protocol !== undefined)
       const waitedS = protocol.tree.self.reduce((all, one) => all + one, 0)
-      // An agent mostly waits, and no thread can wait longer than it was looked at.
+      // An agent mostly waits, and no thread can wait for longer than the capture lasted.
       assert.ok(waitedS > 0.5 && waitedS < 10, `${waitedS} s`)
       assert.ok(watched.profiles.some(({ kind }) => kind === 'on-cpu'))
     })
@@ -105,7 +105,7 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
     assert.ok(existsSync(map), "the user's map stays")
   })
 
-  test('keeps what it saw of a process that ended', async () => {
+  test('keeps the samples of a process that exited', async () => {
     await using folder = await temporaryFolder()
     const { process: chatting, chat } = await startChatting()
     await using _ = chatting

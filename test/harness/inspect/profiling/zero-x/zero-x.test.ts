@@ -1,4 +1,4 @@
-/** An agent under 0x, with its protocol where 0x can see it. */
+/** An agent under 0x, with its protocol in the main thread, which 0x profiles. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
@@ -18,7 +18,7 @@ describe('the 0x backend', { skip: await backendMissing(zeroX) }, () => {
       assertAgentIsSeen(functions)
       const [profile] = watched.profiles
       assert.equal(profile?.kind, 'wall')
-      // Of the moment that was watched, and not of its start.
+      // The profile covers the capture's window, not the agent's start-up.
       assert.ok(functions.every((one) => !one.endsWith(':shutdown')))
       assert.ok((profile?.durationS ?? 0) < 5, `${profile?.durationS} s`)
       assert.ok(existsSync(join(folder, '0x', 'flamegraph.html')))
