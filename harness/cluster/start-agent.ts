@@ -7,7 +7,7 @@ export type AgentSpec = Pick<MemberOptions, 'protocol' | 'seed'> &
     readonly program: MemberProgram
     readonly address: string
     readonly environment?: Readonly<Record<string, string>> | undefined
-    /** It may listen without a key where other machines can reach it. */
+    /** Allows the agent to listen without a key on an address that other machines can reach. */
     readonly isWithoutKey?: boolean
     /** Stops the agent if it is aborted before the agent listens. */
     readonly signal: AbortSignal

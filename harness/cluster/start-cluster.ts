@@ -69,7 +69,7 @@ export interface StartedCluster extends AsyncDisposable {
   /** The members, and the faults that can be injected. If the formation is `broken`, they have all been stopped. */
   readonly cluster: ProcessCluster
   readonly formation: Formation
-  /** Problems of the start, including that of the formation. */
+  /** Problems during start-up, including a failure to converge. */
   readonly warnings: readonly Warning[]
   readonly network: VirtualNetwork | undefined
   readonly packetObserver: LiveObserver | undefined
@@ -98,8 +98,8 @@ export async function startCluster(
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = { ...(await spec.environment?.(place.reach)), ...launch.environment }
   const keyFile = await openKey(spec, opened)
-  if (program.build !== undefined) await hosts?.bringBuild(program.build)
-  await hosts?.bringFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
+  if (program.build !== undefined) await hosts?.copyBuild(program.build)
+  await hosts?.copyFiles([...(keyFile === undefined ? [] : [keyFile]), ...(program.files ?? [])])
   const output = spec.outputPath && opened.use(new Capture(spec.outputPath))
   const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
 
@@ -180,7 +180,7 @@ async function openNetwork(
   const decoder = packets && program.decoder?.()
   const { isOurs } = program
   const packetObserver =
-    packets && new LiveObserver({ ...packets, decoder, isOurs, isFar: hosts !== undefined })
+    packets && new LiveObserver({ ...packets, decoder, isOurs, isRemote: hosts !== undefined })
   const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
   const options: NetworkOptions = {
     seed: spec.seed,

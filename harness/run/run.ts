@@ -35,7 +35,7 @@ import type { RunObserver, RunOptions } from './run-options.ts'
 import { RunPhases } from './run-phases.ts'
 import { type PlannedScenario, plannedScenario } from './scenarios/planned-scenario.ts'
 
-/** Shorter ones end before memory matters, and are to have as few collections as possible. */
+/** Runs of at least this length limit the harness's heap growth. Shorter ones prefer fewer garbage collections. */
 const LONG_MS = 10 * 60_000
 /** Parallel runs sample only for memory, which changes slowly. */
 const PARALLEL_SAMPLE_MS = 5000
@@ -89,8 +89,8 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     options.program === undefined ? readCommit() : options.program.commit,
   ])
   await using hosts = await openHosts(run, plan)
-  const ofRoom = roomNote(options)
-  if (ofRoom !== undefined) plan.observer.note(ofRoom)
+  const diskNote = roomNote(options)
+  if (diskNote !== undefined) plan.observer.note(diskNote)
   const sampler =
     hosts === undefined
       ? new ProcessSampler(
@@ -106,7 +106,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     hosts?.ends,
   )
   const environment = hosts?.all[0]?.introduction.environment ?? machine
-  const told = await undisturbed(isParallel, async () => {
+  const outcome = await undisturbed(isParallel, async () => {
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     await using _journal = monitor
       ? undefined
@@ -130,9 +130,9 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
     sampler,
     warnings,
     unaccounted,
-    ...told,
+    ...outcome,
     bareRtt: runBareRtt.record,
-    hosts: hosts?.recorded(told.addresses, (atNs) => measurement.secondsAt(atNs)) ?? null,
+    hosts: hosts?.recorded(outcome.addresses, (atNs) => measurement.secondsAt(atNs)) ?? null,
     faults: run.faults(),
     pooled: monitor?.finish(),
   })
@@ -160,7 +160,7 @@ function readMachine() {
 
 let sharedMachine: ReturnType<typeof readMachine> | undefined
 
-/** Reading it starts several programs, which would cost more than a small cluster does. */
+/** Reading the machine's details starts several programs, which would cost more than a small cluster does. */
 function readMachineOnce() {
   sharedMachine ??= readMachine()
   return sharedMachine
@@ -264,7 +264,7 @@ async function withCaptures<T>(
   const [outcome] = await Promise.allSettled([perform()])
   await captures[Symbol.asyncDispose]()
   const { failure } = captures
-  // It is the reason for whatever else went wrong.
+  // A write failure is the likely cause of any other error.
   if (outcome.status === 'rejected') throw failure ?? outcome.reason
   if (failure === undefined) return outcome.value
   if (run.measurement.durationS === 0) throw failure

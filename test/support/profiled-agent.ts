@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
 import type { Profile } from '../../analysis/index.ts'
-import { letPass } from '../../harness/inspect/capture/let-pass.ts'
+import { waitWithProgress } from '../../harness/inspect/capture/let-pass.ts'
 import type { Backend, Profiled } from '../../harness/inspect/profiling/backend.ts'
 import type { Target } from '../../harness/inspect/target/target.ts'
 import { openTargetOrCluster } from '../../harness/inspect/target/target-or-cluster.ts'
@@ -40,7 +40,13 @@ export async function watchAgent(
     await using watch = await backend.watch(target, watchOptions)
     const isOver = () => watch.ended !== undefined || !target.isAlive()
     const observer = { progress() {} }
-    await letPass({ phase: 'test', plannedMs: durationMs, signal: NEVER, isOver, observer })
+    await waitWithProgress({
+      phase: 'test',
+      plannedMs: durationMs,
+      signal: NEVER,
+      isOver,
+      observer,
+    })
     watched = await watch.stop()
   }
   const functions = watched.profiles.flatMap(functionsOf)

@@ -137,7 +137,7 @@ export class Hosts implements AsyncDisposable {
   }
 
   /** Copies a build of our agent to every host that lacks it, and maps its local path to the copy. */
-  async bringBuild(folder: string): Promise<void> {
+  async copyBuild(folder: string): Promise<void> {
     const program = programIn(folder, ['dist'])
     const { digest } = program
     await allOf(
@@ -151,7 +151,7 @@ export class Hosts implements AsyncDisposable {
   }
 
   /** Copies single files to every host, and maps their local paths to the copies. */
-  async bringFiles(files: readonly string[]): Promise<void> {
+  async copyFiles(files: readonly string[]): Promise<void> {
     for (const file of files) {
       const content = (await readFile(file)).toString('base64')
       const isProgram = ((await stat(file)).mode & 0o100) !== 0

@@ -3,7 +3,7 @@ import { Readable } from 'node:stream'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { Exit } from '../../machine/command.ts'
 import { nowNs } from '../../machine/now-ns.ts'
-import type { Heard, MemberProcess, Program } from '../members/member-process.ts'
+import type { MemberProcess, OutputLine, Program } from '../members/member-process.ts'
 import type { Host } from './host.ts'
 import type { HostNotification } from './messages.ts'
 import { translateTimes } from './translate-times.ts'
@@ -50,7 +50,7 @@ export class RemoteProcess implements MemberProcess {
     this.#number = host.adopt(this)
   }
 
-  lines(): AsyncIterable<Heard> {
+  lines(): AsyncIterable<OutputLine> {
     return this.#output
   }
 
@@ -87,7 +87,7 @@ export class RemoteProcess implements MemberProcess {
         : `${message.leftOut} lines were dropped because the connection to the host was too slow`
     if (text === undefined) return undefined
     const atNs = 'line' in message ? this.#host.clock.toOurs(message.atNs) : 0
-    if (this.#output.push({ text, atNs } satisfies Heard)) return undefined
+    if (this.#output.push({ text, atNs } satisfies OutputLine)) return undefined
     this.#room = Promise.withResolvers()
     return this.#room.promise
   }

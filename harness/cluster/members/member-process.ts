@@ -6,7 +6,7 @@ import { nowNs } from '../../machine/now-ns.ts'
 export type Program = CommandLine & { readonly cwd?: string }
 
 /** A line of output, and the best known time at which it was written. */
-export type Heard = { readonly text: string; readonly atNs: number }
+export type OutputLine = { readonly text: string; readonly atNs: number }
 
 /** `stopped`: it was asked to exit; `killed`: by a fault; `died`: it exited by itself. */
 export type ProcessCondition = 'starting' | 'running' | 'paused' | 'stopped' | 'killed' | 'died'
@@ -18,7 +18,7 @@ export interface MemberProcess {
   readonly exited: Promise<Exit>
   readonly stderrTail: string
   /** Its stdout. The process may block if this is not read. */
-  lines(): AsyncIterable<Heard>
+  lines(): AsyncIterable<OutputLine>
   write(text: string): void
   endInput(): void
   /** Returns whether there still was a process to signal. */
@@ -60,7 +60,7 @@ class LocalProcess implements MemberProcess {
     return this.#command.stderrTail
   }
 
-  async *lines(): AsyncGenerator<Heard, void> {
+  async *lines(): AsyncGenerator<OutputLine, void> {
     for await (const text of this.#command.lines()) yield { text, atNs: nowNs() }
   }
 

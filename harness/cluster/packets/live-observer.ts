@@ -23,7 +23,7 @@ export type LiveObserverOptions = {
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
   /** The members run on other machines. */
-  readonly isFar?: boolean
+  readonly isRemote?: boolean
   readonly exporter?: SpanExporter | undefined
 }
 
@@ -116,7 +116,7 @@ export class LiveObserver {
   async catchUp(): Promise<void> {
     if (!this.readsPackets) return
     const atNs = nowNs()
-    await sleep(this.#options.isFar ? REMOTE_DELAY_MS : DELAY_MS)
+    await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
     this.#pass(this.#observer?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)

@@ -1,7 +1,6 @@
 /**
- * The harness's end of a process that it has launched, which hosts one agent or many. It reads what they
- * write, passes commands on, and makes sure that the process ends. Lines that are no events are counted,
- * and the first few are kept.
+ * One launched process, which hosts one or more agents. This class reads their events, sends them commands, and makes
+ * sure that the process ends. Lines that are not valid events are counted, and the first few are kept.
  */
 
 import type { AgentCommand, AgentEvent, MemberLine } from '../../../agent/contract.ts'
@@ -18,8 +17,8 @@ import { type Launch, type StartedMember, startMember } from '../adapted/start-m
 import { ObserverIds } from '../members/event-ids.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
 import {
-  type Heard,
   type MemberProcess,
+  type OutputLine,
   type ProcessCondition,
   type StartProgram,
   startHere,
@@ -34,10 +33,10 @@ export type LaunchOptions = MemberOptions & {
   readonly number: number
   /** Shared by the processes of a cluster. */
   readonly directory?: MemberDirectory
-  /** It may listen without a key where other machines reach it. */
+  /** Allows the agent to listen without a key on an address that other machines can reach. */
   readonly isWithoutKey?: boolean
   readonly environment: Readonly<Record<string, string>>
-  /** Runs a program where the process has its addresses; on this machine when left out. */
+  /** Starts a program on the host of the process's addresses. Default: this machine. */
   readonly run?: StartProgram
   readonly program: MemberProgram
 }
@@ -49,7 +48,7 @@ export interface ProcessObserver {
   event?(process: LaunchedProcess, event: HeardEvent): void
   /** Every `member` event as the member reported it, per identity. Called before `event`. */
   report?(process: LaunchedProcess, line: MemberLine): void
-  /** Something that the user should see while waiting. */
+  /** A message that the user should see while waiting. */
   note?(text: string): void
   /** The process is gone and its last line has been read. */
   ended?(process: LaunchedProcess): void
@@ -63,20 +62,20 @@ const LAST_LINES = 5
 const LOG_LINES_KEPT = 1000
 /** A program may log for a long time before its first event, so plain logs get a notice and are not yet an error. */
 const PLAIN_LOG_NOTICE_MS = 4000
-/** How long an agent may take to send its last telemetry when it ends, after it has said goodbye. */
+/** How long an agent may take to send its last telemetry, after its graceful leave. */
 const FLUSH_MS = 5000
 const ABANDON_MS = 500
-/** Serf goes on for some seconds after its goodbye, so that everybody hears it. */
-const GOODBYE_MS = 10_000
+/** Serf keeps running for some seconds after a graceful leave, so that the leave reaches all members. */
+const LEAVE_GRACE_MS = 10_000
 
 export class LaunchedProcess {
   readonly number: number
   readonly addresses: readonly string[]
   readonly startedAtNs: number
-  /** Lines that were no events: how many, and the first few. */
+  /** The lines that were not valid events: their number, and the first few. */
   problemCount = 0
   readonly problems: string[] = []
-  /** When the process is gone and everything it wrote has been read. */
+  /** Resolves when the process has exited and all of its output has been read. */
   readonly finished: Promise<void>
   readonly program: MemberProgram
   readonly #directory: MemberDirectory
@@ -130,15 +129,15 @@ export class LaunchedProcess {
     this.#speaksContract = adapter === undefined || speaksContract(adapter)
     this.#adapted = drive?.({
       event: (event) => this.#takeDerived(event),
-      problem: (text) => this.#distrust(text),
+      problem: (text) => this.#noteProblem(text),
       failure: (message) => this.#abandon(message),
     })
-    // When the process ends, nobody may be waiting for it to be ready any more.
+    // The promise is rejected when the process ends, possibly with no caller waiting for it.
     this.#becameReady.promise.catch(() => {})
     this.finished = this.#listen()
   }
 
-  /** What it is called in messages. */
+  /** The name of the process in messages. */
   get name(): string {
     const [first = ''] = this.addresses
     return this.addresses.length === 1 ? first : `${first} and ${this.addresses.length - 1} more`
@@ -160,7 +159,7 @@ export class LaunchedProcess {
     return this.#command.exit
   }
 
-  /** When the process is gone; what it wrote may not have been read yet. */
+  /** Resolves when the process has exited. Some of its output may still be unread. */
   get exited(): Promise<Exit> {
     return this.#command.exited
   }
@@ -249,7 +248,7 @@ export class LaunchedProcess {
     return atNs
   }
 
-  /** Tells one agent to say goodbye; the process ends with its last agent, by force when that takes too long. */
+  /** Makes one agent leave gracefully. The process exits with its last agent, and is killed if that takes too long. */
   leave(agent: string): void {
     const signal = this.#leaveSignal
     this.#left.add(agent)
@@ -257,10 +256,10 @@ export class LaunchedProcess {
     else this.#command.signal(signal)
     if (this.#left.size < this.addresses.length) return
     this.#ending ??= 'stopped'
-    void endWithin(this.#command, this.#leaveMs + GOODBYE_MS)
+    void endWithin(this.#command, this.#leaveMs + LEAVE_GRACE_MS)
   }
 
-  /** Tells the process to end, and kills it when its goodbye and its last telemetry take too long. */
+  /** Asks the process to shut down, and kills it if its graceful leave and its last telemetry take too long. */
   async stop(flushMs = FLUSH_MS): Promise<void> {
     this.#ending ??= 'stopped'
     this.resume()
@@ -290,21 +289,21 @@ export class LaunchedProcess {
   }
 
   async #listen(): Promise<void> {
-    for await (const heard of this.#command.lines()) {
-      const text = this.#redact(heard.text)
+    for await (const output of this.#command.lines()) {
+      const text = this.#redact(output.text)
       if (!this.#speaksContract) {
         await this.#observer.line?.(this, text, false)
         if (this.#lastLines.push(plainLine(text)) > LOG_LINES_KEPT) this.#lastLines.shift()
-        this.#adapted?.read(plainLine(heard.text), heard.atNs)
+        this.#adapted?.read(plainLine(output.text), output.atNs)
         continue
       }
-      const parsed = this.#read(heard)
+      const parsed = this.#read(output)
       if (parsed.ok || text.includes('"event"')) this.#plainLines = undefined
       else if (this.#plainLines && this.#plainLines.length < LAST_LINES) this.#plainLines.push(text)
-      await this.#observer.line?.(this, text, parsed.ok && text === heard.text)
+      await this.#observer.line?.(this, text, parsed.ok && text === output.text)
       if (parsed.ok && this.addresses.includes(parsed.event.agent)) this.#take(parsed.event)
       else
-        this.#distrust(
+        this.#noteProblem(
           parsed.ok ? `an event for an unknown agent: ${parsed.event.agent}` : parsed.problem,
         )
     }
@@ -315,7 +314,7 @@ export class LaunchedProcess {
     this.#observer.ended?.(this)
   }
 
-  #read({ text, atNs: timeNs }: Heard): ParsedLine {
+  #read({ text, atNs: timeNs }: OutputLine): ParsedLine {
     const [agent = ''] = this.addresses
     return parseAgentLine(text, this.addresses.length === 1 ? { agent, timeNs } : { timeNs })
   }
@@ -367,7 +366,7 @@ export class LaunchedProcess {
     if (change !== undefined) this.#observer.event?.(this, change)
   }
 
-  #distrust(problem: string): void {
+  #noteProblem(problem: string): void {
     this.problemCount += 1
     if (this.problems.length < PROBLEMS_KEPT_MAX) this.problems.push(this.#redact(problem))
   }
@@ -375,26 +374,26 @@ export class LaunchedProcess {
   /** How the process ended and its last output, for an error or a warning. */
   describeEnd(): string {
     const error = this.#lastError
-    const speaker = this.addresses.length === 1 ? '' : `${error?.agent}: `
-    const words = error
-      ? this.#redact(`${speaker}${error.message}`)
+    const agentPrefix = this.addresses.length === 1 ? '' : `${error?.agent}: `
+    const lastOutput = error
+      ? this.#redact(`${agentPrefix}${error.message}`)
       : lastLinesIn(this.stderrTail).join('\n')
     const how = describeExit(this.exit)
-    return this.adapterFailure ?? (words === '' ? how : `${how}: ${words}`)
+    return this.adapterFailure ?? (lastOutput === '' ? how : `${how}: ${lastOutput}`)
   }
 
   #failure(what: string): UserError {
     if (this.#plainLog.length > 0) return new PlainLogError(this.program, this.name, this.#plainLog)
-    const said = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
+    const firstProblem = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
     const { program, exit, stderrTail } = this
     const suggestion = startupAdvice({
       program,
       exit,
       stderrTail,
       errorCode: this.#lastError?.code,
-      hasSpoken: this.#plainLines?.length !== 0,
+      hasPrinted: this.#plainLines?.length !== 0,
     })
-    return new UserError(`${what} (${this.describeEnd()})${said}`, { suggestion })
+    return new UserError(`${what} (${this.describeEnd()})${firstProblem}`, { suggestion })
   }
 }
 

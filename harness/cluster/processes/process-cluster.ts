@@ -1,6 +1,6 @@
 /**
- * A cluster whose members are processes, here or on other hosts: started, watched, disturbed and ended. Use it with `await
- * using`: when it is disposed of, none of its processes is left.
+ * A cluster whose members are processes, on this machine or on remote hosts. It starts them, tracks their views,
+ * injects faults and stops them. Use it with `await using`: after disposal, none of its processes is left.
  */
 
 import { UserError } from '../../machine/errors.ts'
@@ -22,7 +22,7 @@ import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
 import { startInOrder } from './start-order.ts'
 import { Waiters } from './waiters.ts'
 
-/** What ended an agent, in its own words. */
+/** The fatal error that an agent reported. */
 export type AgentFailure = {
   readonly agent: string
   readonly process: LaunchedProcess
@@ -32,10 +32,10 @@ export type AgentFailure = {
 
 /** How long members may take to answer a request for their counters. */
 export const REPORT_MS_MAX = 2000
-/** Agents of one process join one after the other: on few cores the last of many waits for long. */
+/** The agents of one process join one after the other, so the join deadline grows with their number. */
 const JOIN_MS_PER_AGENT = 200
-/** What can make a difference to those who wait. Probe cycles are told by the thousand, and do not. */
-const RELEVANT: ReadonlySet<HeardEvent['event']> = new Set([
+/** The events that can change a condition that a caller waits for. Probe cycles come by the thousand, and cannot. */
+const STATE_EVENTS: ReadonlySet<HeardEvent['event']> = new Set([
   'joined',
   'member',
   'stats',
@@ -45,12 +45,12 @@ const RELEVANT: ReadonlySet<HeardEvent['event']> = new Set([
 
 export class ProcessCluster implements Cluster {
   readonly views = new MemberViews()
-  /** Every process that was ever started, in this order. */
+  /** Every process that was ever started, in the order of their start. */
   readonly processes: LaunchedProcess[] = []
   readonly lives: MemberLife[] = []
-  /** Why the first agent that had to give up did so. */
+  /** The first fatal error that any agent reported. */
   failure: AgentFailure | undefined
-  /** Why a member of the first start did not become ready. */
+  /** Why one of the initial members did not become ready. */
   startError: UserError | undefined
   /** When the first process was started; time to convergence counts from here. */
   startedAtNs = 0
@@ -58,7 +58,7 @@ export class ProcessCluster implements Cluster {
   readonly #place: Place
   /** By address, in the order of their start. */
   #slots = new Map<string, Slot>()
-  /** How many processes have been launched, those included that are still starting. */
+  /** The number of launched processes, including those that are still starting. */
   #launches = 0
   #observers: Set<ProcessObserver>
   readonly #waiters = new Waiters()
@@ -74,7 +74,7 @@ export class ProcessCluster implements Cluster {
     this.#place = options.place ?? loopback(options.basePort)
     this.#observers = new Set(observers)
     options.packetObserver?.listen(
-      (event) => this.#witness(event),
+      (event) => this.#takePacketEvent(event),
       (host) =>
         this.#directory.memberAt(host) ?? this.addresses.find((one) => hostOf(one) === host),
     )
@@ -91,7 +91,7 @@ export class ProcessCluster implements Cluster {
     const cluster = new ProcessCluster(options, observers)
     const addresses =
       options.addresses ?? (await cluster.#place.take(options.nodes, options.agentsPerProcess))
-    // After Ctrl-C nobody should have to wait for an agent that never becomes ready.
+    // After Ctrl-C, do not wait for an agent that may never become ready.
     const abandon = () => void cluster.stop()
     options.signal.addEventListener('abort', abandon)
     try {
@@ -121,7 +121,7 @@ export class ProcessCluster implements Cluster {
     return this.views.agreedSinceNs
   }
 
-  /** Of the processes that run and are ready. */
+  /** The pids of the processes that are running and ready. */
   get pids(): readonly number[] {
     return this.#runningProcesses()
       .filter(({ condition }) => condition !== 'starting')
@@ -185,7 +185,7 @@ export class ProcessCluster implements Cluster {
     members = this.running,
   ): Promise<readonly string[]> {
     const askedAtNs = this.nowNs()
-    const reporting = members.filter((member) => this.#reports(member))
+    const reporting = members.filter((member) => this.#hasCounters(member))
     const silent = new Set(reporting)
     const asked = new Set(reporting.map((member) => this.#slot(member).process))
     for (const one of asked) one.send({ command: 'report' })
@@ -203,26 +203,26 @@ export class ProcessCluster implements Cluster {
   }
 
   async kill(member: string): Promise<number> {
-    return this.#alone(member, 'killed').process.kill()
+    return this.#exclusiveSlot(member, 'killed').process.kill()
   }
 
   pause(member: string): void {
-    this.#alone(member, 'paused').process.pause()
+    this.#exclusiveSlot(member, 'paused').process.pause()
   }
 
   resume(member: string): void {
-    this.#alone(member, 'resumed').process.resume()
+    this.#exclusiveSlot(member, 'resumed').process.resume()
   }
 
   async leave(member: string): Promise<number> {
     const slot = this.#slot(member)
-    const toldAtNs = this.nowNs()
+    const requestedAtNs = this.nowNs()
     slot.hasLeft = true
-    this.views.forget(member, toldAtNs)
+    this.views.forget(member, requestedAtNs)
     slot.process.leave(member)
-    // One of many in a process is gone when it says so, and the process goes on.
+    // If the process hosts several agents it keeps running, so there is no exit to wait for.
     if (slot.process.addresses.length === 1) await slot.process.finished
-    return toldAtNs
+    return requestedAtNs
   }
 
   async restart(
@@ -255,7 +255,7 @@ export class ProcessCluster implements Cluster {
     await inParallel(Array.from({ length: count }), width, async () => void (await this.join()))
   }
 
-  /** Ends all agents. When it resolves, no process of the cluster is left. */
+  /** Stops all agents. When it resolves, no process of the cluster is left. */
   async stop(): Promise<void> {
     await onePerTurn(this.#runningProcesses(), (one) => one.stop())
     await this.#directory[Symbol.asyncDispose]()
@@ -278,7 +278,7 @@ export class ProcessCluster implements Cluster {
     this.#slots = new Map([...this.#slots].sort((a, b) => place(a) - place(b)))
   }
 
-  /** Waits until all agents of the process have joined, or as long as that may take. */
+  /** Waits until all agents of the process have joined, or until the join deadline. */
   async #untilJoined(one: LaunchedProcess): Promise<void> {
     const { protocol, signal } = this.#options
     // They join in order, so looking from the end finds one that is missing at once.
@@ -322,7 +322,7 @@ export class ProcessCluster implements Cluster {
         // For our agents `views` holds the same: they have no identities, and nothing is inferred.
         if (one.program.isOurs) return
         this.#reported.take(line)
-        this.#waiters.look()
+        this.#waiters.check()
       },
       note: (text) => {
         for (const observer of this.#observers) observer.note?.(text)
@@ -340,13 +340,13 @@ export class ProcessCluster implements Cluster {
     return started
   }
 
-  /** Other implementations than ours may have no counters: they are asked once they have told some by themselves. */
-  #reports(member: string): boolean {
+  /** Whether to ask the member for counters. Other implementations may have none, so they must report some first. */
+  #hasCounters(member: string): boolean {
     return this.#slot(member).process.program.isOurs || this.#reportedAtNs.has(member)
   }
 
   /** Takes an event inferred from packets, unless it is known already or could be about another life of the peer. */
-  #witness(event: HeardEvent): void {
+  #takePacketEvent(event: HeardEvent): void {
     const process = this.#slots.get(event.agent)?.process
     // Inferred cycles come seconds late, so their member may be gone.
     if (process === undefined || (!process.isRunning && event.event !== 'probes')) return
@@ -359,8 +359,8 @@ export class ProcessCluster implements Cluster {
     if (!isRepeated) this.#take(process, event)
   }
 
-  #take(one: LaunchedProcess, heard: HeardEvent): void {
-    const event = this.#incarnations.complete(heard)
+  #take(one: LaunchedProcess, received: HeardEvent): void {
+    const event = this.#incarnations.complete(received)
     if (event.event === 'member') this.views.take(event)
     if (event.event === 'error' && event.fatal) {
       this.failure ??= {
@@ -378,7 +378,7 @@ export class ProcessCluster implements Cluster {
       this.views.forget(event.agent, event.timeNs)
     }
     for (const observer of this.#observers) observer.event?.(one, event)
-    if (RELEVANT.has(event.event)) this.#waiters.look()
+    if (STATE_EVENTS.has(event.event)) this.#waiters.check()
   }
 
   #ended(one: LaunchedProcess): void {
@@ -392,7 +392,7 @@ export class ProcessCluster implements Cluster {
       this.#options.packetObserver?.forget(address)
     }
     for (const observer of this.#observers) observer.ended?.(one)
-    this.#waiters.look()
+    this.#waiters.check()
   }
 
   #runningProcesses(): LaunchedProcess[] {
@@ -405,8 +405,8 @@ export class ProcessCluster implements Cluster {
     return slot
   }
 
-  /** For what can only be done to a whole process: refuses a member that shares its process with others. */
-  #alone(member: string, what: string): Slot {
+  /** Returns the member's slot for an action on its whole process. Throws if it shares that process with others. */
+  #exclusiveSlot(member: string, what: string): Slot {
     const slot = this.#slot(member)
     if (slot.process.addresses.length > 1) {
       throw new UserError(

@@ -11,7 +11,7 @@ type FailedStart = {
   readonly exit: Exit | undefined
   readonly stderrTail: string
   readonly errorCode: string | undefined
-  readonly hasSpoken: boolean
+  readonly hasPrinted: boolean
 }
 
 const NOT_FOUND_EXIT_CODE = 127
@@ -37,7 +37,7 @@ export class PlainLogError extends UserError {
 }
 
 export function startupAdvice(start: FailedStart): string | undefined {
-  const { program, exit, stderrTail, errorCode, hasSpoken } = start
+  const { program, exit, stderrTail, errorCode, hasPrinted } = start
   if (program.isOurs) {
     // That agent asked for real-time priority; one started by hand would not, and would show nothing.
     if (errorCode === 'realtime-refused') return undefined
@@ -59,7 +59,7 @@ export function startupAdvice(start: FailedStart): string | undefined {
   }
   if (stderrTail.includes('"event"'))
     return 'The member wrote its events to stderr. Write them to stdout instead.'
-  return hasSpoken
+  return hasPrinted
     ? undefined
     : 'The member printed nothing on stdout. Check that it flushes after each line.'
 }

@@ -3,8 +3,8 @@ export class Waiters {
   readonly #checks = new Set<() => void>()
 
   /** Checks all pending conditions. Call it after a state change. */
-  look(): void {
-    for (const look of this.#checks) look()
+  check(): void {
+    for (const check of this.#checks) check()
   }
 
   /** Returns whether `condition` became true before the timeout or the signal. */
@@ -12,19 +12,19 @@ export class Waiters {
     if (condition()) return true
     if (signal.aborted) return false
     const { promise, resolve } = Promise.withResolvers<boolean>()
-    const look = () => {
+    const check = () => {
       if (condition()) resolve(true)
     }
     const giveUp = () => resolve(false)
     const timer = setTimeout(giveUp, timeoutMs)
     signal.addEventListener('abort', giveUp)
-    this.#checks.add(look)
+    this.#checks.add(check)
     try {
       return await promise
     } finally {
       clearTimeout(timer)
       signal.removeEventListener('abort', giveUp)
-      this.#checks.delete(look)
+      this.#checks.delete(check)
     }
   }
 }

@@ -2,14 +2,14 @@
 
 import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
-import type { Moment } from './watched-moment.ts'
+import type { WindowUsage } from './watched-moment.ts'
 
 export function captureCost(
-  control: Moment | undefined,
-  watched: Moment,
+  control: WindowUsage | undefined,
+  watched: WindowUsage,
   rttSource: string,
 ): CaptureCost {
-  const pair = (of: (moment: Moment) => number | null | undefined) => ({
+  const pair = (of: (usage: WindowUsage) => number | null | undefined) => ({
     control: control === undefined ? null : (of(control) ?? null),
     watched: of(watched) ?? null,
   })

@@ -15,7 +15,7 @@ export interface CaptureObserver {
   note(text: string): void
 }
 
-export type Passed = {
+export type WaitResult = {
   readonly durationS: number
   /** `over`: `isOver` returned true before the planned time. */
   readonly end: 'planned' | 'interrupted' | 'over'
@@ -24,14 +24,14 @@ export type Passed = {
 const POLL_MS = 100
 
 /** Waits for the planned time, and returns how long the wait lasted and why it ended. */
-export async function letPass(options: {
+export async function waitWithProgress(options: {
   readonly phase: string
   readonly plannedMs: number
   readonly signal: AbortSignal
   /** Ends the wait early. It is called ten times a second, so it should be cheap. */
   readonly isOver: () => boolean
   readonly observer: Pick<CaptureObserver, 'progress'>
-}): Promise<Passed> {
+}): Promise<WaitResult> {
   const { phase, plannedMs, signal, isOver, observer } = options
   const startedMs = performance.now()
   for (;;) {
@@ -47,7 +47,7 @@ export async function letPass(options: {
 }
 
 /** Runs `work`, and reports the elapsed time while it lasts. */
-export async function whileShown<T>(
+export async function withProgress<T>(
   phase: string,
   observer: Pick<CaptureObserver, 'progress'>,
   work: () => Promise<T>,

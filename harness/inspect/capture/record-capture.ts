@@ -29,8 +29,13 @@ import {
   type TargetOrClusterOptions,
 } from '../target/target-or-cluster.ts'
 import { captureCost } from './capture-cost.ts'
-import { type CaptureObserver, letPass, type Passed, whileShown } from './let-pass.ts'
-import { type Moment, WatchedMoment } from './watched-moment.ts'
+import {
+  type CaptureObserver,
+  type WaitResult,
+  waitWithProgress,
+  withProgress,
+} from './let-pass.ts'
+import { UsageWindow, type WindowUsage } from './watched-moment.ts'
 
 export type CaptureOptions = {
   readonly durationMs: number
@@ -168,10 +173,10 @@ export class Capturing {
   }
 
   /** Measures the process without the tool, for as long as it will be watched, but at most for `msMax`. */
-  async leaveAlone(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<Moment> {
-    using moment = await WatchedMoment.begin(target)
+  async measureBaseline(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<WindowUsage> {
+    using usageWindow = await UsageWindow.begin(target)
     await this.pass('measuring the baseline', Math.min(this.#options.durationMs, msMax), target)
-    return moment.end()
+    return usageWindow.end()
   }
 
   /**
@@ -182,14 +187,14 @@ export class Capturing {
     phase: string,
     target: Target,
     attach: () => Promise<Watch<Seen>>,
-    control: Moment | undefined,
+    control: WindowUsage | undefined,
     more?: Overtime,
   ): Promise<Watched<Seen>> {
     const { signal } = this.#options
     const observer = this.#observer
     signal.throwIfAborted()
     if (target.probes !== undefined) target.probes.isWarm = true
-    await using attached = await whileShown('attaching', observer, () =>
+    await using attached = await withProgress('attaching', observer, () =>
       attachInstrument(target, attach),
     ).catch(async (error: unknown) => {
       await this.#noteExits(target, !target.isAlive(), EXIT_MS_MAX.member)
@@ -199,7 +204,7 @@ export class Capturing {
     const { watch } = attached
     const { childPid } = watch
     // A process that was started under the tool never ran without it, so the tool's cost is unknown.
-    using moment = childPid === undefined ? await WatchedMoment.begin(target) : undefined
+    using usageWindow = childPid === undefined ? await UsageWindow.begin(target) : undefined
     const isChildGone = () => childPid !== undefined && readProcess(childPid) === undefined
     const isGone = () => watch.ended === 'target' || !target.isAlive() || isChildGone()
     const { durationS, end } = await this.#waitWithOvertime(
@@ -209,12 +214,12 @@ export class Capturing {
     )
     const ending = end === 'interrupted' ? 'interrupted' : 'complete'
     const outcome = isGone() ? 'target-ended' : ending
-    moment?.close()
+    usageWindow?.close()
     await this.#noteExits(target, isGone(), EXIT_MS_MAX[childPid ? 'tool' : 'member'])
     // Stopped first, so that the tool does not see the member answer the request for its probe cycles.
-    const { seen, window } = await whileShown('processing the capture', observer, attached.detach)
+    const { seen, window } = await withProgress('processing the capture', observer, attached.detach)
     this.window = window
-    const during = await moment?.end()
+    const during = await usageWindow?.end()
     const { pid, address = null, command, isOurs, cluster } = target
     return {
       durationS,
@@ -237,7 +242,7 @@ export class Capturing {
     phase: string,
     isOver: () => boolean,
     more: Overtime | undefined,
-  ): Promise<Passed> {
+  ): Promise<WaitResult> {
     const { durationMs } = this.#options
     const planned = await this.#wait(phase, durationMs, isOver)
     const needsMore = more !== undefined && more.msMax > durationMs && !more.isEnough()
@@ -260,9 +265,9 @@ export class Capturing {
     this.#nodes = target.cluster?.nodes ?? 1
   }
 
-  #wait(phase: string, plannedMs: number, isOver: () => boolean): Promise<Passed> {
+  #wait(phase: string, plannedMs: number, isOver: () => boolean): Promise<WaitResult> {
     const { signal } = this.#options
-    return letPass({ phase, plannedMs, signal, isOver, observer: this.#observer })
+    return waitWithProgress({ phase, plannedMs, signal, isOver, observer: this.#observer })
   }
 
   /** Names of all files with raw data. */

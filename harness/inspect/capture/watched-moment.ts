@@ -6,7 +6,7 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { ProcessSampler, readTicksPerSecond } from '../../machine/process-sampler.ts'
 import type { Target } from '../target/target.ts'
 
-export type Moment = {
+export type WindowUsage = {
   readonly durationS: number
   /** 1 is one core kept busy; undefined when the process was gone. */
   readonly cpuCores: number | undefined
@@ -17,14 +17,14 @@ export type Moment = {
 type Measured = Pick<Target, 'pid' | 'address' | 'probes'>
 
 /** The window starts when this is created, and ends at the latest when it is disposed of. */
-export class WatchedMoment implements Disposable {
+export class UsageWindow implements Disposable {
   readonly #target: Measured
   readonly #sampler: ProcessSampler
   readonly #startedNs = nowNs()
   #endedNs: number | undefined
 
-  static async begin(target: Measured): Promise<WatchedMoment> {
-    return new WatchedMoment(target, await readTicksPerSecond())
+  static async begin(target: Measured): Promise<UsageWindow> {
+    return new UsageWindow(target, await readTicksPerSecond())
   }
 
   private constructor(target: Measured, ticksPerSecond: number) {
@@ -34,7 +34,7 @@ export class WatchedMoment implements Disposable {
   }
 
   /** Closes the window, unless that was done before, and collects the probe cycles that are still unreported. */
-  async end(): Promise<Moment> {
+  async end(): Promise<WindowUsage> {
     const endedNs = this.close()
     const { pid, address, probes } = this.#target
     const usage = this.#sampler.usageOf({ pid })

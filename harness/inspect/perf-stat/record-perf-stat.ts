@@ -93,7 +93,7 @@ async function count(
   const { address, probes } = target
   const perSecond = probesPerSecond(readCommandLine(target.pid))
   await capture.warmUp(target)
-  const control = hasControl ? await capture.leaveAlone(target, CONTROL_MS_MAX) : undefined
+  const control = hasControl ? await capture.measureBaseline(target, CONTROL_MS_MAX) : undefined
   const isPerThread = target.threads().length <= THREADS_MAX
   const attach = () => attachPerfStat({ pids: target.pids(), capturePath, signal, isPerThread })
   const watched = await capture.watch('counting', target, attach, control)

@@ -156,7 +156,7 @@ async function profile(
   }
   const before = meter()
   const hasControl = options.hasControl && backend.attaches
-  const control = hasControl ? await capture.leaveAlone(target, CONTROL_MS_MAX) : undefined
+  const control = hasControl ? await capture.measureBaseline(target, CONTROL_MS_MAX) : undefined
   if (isChosen && !hasControl) await readCpu()
   const demand = isChosen ? demandOf(before) : undefined
   const frequencyHz = options.frequencyHz ?? (demand ? chooseFrequency(demand) : USUAL_HZ)

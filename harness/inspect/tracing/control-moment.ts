@@ -12,11 +12,11 @@ import { NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
 import type { Attachment, ToolName } from '../../machine/tools/tool.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import type { Capturing } from '../capture/record-capture.ts'
-import type { Moment } from '../capture/watched-moment.ts'
+import type { WindowUsage } from '../capture/watched-moment.ts'
 import type { Target } from '../target/target.ts'
 
 export type Control = {
-  readonly moment: Moment
+  readonly usage: WindowUsage
   /** The RTTs that bpftrace measured. */
   readonly rtt?: CallTiming | undefined
 }
@@ -34,11 +34,11 @@ export async function measureControl(
   await using watching = skipsBpftrace
     ? undefined
     : await attachBpftrace(target, capturePath, signal)
-  const moment = await capture.leaveAlone(target)
-  if (watching === undefined) return { moment }
+  const usage = await capture.measureBaseline(target)
+  if (watching === undefined) return { usage }
   await watching.stop()
   const { report } = await analyzeFiles([capturePath])
-  return { moment, rtt: roundTripsOf(report) }
+  return { usage, rtt: roundTripsOf(report) }
 }
 
 /** Undefined if bpftrace cannot be used. */

@@ -126,7 +126,7 @@ async function trace(
   }
   noteThreads()
   const attachAny = () => attachFirst(first, attach, onFallback)
-  const watched = await capture.watch('tracing', target, attachAny, control?.moment)
+  const watched = await capture.watch('tracing', target, attachAny, control?.usage)
   noteThreads()
   if (watched.outcome === 'complete') await probes?.settle(address, signal)
   const warnings = [...fallbacks, ...target.warnings()]

@@ -77,7 +77,7 @@ describe('a cluster', () => {
     assert.deepEqual((await statusOf(cluster))[3]?.sees, { alive: 3, suspect: 0, dead: 0, left: 0 })
   })
 
-  test('sees a member that says goodbye as left', async () => {
+  test('sees a member that leaves gracefully as left', async () => {
     await using cluster = await ProcessCluster.start(options(), NOBODY)
     await converge(cluster)
     const [first = '', second = '', leaver = ''] = cluster.addresses
@@ -111,7 +111,7 @@ describe('a cluster', () => {
     )
     assert.equal(await converge(cluster), true)
     assert.deepEqual(cluster.processes.map(({ addresses }) => addresses.length).sort(), [1, 3, 3])
-    // Also of those that started at the same time: their seeds are made of it.
+    // Processes that started at the same time need distinct numbers too, because their seeds derive from them.
     assert.deepEqual(cluster.processes.map(({ number }) => number).sort(), [0, 1, 2])
     const [, one = ''] = cluster.addresses
     await assert.rejects(cluster.kill(one), /its process hosts 3 agents/)
@@ -122,7 +122,7 @@ describe('a cluster', () => {
     assert.equal(cluster.running.length, 6)
   })
 
-  test('starts a process of several when those of the one before have joined', async () => {
+  test('starts a multi-agent process only after the agents of the previous one have joined', async () => {
     const order: string[] = []
     await using cluster = await ProcessCluster.start(options({ nodes: 6, agentsPerProcess: 2 }), {
       ...NOBODY,
@@ -162,7 +162,7 @@ describe('a cluster', () => {
     assert.equal(pids.filter(isGone).length, 3)
   })
 
-  test('tells those who observe it until they do no longer', async () => {
+  test('notifies an observer until it is removed', async () => {
     const cluster = await ProcessCluster.start(options({ nodes: 2 }), NOBODY)
     let told = 0
     const stop = cluster.observe({

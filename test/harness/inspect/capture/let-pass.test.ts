@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { type CapturePhase, letPass } from '../../../../harness/inspect/capture/let-pass.ts'
+import {
+  type CapturePhase,
+  waitWithProgress,
+} from '../../../../harness/inspect/capture/let-pass.ts'
 
-function options(more: Partial<Parameters<typeof letPass>[0]> = {}) {
+function options(more: Partial<Parameters<typeof waitWithProgress>[0]> = {}) {
   const seen: CapturePhase[] = []
   const observer = { progress: (one: CapturePhase) => seen.push(one) }
   const signal = new AbortController().signal
@@ -13,7 +16,7 @@ function options(more: Partial<Parameters<typeof letPass>[0]> = {}) {
 describe('the wait of a capture phase', () => {
   test('lasts as long as planned, and reports its progress', async () => {
     const { seen, all } = options()
-    const { durationS, end } = await letPass(all)
+    const { durationS, end } = await waitWithProgress(all)
     assert.equal(end, 'planned')
     assert.ok(durationS >= 0.02)
     assert.deepEqual([seen[0]?.phase, seen[0]?.plannedMs], ['counting', 20])
@@ -22,13 +25,15 @@ describe('the wait of a capture phase', () => {
 
   test('ends when it is interrupted', async () => {
     const interruption = new AbortController()
-    const passing = letPass(options({ plannedMs: 60_000, signal: interruption.signal }).all)
+    const passing = waitWithProgress(
+      options({ plannedMs: 60_000, signal: interruption.signal }).all,
+    )
     interruption.abort()
     assert.equal((await passing).end, 'interrupted')
   })
 
   test('ends when nothing is left to wait for', async () => {
-    const { end } = await letPass(options({ plannedMs: 60_000, isOver: () => true }).all)
+    const { end } = await waitWithProgress(options({ plannedMs: 60_000, isOver: () => true }).all)
     assert.equal(end, 'over')
   })
 })

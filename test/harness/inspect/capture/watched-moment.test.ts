@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { configFrom } from '../../../../agent/index.ts'
 import { captureCost } from '../../../../harness/inspect/capture/capture-cost.ts'
-import { WatchedMoment } from '../../../../harness/inspect/capture/watched-moment.ts'
+import { UsageWindow } from '../../../../harness/inspect/capture/watched-moment.ts'
 import { openTarget } from '../../../../harness/inspect/target/target.ts'
 import { startCommand } from '../../../../harness/machine/command.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
@@ -14,13 +14,13 @@ const NOBODY = { address: undefined }
 
 test('a busy process uses a core, and an exited one has no CPU reading', async () => {
   await using spinning = await startCommand(process.execPath, ['-e', 'for (;;);'])
-  using moment = await WatchedMoment.begin({ ...NOBODY, pid: spinning.pid })
+  using moment = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
   await sleep(500)
   const { cpuCores = 0, rttS, durationS } = await moment.end()
   assert.ok(cpuCores > 0.1 && cpuCores < 1.5, `${cpuCores}`)
   assert.equal(rttS, undefined)
   await spinning.stop()
-  using later = await WatchedMoment.begin({ ...NOBODY, pid: spinning.pid })
+  using later = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
   const gone = await later.end()
   assert.equal(gone.cpuCores, undefined)
   const cost = captureCost({ cpuCores, rttS, durationS }, gone, 'somebody')
@@ -41,7 +41,7 @@ test('our agent reports the RTTs within the window', async (t) => {
       signal,
     },
   )
-  using moment = await WatchedMoment.begin(target)
+  using moment = await UsageWindow.begin(target)
   await sleep(500)
   const passed = await moment.end()
   assert.ok((passed.rttS?.length ?? 0) > 2)

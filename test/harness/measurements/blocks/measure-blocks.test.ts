@@ -45,7 +45,7 @@ describe('a measurement in blocks', () => {
     base = await temporaryFolder()
     process.env['XDG_CACHE_HOME'] = join(base.path, 'cache')
     repository = await TinyRepository.create(base.path)
-    // The contract is checked by one start, warming up takes two: the fourth is the first that counts.
+    // The contract check takes one start and the warm-up two, so the fourth start is the first that is measured.
     repository.commit(quick, slow, { contract: 7 }, { failsAt: 3 }, { failsFrom: 3 })
   })
   after(async () => {
@@ -54,7 +54,7 @@ describe('a measurement in blocks', () => {
     await base[Symbol.asyncDispose]()
   })
 
-  test('runs both builds in the planned order, keeps every run with its commit, and sees what differs', async () => {
+  test('runs both builds in the planned order, stores every run with its commit, and detects the difference', async () => {
     const observer = watch()
     const protocol = configFrom('default', {
       probeIntervalMs: 150,
@@ -116,12 +116,12 @@ describe('a measurement in blocks', () => {
       assert.deepEqual([base?.outcome, candidate, problems.length], ['complete', undefined, 2])
   })
 
-  test('against itself builds once and measures the same twice', async () => {
+  test('of a commit against itself builds it once and measures it on both sides', async () => {
     const { blocks } = await measure({ blocks: 1, candidate: repository.shas[0] })
     assert.equal(blocks[0]?.base?.commit?.sha, blocks[0]?.candidate?.commit?.sha)
   })
 
-  test('is refused for an agent of another contract, before anything is measured', async () => {
+  test('is refused for an agent with another contract version, before anything is measured', async () => {
     const observer = watch()
     await assert.rejects(
       measure({ candidate: repository.shas[2] }, observer),
