@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
 import type { Profile } from '../../analysis/index.ts'
-import { waitWithProgress } from '../../harness/inspect/capture/let-pass.ts'
+import { waitWithProgress } from '../../harness/inspect/capture/capture-progress.ts'
 import type { Backend, Profiled } from '../../harness/inspect/profiling/backend.ts'
 import type { Target } from '../../harness/inspect/target/target.ts'
 import { openTargetOrCluster } from '../../harness/inspect/target/target-or-cluster.ts'

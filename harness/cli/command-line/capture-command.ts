@@ -1,6 +1,6 @@
 /** The base of the capture commands. It shows progress, ends the capture early on Ctrl-C, and prints the report. */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { CaptureObserver } from '../../inspect/capture/let-pass.ts'
+import type { CaptureObserver } from '../../inspect/capture/capture-progress.ts'
 import type { Captured } from '../../inspect/capture/record-capture.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { ReportCommand } from './base-command.ts'

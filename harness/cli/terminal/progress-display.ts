@@ -4,7 +4,7 @@
  */
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
-import type { CaptureObserver, CapturePhase } from '../../inspect/capture/let-pass.ts'
+import type { CaptureObserver, CapturePhase } from '../../inspect/capture/capture-progress.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import type { RunObserver, RunProgress } from '../../run/run-options.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'

@@ -2,7 +2,7 @@
 
 import { summarizeLatency } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { CaptureCost } from '../../../analysis/records/capture-record.ts'
-import type { WindowUsage } from './watched-moment.ts'
+import type { WindowUsage } from './usage-window.ts'
 
 export function captureCost(
   control: WindowUsage | undefined,

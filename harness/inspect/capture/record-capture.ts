@@ -34,8 +34,8 @@ import {
   type WaitResult,
   waitWithProgress,
   withProgress,
-} from './let-pass.ts'
-import { UsageWindow, type WindowUsage } from './watched-moment.ts'
+} from './capture-progress.ts'
+import { UsageWindow, type WindowUsage } from './usage-window.ts'
 
 export type CaptureOptions = {
   readonly durationMs: number

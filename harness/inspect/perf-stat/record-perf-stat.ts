@@ -11,8 +11,8 @@ import { readCommandLine } from '../../machine/process-info.ts'
 import { perfAvailability } from '../../machine/tools/perf.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
+import type { CaptureObserver } from '../capture/capture-progress.ts'
 import { fewCycles } from '../capture/few-cycles.ts'
-import type { CaptureObserver } from '../capture/let-pass.ts'
 import {
   type Captured,
   type CaptureOptions,

@@ -13,7 +13,7 @@ import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
-import type { CaptureObserver } from '../capture/let-pass.ts'
+import type { CaptureObserver } from '../capture/capture-progress.ts'
 import {
   type Captured,
   type CaptureOptions,

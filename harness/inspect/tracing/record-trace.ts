@@ -13,8 +13,8 @@ import type { Attachment } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { type AnalyzedTrace, analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import { ReportedRtts } from '../../records/syscalls/reported-rtts.ts'
+import type { CaptureObserver } from '../capture/capture-progress.ts'
 import { fewCycles } from '../capture/few-cycles.ts'
-import type { CaptureObserver } from '../capture/let-pass.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -23,8 +23,8 @@ import {
   type Watched,
 } from '../capture/record-capture.ts'
 import type { TargetOrClusterOptions } from '../target/target-or-cluster.ts'
+import { type Control, measureControl, withRoundTrips } from './baseline.ts'
 import { attachFirst, type ChosenTool, chooseTool, type ToolChoice } from './choose-tool.ts'
-import { type Control, measureControl, withRoundTrips } from './control-moment.ts'
 
 export type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 

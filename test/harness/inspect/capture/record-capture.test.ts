@@ -6,7 +6,7 @@ import os from 'node:os'
 import { delimiter, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import type { CaptureRecord } from '../../../../analysis/index.ts'
-import type { CaptureObserver } from '../../../../harness/inspect/capture/let-pass.ts'
+import type { CaptureObserver } from '../../../../harness/inspect/capture/capture-progress.ts'
 import {
   type CaptureOptions,
   recordCapture,

@@ -12,7 +12,7 @@ import { NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
 import type { Attachment, ToolName } from '../../machine/tools/tool.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import type { Capturing } from '../capture/record-capture.ts'
-import type { WindowUsage } from '../capture/watched-moment.ts'
+import type { WindowUsage } from '../capture/usage-window.ts'
 import type { Target } from '../target/target.ts'
 
 export type Control = {

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 import {
   type CapturePhase,
   waitWithProgress,
-} from '../../../../harness/inspect/capture/let-pass.ts'
+} from '../../../../harness/inspect/capture/capture-progress.ts'
 
 function options(more: Partial<Parameters<typeof waitWithProgress>[0]> = {}) {
   const seen: CapturePhase[] = []
