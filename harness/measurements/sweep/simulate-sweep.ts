@@ -7,7 +7,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { ADVICE_RULE, standingText } from '../../../analysis/reports/advice.ts'
-import { surveyFigures } from '../../../analysis/reports/survey-document.ts'
+import { surveyFigures } from '../../../analysis/reports/sweep-document.ts'
 import { type Candidate, nextTrial } from '../../../analysis/searches/advising/search.ts'
 import type { Wish } from '../../../analysis/searches/advising/wish.ts'
 import { measuredPoints } from '../../../analysis/searches/survey.ts'

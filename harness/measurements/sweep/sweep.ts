@@ -10,7 +10,7 @@ import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { allCharts } from '../../../analysis/reports/document.ts'
-import { surveyDocument } from '../../../analysis/reports/survey-document.ts'
+import { surveyDocument } from '../../../analysis/reports/sweep-document.ts'
 import {
   type AdviceMetrics,
   libraryAdvice,

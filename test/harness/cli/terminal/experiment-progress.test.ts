@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
-import { surveyFigures } from '../../../../analysis/reports/survey-document.ts'
+import { surveyFigures } from '../../../../analysis/reports/sweep-document.ts'
 import { experimentProgress } from '../../../../harness/cli/terminal/experiment-progress.ts'
 import { blockRow } from '../../../../harness/measurements/blocks/block-row.ts'
 import type { MeasuredBlock } from '../../../../harness/measurements/blocks/block-set.ts'
