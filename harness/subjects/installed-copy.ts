@@ -1,4 +1,4 @@
-/** What users are told when a bare name selects an installed copy instead of the pinned version. */
+/** The messages for when a bare name selects an installed copy instead of the pinned version. */
 import { type Finding, finding, type Machine } from '../machine/doctor/finding.ts'
 import { examineLibrary } from './building/build-member.ts'
 import type { Library } from './building/library.ts'

@@ -12,8 +12,8 @@ export function versionIn(text: string): string | undefined {
 
 /** The upstream version of a Debian package, without Debian's additions. Undefined if the package is not installed. */
 export async function debianVersion(machine: Machine, name: string): Promise<string | undefined> {
-  const told = await machine.run('dpkg-query', ['--show', name])
-  return told?.code === 0 ? versionIn(told.text) : undefined
+  const output = await machine.run('dpkg-query', ['--show', name])
+  return output?.code === 0 ? versionIn(output.text) : undefined
 }
 
 /** The installed version. If there is none, throws an error that says how to install it. */

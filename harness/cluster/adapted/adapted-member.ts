@@ -172,7 +172,7 @@ export class AdaptedMember implements AsyncDisposable {
   #report(report: Report, timeNs: number): void {
     const { address: agent } = this.#access.member
     const { peer, state, id } = report
-    // A member lists itself before it hears of an earlier life at its address.
+    // A member lists itself before it learns of an earlier life at its address.
     if (peer === agent && state === 'alive' && id !== undefined && this.#id === undefined) {
       this.#id = id
       this.#directory.identify(agent, id)

@@ -130,7 +130,9 @@ export class Hosts implements AsyncDisposable {
           RemoteSwitch.start(this.all[own] as Host, { ...switchOptions, listensAt }),
         ),
       ).catch(adviseRealNetwork)
-      await allOf(started.map((wire, own) => wire.ask({ ask: 'join', wires, own, key })))
+      await allOf(
+        started.map((remoteSwitch, own) => remoteSwitch.ask({ ask: 'join', wires, own, key })),
+      )
       return started
     })
     return this.#network
@@ -166,7 +168,7 @@ export class Hosts implements AsyncDisposable {
   /** Assigns members to hosts round-robin. In a virtual network, all members listen on `port`. */
   place(port: number | undefined): Place {
     if (this.#network !== undefined) {
-      const startOn = (wire: number) => startOnHost(this.all[wire] as Host)
+      const startOn = (switchIndex: number) => startOnHost(this.all[switchIndex] as Host)
       const { startsAtOnce } = this
       return { ...virtualHosts(this.#network, port, startOn), startsAtOnce }
     }

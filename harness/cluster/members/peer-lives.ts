@@ -25,7 +25,7 @@ export class PeerLives {
   readonly #byPeer = new Map<string, Lives>()
   readonly #wasAnnounced: WasAnnounced
 
-  /** `wasAnnounced` tells a peer's earlier identities from one whose announcement is still to be read. */
+  /** `wasAnnounced` distinguishes a peer's earlier identities from one whose announcement is still to be read. */
   constructor(wasAnnounced: WasAnnounced = () => true) {
     this.#wasAnnounced = wasAnnounced
   }

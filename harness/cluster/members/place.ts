@@ -71,7 +71,7 @@ export function portsFrom(
 export function virtualHosts(
   network: VirtualNetwork,
   port = USUAL_BASE_PORT,
-  startOn: (wire: number) => StartProgram = () => startHere,
+  startOn: (switchIndex: number) => StartProgram = () => startHere,
 ): Place {
   const hosts = new Map<string, VirtualHost>()
   const hostsOf = (members: Members) =>

@@ -13,7 +13,7 @@ export type StartAgent = ToolLaunch & {
   readonly join: readonly string[]
   /** The key of the cluster that it joins, if there is one. */
   readonly keyFile?: string | undefined
-  /** The default preset when left out. */
+  /** If omitted, the default preset applies. */
   readonly protocol?: ProtocolConfig
   /** How often it reports probe cycles without being asked. */
   readonly reportMs?: number

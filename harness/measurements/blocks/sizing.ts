@@ -15,12 +15,12 @@ import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
 import type { Sides } from './block-trials.ts'
-import { type Rehearsal, WARMING_UP, warmUp } from './warm-up.ts'
+import { WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
 
 /** The run options that the user left open. */
 export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
-export type Sized = Pick<Rehearsal, 'warmUps'> & {
+export type Sized = Pick<WarmUpResult, 'warmUps'> & {
   readonly runOptions: BlockRunOptions
   readonly blockMs: number
 }
@@ -95,7 +95,7 @@ export async function sizeRuns(
 }
 
 /** Options with the trial run that was made with them. */
-type Choice = Rehearsal & Pick<Sides, 'runOptions'>
+type Choice = WarmUpResult & Pick<Sides, 'runOptions'>
 
 /** Undefined if the run ended with an error. */
 async function attempt(sides: Sides, context: Context): Promise<Choice | undefined> {
@@ -145,14 +145,14 @@ async function chooseNodes(sides: Sides, small: Choice, context: Context): Promi
 }
 
 /** RTT samples per second of the side that has fewer, unless it failed. */
-function rateOf({ records }: Rehearsal): number {
+function rateOf({ records }: WarmUpResult): number {
   const rates = records
     .filter((record) => !failureOf(record))
     .map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
   return rates.length === 0 ? 0 : Math.min(...rates)
 }
 
-function isTooBusy({ records }: Rehearsal): boolean {
+function isTooBusy({ records }: WarmUpResult): boolean {
   const coresOf = ({ cpu, config }: RunRecord): number => (cpu.perAgent ?? 0) * config.nodes
   const cores = records.reduce((sum, record) => sum + coresOf(record), 0)
   return cores > DUET_CPU_SHARE_MAX * availableParallelism()

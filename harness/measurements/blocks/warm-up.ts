@@ -12,7 +12,7 @@ import { describeRevision } from '../building/revision.ts'
 import type { WarmUpRun } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 
-export type Rehearsal = {
+export type WarmUpResult = {
   readonly records: readonly RunRecord[]
   /** The time that the block spent on starting and stopping. */
   readonly setupMs: number
@@ -25,7 +25,7 @@ const WARM_UP_RUN_MS = 2000
 export const WARMING_UP = 'Warming up with one discarded run of each build.'
 
 /** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. */
-export async function warmUp(sides: Sides, context: Context): Promise<Rehearsal> {
+export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResult> {
   const { builds, runOptions } = sides
   const folder = join(runOptions.tracesDir, newId('warm-up'))
   const records: RunRecord[] = []

@@ -62,7 +62,7 @@ export type ComparedSides = {
   readonly invalidRuns?: InvalidRuns
   /** Absent for plain samples. */
   readonly failures?: FailureCounts
-  /** Why there are too few valid runs or no primary metrics, if that is so. */
+  /** If there are too few valid runs or no primary metrics: the reason. */
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]
@@ -74,7 +74,7 @@ export type ComparedSides = {
 
 /** Both sides must have runs, or both samples. */
 export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSides {
-  if (base.kind === 'samples' && candidate.kind === 'samples') return ofSamples(base, candidate)
+  if (base.kind === 'samples' && candidate.kind === 'samples') return sampleSides(base, candidate)
   if (base.kind === 'samples' || candidate.kind === 'samples') {
     const [samples, runs] = base.kind === 'samples' ? [base, candidate] : [candidate, base]
     refuse(
@@ -85,8 +85,8 @@ export function recordedSides(base: NamedSide, candidate: NamedSide): ComparedSi
   const chosen = comparableRuns(preferValid(base), preferValid(candidate))
   const lost = [base, candidate].find(({ runs }) => !runs.some(isValid))
   return {
-    base: ofRuns(base, chosen.base),
-    candidate: ofRuns(candidate, chosen.candidate),
+    base: runSide(base, chosen.base),
+    candidate: runSide(candidate, chosen.candidate),
     design: 'recorded',
     facts: ['recorded runs, not interleaved'],
     warnings: [...chosen.warnings, ...brokenWarnings(base), ...brokenWarnings(candidate)],
@@ -110,7 +110,7 @@ function isValid({ record }: StoredRun): boolean {
   return problem === undefined || (problem.kind === 'failed' && !failureOf(record))
 }
 
-/** Only runs with the settings of those that are compared, because a subject may fail under others. */
+/** Counts failures only in runs with the compared settings, because a subject may fail under other settings. */
 function failuresIn({ runs }: RecordedSide, chosen: readonly StoredRun[]): FailureCount {
   const [sample] = chosen.map(({ record }) => circumstancesOf(record))
   const alike = runs
@@ -123,7 +123,7 @@ function preferValid(side: RecordedSide): RecordedSide {
   return side.runs.some(isValid) ? { ...side, runs: side.runs.filter(isValid) } : side
 }
 
-function ofRuns({ label }: RecordedSide, chosen: readonly StoredRun[]): ComparedSide {
+function runSide({ label }: RecordedSide, chosen: readonly StoredRun[]): ComparedSide {
   const stored = chosen.filter(isValid)
   const runs = stored.map(({ record }) => runValues(record))
   return { side: { label, runs }, about: describeRuns(chosen), stored }
@@ -139,7 +139,7 @@ export function describeRuns(runs: readonly StoredRun[]): string {
   return `${plural(runs.length, 'run')} of ${of}`
 }
 
-function ofSamples(base: SampleSide, candidate: SampleSide): ComparedSides {
+function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
   const metrics = new Map(
     [base, candidate].flatMap(({ samples }) =>
       samples.quantities.map((quantity) => [quantity.id, quantity] as const),
@@ -337,7 +337,10 @@ export function comparableRuns(
   }
   return {
     ...chosen,
-    warnings: [...leftOut(base, chosen.base), ...leftOut(candidate, chosen.candidate)],
+    warnings: [
+      ...exclusionWarnings(base, chosen.base),
+      ...exclusionWarnings(candidate, chosen.candidate),
+    ],
   }
 }
 
@@ -349,7 +352,7 @@ function groupsOf({ runs }: RecordedSide) {
   }))
 }
 
-function leftOut({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Warning[] {
+function exclusionWarnings({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Warning[] {
   const rest = runs.length - chosen.length
   const message = `${plural(rest, 'run')} of ${label} ${rest === 1 ? 'was' : 'were'} excluded because of different settings`
   const advice = 'To choose other runs, name them by folder or glob pattern.'
