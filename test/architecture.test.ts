@@ -1,4 +1,4 @@
-/** Holds the source tree to the rules of ARCHITECTURE.md, and each rule to what it is there to find. */
+/** Checks the source tree against the rules of ARCHITECTURE.md, and checks that each rule detects a violation. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { RULES } from './support/architecture-rules.ts'
@@ -16,7 +16,7 @@ describe('architecture:', () => {
   }
 })
 
-describe('a tree that breaks the rule is found out:', () => {
+describe('a violation of the rule is detected:', () => {
   for (const { sentence, offenders, broken, says } of RULES) {
     test(sentence, () => assert.deepEqual(offenders(new Map(Object.entries(broken))), says))
   }

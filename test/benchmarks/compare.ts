@@ -24,7 +24,7 @@ import { resample } from './compare/resample.ts'
 
 const SLOWDOWN = 0.15
 const SERIAL_BLOCKS = '12'
-/** The verdict and the changes stand above this line of the summary. */
+/** The summary prints the verdict and the changes above this line. */
 const TABLE_HEAD = /^ +base +candidate +change/m
 const CLI = resolve(import.meta.dirname, '../../dist/harness/cli/main.js')
 

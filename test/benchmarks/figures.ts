@@ -1,6 +1,6 @@
 /**
- * Measures the figures of docs/measured-results.md with the compiled command line, one after the other, and
- * prints them as rows of Markdown: `npm run bench:figures`. Takes about nine minutes.
+ * Measures the figures in docs/measured-results.md one at a time with the compiled CLI, and prints them as Markdown
+ * table rows: `npm run bench:figures`. Takes about nine minutes.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -97,7 +97,7 @@ function deaths({ falsePositives }: ToldRecord): number {
   return falsePositives.deaths
 }
 
-/** Time and peak memory of rendering a million cycles again, with charts. */
+/** The time and peak memory needed to render the report of a million probe cycles, with charts. */
 async function reportOfMany(): Promise<string> {
   const id = await storeSampleRun(folder, { agents: 4, durationS: 250, probeIntervalS: 0.001 })
   const startedMs = performance.now()

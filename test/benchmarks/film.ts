@@ -1,6 +1,6 @@
 /**
- * The film in README, made again: `npm run film`. Serf runs, one member is killed on the page and another starved, and
- * somebody asks why that one is doubted.
+ * Records the animation in the README: `npm run film`. It runs a Serf cluster, uses the live page to kill one member
+ * and to make another a slow receiver, and then opens the explanation of why that member is suspected.
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -55,7 +55,7 @@ async function film(address: string): Promise<void> {
   await shoot(page, 4000)
 }
 
-/** To the member at that place among those that run. */
+/** Clicks an action button for the running member at index `place`. */
 async function deed(page: Page, place: number, what: string): Promise<void> {
   await page.selectOption('#member', { index: place })
   await page.focus(`[data-deed=${what}]`)

@@ -39,7 +39,7 @@ for (const scenario of values.scenario) {
 }
 printTable(COLUMNS, rows)
 
-/** What the report of the run says first, or why there is none. */
+/** Returns the headline of the run's report, or the reason why the run was refused or failed. */
 async function outcomeOf(scenario: string, name: string): Promise<string> {
   await using base = await temporaryFolder()
   const preset = findImplementation(name).presets.find((one) => one === PRESET)

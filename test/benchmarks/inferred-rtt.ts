@@ -1,6 +1,6 @@
 /**
- * Holds inferred probe cycles to the members' own account of the same run. The members' messages are scrambled and
- * all of one size. Exits with 1 if a target is missed.
+ * Compares the probe cycles inferred from packets with those that the members themselves report for the same run. The
+ * members' messages are scrambled and all have the same size. Exits with 1 if a target is missed.
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -65,7 +65,7 @@ async function measure(one: Case): Promise<Result> {
   const files = await readdir(reports.path)
   const texts = await Promise.all(files.map((file) => readFile(join(reports.path, file), 'utf8')))
   const rows = texts.join('').split('\n').filter(Boolean)
-  // A cycle's span has the members' clock, and the record has its time in the measurement.
+  // A cycle's span uses the members' clock, while the record gives its time since the start of the measurement.
   const traced = record.slowest.find(({ spans }) => spans.length > 0)
   const beganNs =
     Number(traced?.spans[0]?.attributes[ATTRIBUTES.monotonicNs]) - (traced?.atS ?? 0) * 1e9

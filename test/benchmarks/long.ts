@@ -1,6 +1,6 @@
 /**
- * What a long run costs the harness, and whether its figures are right: `npm run bench:long`. Agents that only
- * speak tell a day's probe cycles, 400 a second, and then ten million changes of mind, as fast as they are heard.
+ * Measures the harness's cost for a long run and checks the accuracy of its statistics: `npm run bench:long`. Fake
+ * agents report a day of probe cycles (400 per second) and then ten million state changes, as fast as they are read.
  */
 import { readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
@@ -91,7 +91,7 @@ function exact(cycles: number, nsOf: (cycle: number) => number | undefined): Flo
   return samplesS.subarray(0, count)
 }
 
-/** Says how far each figure is from what it is of all samples. */
+/** Prints the relative error of each statistic against its exact value, computed from all samples. */
 function hold(what: string, found: ToldRecord['lag'], all: ToldRecord['lag']): void {
   if (found.count !== all.count) throw new Error(`${found.count} of ${all.count} samples`)
   const offs = [...PERCENTILE_NAMES, 'mean' as const, 'jitter' as const, 'max' as const].map(

@@ -1,6 +1,6 @@
 /**
- * Holds the virtual network to its targets: `npm run bench:network`, about a minute. The hosts run a small C
- * program (test/fixtures/c/udp-hosts.c), so that nearly all that is measured is the network.
+ * Checks the virtual network against its performance targets: `npm run bench:network`, about a minute. The hosts run a
+ * small C program (test/fixtures/c/udp-hosts.c), so nearly all of the measured cost is the network's.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -54,7 +54,7 @@ const PACES = [
 ]
 const PACKETS_PER_SECOND_MIN = 50_000
 const SMALL_CROWD = 16
-/** Ten times what members of a cluster say. */
+/** Ten times the packet rate of a typical cluster member. */
 const PACKETS_PER_HOST = 20
 const WEATHER: Conditions = { loss: 0.01, delayMs: 5, jitterMs: 2, duplicates: 0.001 }
 
@@ -88,7 +88,7 @@ async function measure(): Promise<void> {
   ])
 }
 
-/** Returns what the network adds to those that follow each other. */
+/** Prints the RTT table, and returns the microseconds that the virtual network adds to back-to-back round trips. */
 async function roundTrips(program: string): Promise<number> {
   await using network = await VirtualNetwork.open({ seed: 1 })
   const [one, other] = [await network.addHost(), await network.addHost()]
@@ -129,7 +129,7 @@ async function medianRttUs(
   return median(stdout.trim().split('\n').map(Number)) / 1000
 }
 
-/** What the network carried while every host pinged all others in turns. */
+/** Measures the network's load while every host pings all other hosts in rotation. */
 async function crowd(
   program: string,
   count: number,

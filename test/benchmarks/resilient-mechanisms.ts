@@ -9,7 +9,7 @@ import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import { clusterOf, NEVER, type Setup } from '../simulation/published/experiment.ts'
 
 type Variant = Pick<Setup, 'preset' | 'knobs'>
-/** Injects a fault. `affected` are the first two members, and a fault on one takes the first. */
+/** Injects a fault. `affected` holds the first two members; a single-member fault uses the first. */
 type Fault = (cluster: SimulatedCluster, affected: [string, string]) => Promise<unknown>
 
 const { values } = parseArgs({
@@ -46,7 +46,7 @@ const pause: Fault = async (cluster, [victim]) => {
   await cluster.wait(8000, NEVER)
 }
 
-/** For `onS` seconds in every 15, for a minute. */
+/** A fault that is active for `onS` seconds out of every 15, for a minute. */
 function spells(onS: number, conditions: (affected: [string, string]) => Conditions[]): Fault {
   return async (cluster, affected) => {
     for (let spell = 0; spell < 4; spell++) {

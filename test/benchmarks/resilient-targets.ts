@@ -1,7 +1,8 @@
 /**
- * Holds `--preset resilient` to its performance targets: a field comparison with memberlist v0.7.0 at its LAN defaults,
- * without partitions and cost runs. It takes about ten minutes per round on two cores, and exits with 1 unless every target is met.
- * Repeat the command to resume; after changing the agent, pass another `--out`. `--from FIELD.JSON` only judges.
+ * Checks `--preset resilient` against its performance targets, in a field comparison with memberlist v0.7.0 at its LAN
+ * defaults, without partitions and cost runs. It takes about ten minutes per round on two cores, and exits with 1 unless
+ * every target is met. Repeat the command to resume; after changing the agent, pass another `--out`.
+ * `--from FIELD.JSON` evaluates a stored comparison without measuring.
  */
 import { parseArgs } from 'node:util'
 import { quantile, sum } from 'simple-statistics'
@@ -35,7 +36,7 @@ const { values: flags } = parseArgs({
   },
 })
 
-/** The highest ratio to memberlist. The others are shown without a target. */
+/** The highest allowed ratio to memberlist. Metrics with `null` are shown without a target. */
 const TARGETS: Readonly<Partial<Record<Metric['key'], number | null>>> = {
   detectionS: 0.4,
   silentDetectionS: 1,

@@ -1,6 +1,6 @@
 /**
- * Holds the fast path to its targets: `npm run bench:rtt`. Every part prints what was reached, what
- * is wanted, and `ok` or `short`. Run the compiled file for figures: agents then run compiled, too.
+ * Checks the agent's fast path against its performance targets: `npm run bench:rtt`. Each part prints the measured
+ * value, the target, and `ok` or `short`. Run the compiled file for real figures, so that the agents run compiled too.
  */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'

@@ -1,6 +1,6 @@
 /**
- * How much of a cluster's life a second of CPU simulates, while it is quiet and with a crash, and how that shrinks as
- * clusters grow: `npm run bench:simulation`, about two minutes. Sizes take turns, so that other load hits all alike.
+ * Measures how much cluster time one CPU second simulates, both idle and after a crash, and how that scales with cluster
+ * size: `npm run bench:simulation`, about two minutes. Sizes are interleaved, so that other load affects all alike.
  */
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
@@ -43,7 +43,7 @@ const RATIO_COLUMNS: readonly Column[] = [
 ]
 const NEVER = new AbortController().signal
 
-/** On the clock, and on all cores together: V8's helpers collect garbage and compile beside the simulation. */
+/** Wall time, and CPU time on all cores: V8's helper threads collect garbage and compile in parallel. */
 type Cost = { readonly clockS: number; readonly cpuS: number }
 type Measured = { readonly quiet: Cost; readonly crash: Cost }
 
@@ -65,7 +65,7 @@ async function measure(nodes: number, seconds: number, seed: number): Promise<Me
   return { quiet, crash }
 }
 
-/** Of all threads, so that collecting garbage counts. */
+/** The CPU time of all threads, so that garbage collection is included. */
 function cpuS(): number {
   const { user, system } = process.cpuUsage()
   return (user + system) / 1e6
@@ -74,7 +74,7 @@ function cpuS(): number {
 async function compareSizes(sizes: readonly number[], rounds: number, seconds: number) {
   const measured = new Map(sizes.map((nodes) => [nodes, [] as Measured[]]))
   const random = seededRandom(1, 0)
-  // Nothing is compiled yet when the first is measured.
+  // A discarded warm-up run, so that the first measurement does not include JIT compilation.
   await measure(Math.min(...sizes), seconds, 0)
   for (let round = 1; round <= rounds; round++) {
     for (const nodes of shuffled(sizes, random)) {

@@ -1,7 +1,7 @@
 /**
- * Holds the scanner to its targets: `npm run bench:trace`. It makes a capture of at least a million
- * lines with strace, and has it read by our scanner and by a loop of readline and regular expressions,
- * in turns, each in a process of its own on one and the same core.
+ * Checks the strace scanner against its performance targets: `npm run bench:trace`. It records a capture of at least a
+ * million lines, and parses it alternately with the scanner and with a simple loop of readline and regular expressions.
+ * Each reading runs in its own process, pinned to the same core.
  */
 import { spawnSync } from 'node:child_process'
 import { statSync } from 'node:fs'
@@ -77,7 +77,7 @@ async function compare(lines: number, rounds: number, given?: string): Promise<v
   console.log(
     `Node ${process.version}, ${form}, ${pin.length > 0 ? 'on one core' : 'on any core'}\n`,
   )
-  // Once for nothing, so that the file is warm for the first of them, too.
+  // An untimed reading warms the page cache for the first timed one.
   const first = readOnce('scanner', path, pin)
   const timed = new Map<ReaderName, Timed[]>(NAMES.map((name) => [name, []]))
   for (let round = 0; round < rounds; round++) {
@@ -97,7 +97,7 @@ function readOnce(name: ReaderName, path: string, pin: readonly string[]): Timed
   return JSON.parse(stdout) as Timed
 }
 
-/** The last core: others use the first. */
+/** Returns a command prefix that pins a process to the last core, because other programs tend to use the first. */
 function onOneCore(): readonly string[] {
   const taskset = findProgram('taskset')
   return taskset === undefined ? [] : [taskset, '-c', String(availableParallelism() - 1)]
@@ -129,7 +129,7 @@ function printAccount({ lines, calls, unrecognized }: Timed, sizeBytes: number):
 function targets(first: Timed, timed: ReadonlyMap<ReaderName, readonly Timed[]>) {
   const ratio = (of: ReaderName, to: ReaderName) => {
     const [own = [], other = []] = [timed.get(of), timed.get(to)]
-    // Round by round, so that what disturbs the machine disturbs both.
+    // Ratios are paired by round, so that machine noise affects both readers alike.
     return median(own.map((reading, round) => speedOf(reading) / speedOf(other[round] ?? reading)))
   }
   const speed = (what: string, value: number) => ({

@@ -1,4 +1,4 @@
-/** Every example in the help of a command is read by the parser that reads it, and what can be run at once is run. */
+/** Parses every example in the commands' help with the real parser, and runs the examples that need no setup. */
 import assert from 'node:assert/strict'
 import { cp } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ const COMMANDS = await loadCommands()
 const EXAMPLES = COMMANDS.flatMap(({ examples = [] }) => examples.map(commandOf))
 const RESULTS = fileURLToPath(new URL('../../results', import.meta.url))
 
-/** What needs neither a cluster nor files of somebody else. */
+/** Matches the examples that need neither a cluster nor the user's own files. */
 const AT_ONCE = /^swimbench (?:doctor|history|report)\b(?!.*(?:nightly|logs\/|mine|--hosts))/
 
 function commandOf(example: Command.Example): string {
@@ -22,15 +22,15 @@ function commandOf(example: Command.Example): string {
   return text.replaceAll('<%= config.bin %>', 'swimbench')
 }
 
-describe('the examples of the help', () => {
+describe('the help examples', () => {
   for (const example of EXAMPLES) {
-    test(`are read as they stand: ${example}`, async () => {
+    test(`are accepted by the parser: ${example}`, async () => {
       await assert.doesNotReject(parseExample(example, COMMANDS))
     })
   }
 
   for (const example of EXAMPLES.filter((one) => AT_ONCE.test(one) && !one.includes('--open'))) {
-    test(`do what they say: ${example}`, async () => {
+    test(`succeed and print output: ${example}`, async () => {
       await using folder = await temporaryFolder()
       await cp(RESULTS, join(folder.path, 'results'), {
         recursive: true,

@@ -1,11 +1,11 @@
-/** What somebody found that a decoder could not take, each as small as it gets: it is tried again with every test. */
+/** Minimized inputs that once broke a decoder. fuzzing.test.ts replays them as regression tests. */
 import type { Swelling } from './inputs.ts'
 import type { TargetName } from './targets.ts'
 
 export type KnownInput = {
   readonly name: TargetName
   readonly what: string
-  /** One character a byte. */
+  /** Latin-1 text: one character per byte. */
   readonly input: string | Swelling
 }
 

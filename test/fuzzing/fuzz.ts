@@ -1,6 +1,6 @@
 /**
- * Looks for an input that a target cannot take: one that throws, breaks a law, never ends, or takes ever
- * longer the more there is of it. What it finds belongs into `findings.ts`, once it is mended.
+ * Searches for an input that makes a target throw, violate an invariant, hang, or take superlinear time. After fixing
+ * such a bug, add its input to `findings.ts`.
  */
 import { Script } from 'node:vm'
 import fc from 'fast-check'
@@ -8,17 +8,17 @@ import { slowness } from './growth.ts'
 import { mutated, mutatedJson, type Swelling, swelling, swollen } from './inputs.ts'
 import type { Target } from './target.ts'
 
-/** How long one seed is tried, and how long what was found is made smaller. */
+/** The time spent on each seed, and on shrinking a failing input. */
 const ROUND_MS = 5000
 const SHRINKING_MS = 30_000
-/** Nothing here takes a hundredth of it. */
+/** An input counts as a hang after this time. No target normally needs a hundredth of it. */
 const ENDLESS_MS = 20_000
 
 export class Finding extends Error {
   override readonly name = 'Finding'
 }
 
-/** How many inputs the target has taken in that time. Throws the first `Finding`. */
+/** Returns the number of inputs that the target handled in `durationMs`. Throws the first `Finding`. */
 export function fuzz(target: Target, firstSeed: number, durationMs: number): number {
   const { samples, isJson } = target
   const changed = isJson ? fc.oneof(mutatedJson(samples), mutated(samples)) : mutated(samples)
@@ -32,7 +32,7 @@ export function fuzz(target: Target, firstSeed: number, durationMs: number): num
   return inputs
 }
 
-/** Throws when the target does not take the input as it should. */
+/** Throws if the target handles the input incorrectly or too slowly. */
 export function takes(target: Target, input: Buffer | Swelling): void {
   if (Buffer.isBuffer(input)) {
     target.check(input)
@@ -76,7 +76,7 @@ function round<Input>(
 
 const SCRIPT = new Script('fuzzing()')
 
-/** Ends also what never comes back by itself, regular expressions among it. */
+/** Runs `work` with a timeout that also interrupts synchronous loops and regular expressions. */
 function interruptibly<Result>(timeoutMs: number, work: () => Result): Result {
   Object.assign(globalThis, { fuzzing: work })
   return SCRIPT.runInThisContext({ timeout: Math.ceil(timeoutMs) }) as Result

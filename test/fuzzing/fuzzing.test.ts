@@ -14,7 +14,7 @@ describe('a known failing input stays fixed:', () => {
   }
 })
 
-test('what takes too long is told from what does not', () => {
+test('the slowness check distinguishes slow readers from fast ones', () => {
   const input = (sizeBytes: number) => Buffer.alloc(sizeBytes, 'a')
   const reading = (times: (bytes: number) => number) => (bytes: Buffer) => {
     let sum = 0

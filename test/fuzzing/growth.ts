@@ -1,22 +1,22 @@
 /**
- * Whether reading takes longer than there is reason to. A limit on time would say more of the machine than of
- * the code, so times are held against each other: with four times as much to read it may take four times as
- * long but not sixteen, and each byte may cost so many times what it costs to look at it once.
+ * Detects parsers that are unreasonably slow. An absolute time limit would depend on the machine, so only ratios are
+ * checked: four times the input may take four times as long but not sixteen, and the cost per byte may be at most a fixed
+ * multiple of the cost of a plain scan.
  */
 const FACTOR = 4
 /** Between 4, which is linear, and 16, which is quadratic. */
 const GROWTH_MAX = 9
-/** The same for twice as much, between 2 and 4. Collecting garbage makes one step steep now and then, but not two. */
+/** The same limit for twice the input, between 2 and 4. Garbage collection can make one step steep, but not two. */
 const DOUBLING_MAX = 3
 const COST_MAX = 500
 const FIRST_BYTES = 1024
 const LAST_BYTES = 2 ** 20
-/** Shorter times say more of caches and of compilers. */
+/** Shorter times are dominated by caches and JIT compilation. */
 const MEASURABLE_MS = 4
-/** Whatever disturbs only adds to a time: the shortest of several is the nearest. */
+/** Noise only adds time, so the minimum over several rounds is the best estimate. */
 const ROUNDS = 6
 
-/** What is slow about it, in words; undefined where nothing is. `inputOf` makes an input of about that size. */
+/** Describes why `read` is too slow, or returns undefined if it is not. `inputOf` builds an input of about that size. */
 export function slowness(
   inputOf: (sizeBytes: number) => Buffer,
   read: (input: Buffer) => void,
@@ -55,7 +55,7 @@ function cpuMs(read: (input: Buffer) => void, input: Buffer): number {
   return (user + system) / 1000
 }
 
-/** What it costs to look at a byte. */
+/** The time per byte of a plain scan. */
 const LOOK_MS = lookMs(Buffer.alloc(2 ** 25, 'a'))
 
 function lookMs(much: Buffer): number {
@@ -63,6 +63,6 @@ function lookMs(much: Buffer): number {
   const look = (input: Buffer) => {
     for (let at = 0; at < input.length; at++) seen ^= input[at] ?? 0
   }
-  // The sum is used, so that looking is not left out.
+  // Use the result, so that the compiler cannot remove the loop.
   return (cpuMs(look, much) + Math.min(seen, 0)) / much.length
 }

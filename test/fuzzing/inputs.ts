@@ -1,10 +1,10 @@
 /**
- * Inputs that are nearly right: samples of what a decoder reads, changed here and there. Bytes that are
- * wholly random would all be refused by the first check that they meet.
+ * Generates almost valid inputs by mutating samples of a decoder's format. Purely random bytes would all be rejected by
+ * the decoder's first check.
  */
 import fc from 'fast-check'
 
-/** What formats are held together by, and what machines are made to stumble over. */
+/** Delimiters of common formats, and values that often break parsers. */
 const TOKENS = [
   ...`"'\\<>()[]{},;:=-+./?#@%&|~^*_$! \t\n\r\0`,
   ...['\u2028', '\ufeff', '\x1b[31m', '0', '-1', '1.5', '1e999', '9'.repeat(20), 'x', '__proto__'],
@@ -12,7 +12,7 @@ const TOKENS = [
 
 const NEWLINE = Buffer.from('\n')
 
-/** What becomes of a piece of the input; `other` is from elsewhere. */
+/** Ways to replace a piece of the input. `other` is a token, random bytes or a piece of a sample. */
 const EDITS: readonly ((piece: Buffer, other: Buffer, times: number) => readonly Buffer[])[] = [
   () => [],
   (_, other) => [other],
@@ -24,7 +24,7 @@ const EDITS: readonly ((piece: Buffer, other: Buffer, times: number) => readonly
 const size = fc.oneof({ weight: 3, arbitrary: fc.nat(8) }, { weight: 1, arbitrary: fc.nat(300) })
 const times = fc.integer({ min: 1, max: 50 })
 
-/** Samples with up to six edits. Those that fail are shrunk to the fewest. */
+/** Samples with up to six edits. A failing input shrinks to the fewest edits that still fail. */
 export function mutated(samples: readonly Uint8Array[]): fc.Arbitrary<Buffer> {
   const edit = fc.tuple(fc.constantFrom(...EDITS), fc.nat(), size, piece(samples), times)
   return fc.tuple(sampleOf(samples), fc.array(edit, { maxLength: 6 })).map(([sample, edits]) =>
@@ -53,7 +53,7 @@ function piece(samples: readonly Uint8Array[]): fc.Arbitrary<Buffer> {
   return fc.oneof(fc.constantFrom(...TOKENS), cut, random)
 }
 
-/** Stands in JSON for a list that is nested deeper than any stack of calls. */
+/** A placeholder for a JSON array that is nested deeper than the call stack allows. */
 const DEEP = '(deep)'
 const NESTED = '['.repeat(20_000) + ']'.repeat(20_000)
 const VALUES = [
@@ -61,10 +61,10 @@ const VALUES = [
   ...['', 'x', '1', 'x'.repeat(5000), '\0\u2028\x1b[31m', '__proto__', DEEP, [], {}],
 ]
 
-/** Where a value is: in an object or a list, and there under a key. */
+/** The location of a value: its containing object or array, and its key. */
 type Place = readonly [holder: Record<string, unknown>, key: string]
 
-/** The same for JSON: its values are changed, left out and put in each other's place. */
+/** Like `mutated`, but for JSON: values are replaced, removed, or copied from elsewhere in the document. */
 export function mutatedJson(samples: readonly Uint8Array[]): fc.Arbitrary<Buffer> {
   const value = fc.oneof(
     fc.constantFrom(...VALUES).map((given) => ({ given })),
@@ -103,15 +103,15 @@ function placesIn(root: Place[0]): Place[] {
 }
 
 /**
- * An input of any size: what is between `head` and `tail` is repeated until it is as long as wanted. Bytes are
- * one character each, so that it can be printed, and kept.
+ * A template for inputs of any size: the units between `head` and `tail` are repeated up to the requested length. The
+ * strings have one character per byte, so that a failing input can be printed and stored.
  */
 export type Swelling = {
   readonly head: string
-  /** The first is repeated, then the second. */
+  /** All repetitions of the first unit come before those of the second. */
   readonly units: readonly string[]
   readonly tail: string
-  /** Which number in a unit counts up, so that each is another thread, line or name. */
+  /** The index of a number in the unit that counts up, so that each repetition is a different thread, line or name. */
   readonly counts?: number | undefined
 }
 

@@ -1,4 +1,4 @@
-/** Fuzzes for as long as somebody wants: `npm run fuzz -- --target strace --minutes 60`. */
+/** The command line for long fuzzing sessions: `npm run fuzz -- --target strace --minutes 60`. */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { formatCount } from '../../analysis/index.ts'

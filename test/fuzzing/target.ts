@@ -1,14 +1,14 @@
-/** What is fuzzed: a decoder or parser, samples of what it reads, and what has to be true of all that it makes of others. */
+/** A fuzz target: a decoder or parser, sample inputs, and the invariants that its result must satisfy for any input. */
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 
 export type Target = {
   readonly samples: readonly Buffer[]
-  /** Values are changed too, and not only bytes. */
+  /** Whether to mutate JSON values as well as bytes. */
   readonly isJson: boolean
-  /** Does what the program does with such an input. */
+  /** Processes the input as the product does. */
   readonly read: (input: Buffer) => void
-  /** The same, and throws when what comes of it is not as it has to be. */
+  /** Like `read`, but also throws if the result violates an invariant. */
   readonly check: (input: Buffer) => void
 }
 
@@ -16,7 +16,7 @@ export function target<Result>(decoder: {
   readonly samples: readonly (Uint8Array | string)[]
   readonly isJson?: boolean
   readonly read: (input: Buffer) => Result
-  /** The law: throws where it is broken. */
+  /** Throws if the result violates an invariant. */
   readonly holds: (result: Result, input: Buffer) => void
 }): Target {
   const { samples, isJson = false, read, holds } = decoder
@@ -28,18 +28,18 @@ export function target<Result>(decoder: {
   }
 }
 
-/** A file of the project, unzipped where it is zipped. */
+/** Reads a file relative to the repository root, and decompresses it if it is gzipped. */
 export function fileText(path: string): string {
   const bytes = readFileSync(new URL(`../../${path}`, import.meta.url))
   return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString()
 }
 
-/** As streams hand a text over. */
+/** Splits the text into chunks, as a stream would. */
 export function chunksOf(input: Buffer): string[] {
   return input.toString().match(/[\s\S]{1,1000}/g) ?? []
 }
 
-/** A text and each of its lines: what is wrong with one is found sooner without the others. */
+/** Returns the whole text and each of its lines, because a bug in one line is found sooner in isolation. */
 export function withLines(text: string): string[] {
   return [text, ...text.split('\n').filter((line) => line !== '')]
 }

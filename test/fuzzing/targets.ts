@@ -1,4 +1,4 @@
-/** Everything that reads what others wrote. */
+/** The fuzz targets: every decoder and parser of external input. */
 import type { Target } from './target.ts'
 import { agentLine, datagram, memberlist, otlp, state } from './targets/agents.ts'
 import { bpftrace, perfTrace, strace } from './targets/captures.ts'

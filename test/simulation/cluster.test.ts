@@ -1,4 +1,4 @@
-/** Whole clusters on virtual time, as properties. A failure names the seed that replays it. */
+/** Property tests of whole clusters on virtual time. A failure reports the seed that reproduces it. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../agent/protocol/presets.ts'
@@ -7,7 +7,7 @@ import { VirtualCluster } from '../support/virtual-cluster.ts'
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1)
 
-/** Runs `property` once per seed and says which one failed. */
+/** Runs `property` once per seed, and reports which seed failed. */
 function forEachSeed(property: (seed: number) => void): void {
   for (const seed of SEEDS) {
     try {
@@ -19,7 +19,7 @@ function forEachSeed(property: (seed: number) => void): void {
 }
 
 describe('a healthy cluster', () => {
-  test('converges within two seconds and stays without a suspicion', () => {
+  test('converges within two seconds and raises no suspicion', () => {
     forEachSeed((seed) => {
       const cluster = new VirtualCluster({ seed })
       cluster.startMany(12)
@@ -77,7 +77,7 @@ describe('a healthy cluster', () => {
 })
 
 describe('a crashed member', () => {
-  test('is declared dead by all survivors within the bound of the round robin', () => {
+  test('is declared dead by all survivors within the round-robin bound', () => {
     for (const preset of ['default', 'local', 'swim'] as const) {
       forEachSeed((seed) => {
         const config = configFrom(preset)
@@ -103,7 +103,7 @@ describe('a crashed member', () => {
     }
   })
 
-  test('comes back under a higher incarnation', () => {
+  test('rejoins with a higher incarnation', () => {
     forEachSeed((seed) => {
       const cluster = new VirtualCluster({ seed })
       const [seedAgent = '', victim = '', witness = ''] = cluster.startMany(5)
@@ -139,7 +139,7 @@ describe('a crashed member', () => {
 })
 
 describe('a member cut off from one other', () => {
-  test('is kept alive by relays', () => {
+  test('is kept alive by indirect probes', () => {
     forEachSeed((seed) => {
       const cut = (from: string, to: string): boolean =>
         (from === '10.0.0.1:9000' && to === '10.0.0.2:9000') ||
@@ -156,8 +156,8 @@ describe('a member cut off from one other', () => {
   })
 })
 
-describe('a cluster that was split', () => {
-  test('becomes one again', () => {
+describe('a partitioned cluster', () => {
+  test('merges again', () => {
     const isLow = (address: string): boolean => Number(address.split(/[.:]/)[3]) <= 3
     for (const preset of ['default', 'lan'] as const) {
       const split = { now: false }
@@ -180,7 +180,7 @@ describe('a cluster that was split', () => {
     }
   })
 
-  test('becomes one again when all have forgotten each other, and their seed is gone', () => {
+  test('merges again even after the sides have reaped each other and the seed is gone', () => {
     const isLow = (address: string): boolean => Number(address.split(/[.:]/)[3]) <= 3
     const split = { now: false }
     const cluster = new VirtualCluster({
@@ -216,7 +216,7 @@ describe('a member that leaves', () => {
 })
 
 describe('a lossy network', () => {
-  test('of 5 % ends no suspicion in a death, with Lifeguard', () => {
+  test('causes no false death at 5 % loss with Lifeguard', () => {
     forEachSeed((seed) => {
       const cluster = new VirtualCluster({ seed, config: configFrom('lan'), loss: 0.05 })
       cluster.startMany(10)

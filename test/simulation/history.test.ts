@@ -1,4 +1,4 @@
-/** How often a history is wrong about steps when single values are wild: a hundred of each kind. */
+/** Error rates of step detection in the presence of outliers, from 100 synthetic histories of each kind. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { HistorySeries } from '../../analysis/index.ts'
@@ -10,7 +10,7 @@ const COMMITS = 60
 const SPREAD = 0.03
 const commits = sampleCommits(COMMITS)
 
-/** A run of each commit. `levels` are factors, `wild` says by what the run of a commit is off. */
+/** Builds one run per commit. `levels` gives each commit's true factor, and `wild` the factors of the outliers. */
 function seriesOf(
   seed: number,
   levels: (index: number) => number,
@@ -43,7 +43,7 @@ const WILD = {
 
 describe(`of ${HISTORIES} histories of ${COMMITS} commits with a spread of 3 %`, () => {
   for (const [what, wild] of Object.entries(WILD)) {
-    test(`and ${what} no more than 5 have a step where there is none`, () => {
+    test(`with ${what}, at most 5 report a false step`, () => {
       const wrong = counted((seed) => seriesOf(seed, () => 1, wild).steps.length > 0)
       assert.ok(wrong <= 5, `${wrong}`)
     })
@@ -57,7 +57,7 @@ describe(`of ${HISTORIES} histories of ${COMMITS} commits with a spread of 3 %`,
     'two wild values right before it': { 28: 5, 29: 4 },
     'a wild value right after it': { 31: 5 },
   })) {
-    test(`and ${what} a step of 10 % is found in 95 at most two sound commits off, and alone in 90`, () => {
+    test(`with ${what}, 95 locate a 10 % step within two non-outlier commits, and 90 report no other step`, () => {
       const found = (seed: number) => seriesOf(seed, stepped, wild).steps.map(({ to }) => to)
       const aside = (to: number) =>
         commits.filter((_, index) => {

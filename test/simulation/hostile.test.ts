@@ -1,4 +1,4 @@
-/** One agent among peers that say anything that decodes: what it answers can always be encoded. */
+/** Sends one agent arbitrary decodable messages, and checks that its replies can always be encoded. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -14,7 +14,7 @@ import { member, message } from '../support/arbitrary-messages.ts'
 
 const SELF = '10.0.0.1:9000'
 const KEY = clusterKeys('test').datagrams
-/** Few addresses, so that what is said is often about somebody known. */
+/** Few addresses, so that messages often refer to a known member. */
 const peer = fc.constantFrom(SELF, '10.0.0.2:9000', '10.0.0.3:9000', '[fe80::1]:9000')
 const update = fc.tuple(member, peer, fc.boolean()).map(([one, about, isKnown]) => ({
   ...one,
@@ -35,7 +35,7 @@ const input: fc.Arbitrary<Input> = fc.oneof(
   fc.constant({ kind: 'wake' as const }),
 )
 
-test('whatever decodes, every answer can be encoded and the counts stay balanced', () => {
+test('for any decodable input, every reply can be encoded and the probe counters stay balanced', () => {
   const step = fc.tuple(input, fc.integer({ min: 0, max: 1500 }))
   const preset = fc.constantFrom(...(Object.keys(PRESETS) as PresetName[]))
   fc.assert(

@@ -1,6 +1,6 @@
 /**
- * Clusters with a member that lies, and with strangers who send what they like. Whatever is said: nobody healthy stays
- * dead, nothing grows beyond its bound, and soon after the last lie everybody sees everybody.
+ * Clusters with a member that sends false updates, and with unauthenticated peers. In every case no healthy member stays
+ * dead, all state stays bounded, and the cluster converges soon after the last false update.
  */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
@@ -14,11 +14,11 @@ import { isMadeUp, LIES, oneOf, type Scene } from '../support/liars.ts'
 import { seedCount } from '../support/seed-count.ts'
 import { VirtualCluster } from '../support/virtual-cluster.ts'
 
-/** After the last lie, everybody sees everybody again within so many probe intervals. */
+/** After the last false update, all members must see each other alive within this many probe intervals. */
 const HEALED_INTERVALS = 10
-/** Members that do not exist are forgotten within so many. Who was accused often probes more slowly for a while. */
+/** Invented members must be gone within this many intervals. An often suspected member probes more slowly for a while. */
 const CLEARED_INTERVALS = 60
-/** From each member, to an address that does not exist. */
+/** The most messages that each member may send to an invented address. */
 const STRANGER_MESSAGES_MAX = 16
 
 type OwnScene = Scene & { readonly cluster: VirtualCluster }
@@ -54,7 +54,7 @@ function assertBounded({ cluster, members }: OwnScene): void {
   }
 }
 
-/** What was sent to addresses that do not exist: little, and nothing that is somebody else's. */
+/** Asserts that invented addresses received few messages, and no updates about third parties. */
 function assertNobodyToldStrangers({ cluster, members }: OwnScene): void {
   const received = new Map<string, number>()
   for (const { from, to, message } of cluster.sent) {
@@ -80,9 +80,9 @@ function assertWholeSoon(scene: OwnScene, preset: PresetName = 'default'): void 
   assert.equal(isHealed(), true)
 }
 
-describe('after a member has lied that', () => {
+describe('after a member falsely claims that', () => {
   for (const [what, lie] of Object.entries(LIES)) {
-    test(`${what}, everybody is soon whole again`, () => {
+    test(`${what}, the cluster soon converges again`, () => {
       for (const preset of ['default', 'lan', 'swim'] as const) {
         for (let seed = 1; seed <= 2; seed++) {
           const scene = sceneOf(seed, preset)
@@ -100,7 +100,7 @@ describe('after a member has lied that', () => {
   }
 })
 
-test('a cluster that is lied to all the time recovers as soon as that ends', () => {
+test('a cluster under continuous false updates recovers as soon as they stop', () => {
   let refused = 0
   const seeds = seedCount(5)
   for (let seed = 1; seed <= seeds; seed++) {
@@ -121,7 +121,7 @@ test('a cluster that is lied to all the time recovers as soon as that ends', () 
   assert.ok(refused > 2000 * seeds, `only ${refused} things were refused: there was no attack`)
 })
 
-test('a newcomer whose only seed lies to it finds out the truth', () => {
+test('a new member converges even if its only seed sends it false state', () => {
   for (let seed = 1; seed <= 5; seed++) {
     const { cluster, members, liar, random } = sceneOf(seed)
     const newcomer = '10.0.1.1:9000'
@@ -136,7 +136,7 @@ test('a newcomer whose only seed lies to it finds out the truth', () => {
   }
 })
 
-test('who does not have the cluster’s key is not heard, whatever they say', () => {
+test('messages from a peer without the cluster key have no effect', () => {
   const scene = { ...sceneOf(1), isInside: false }
   const { cluster, members } = scene
   const views = (): unknown => members.map((member) => cluster.swim(member).members())

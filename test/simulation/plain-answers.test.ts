@@ -1,6 +1,6 @@
 /**
- * Answering a ping before the state machine sees it changes nothing else: beside every state machine of
- * a cluster runs a twin, which is told of the same pings that they are answered already.
+ * Checks that acking a ping on the fast path, before the state machine sees it, changes nothing else. Every state machine
+ * in the cluster has a twin that receives the same input, with plain pings marked as already answered.
  */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -16,7 +16,7 @@ class TwinSwim extends Swim {
   readonly #twin: Swim
 
   constructor(options: SwimOptions) {
-    // The twin draws the same chances, a moment later.
+    // The twin replays the same random numbers.
     const draws: number[] = []
     const random = (): number => {
       const draw = options.random()
@@ -48,7 +48,7 @@ class TwinSwim extends Swim {
     return effects
   }
 
-  /** The effects of a ping that may be answered plainly, and the answer is what was promised. */
+  /** Asserts that the ack equals the one that the fast path sends, and returns the ping's other effects. */
   #withoutAnswer(effects: readonly Effect[], { from, message }: PlainPing): Effect[] {
     const isAck = (effect: Effect): boolean => {
       return effect.kind === 'send' && effect.message.kind === 'ack'
@@ -71,7 +71,7 @@ function isPlainPing(input: Input): input is PlainPing {
   return input.message.context === undefined && input.message.updates.length === 0
 }
 
-test('an agent that answers plain pings first lives the same life, whatever happens to its cluster', () => {
+test('acking plain pings on the fast path does not change behavior under loss, crashes, restarts and leaves', () => {
   let plainAnswers = 0
   let otherAnswers = 0
   for (const seed of [1, 2, 3, 4, 5, 6]) {
@@ -104,6 +104,6 @@ test('an agent that answers plain pings first lives the same life, whatever happ
       otherAnswers += twin.otherAnswers
     }
   }
-  // Otherwise nothing was shown.
+  // The test proves nothing unless both paths were exercised.
   assert.ok(plainAnswers > 500 && otherAnswers > 100, `${plainAnswers} and ${otherAnswers}`)
 })

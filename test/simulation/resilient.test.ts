@@ -1,4 +1,4 @@
-/** What `--preset resilient` promises, for seeded clusters on virtual time. */
+/** Checks the guarantees of `--preset resilient` with seeded clusters on virtual time. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
@@ -11,7 +11,7 @@ const config = configFrom('resilient')
 const SILENT_MS = 3000
 const GRACE_MS = 5000
 const ISOLATION_MS = 30_000
-/** A witness check on a healthy network, and gossip. */
+/** The time for a witness check on a healthy network, plus gossip. */
 const SLACK_MS = 1500
 
 type Fault = Pick<ClusterOptions, 'cut' | 'tcpPath' | 'loss'>
@@ -47,7 +47,7 @@ function changes(cluster: VirtualCluster, status: string) {
   )
 }
 
-/** From the first suspicion until all observers have declared the victim dead, and nobody else. */
+/** The time from the first suspicion until all observers have declared the victim dead. No other member may die. */
 function detectionMs({ cluster, victim, others }: Trial): number {
   cluster.run(30_000)
   const deaths = changes(cluster, 'dead')
@@ -92,7 +92,7 @@ test('a hung process, or a proxy that accepts connections, adds the pause grace 
   })
 })
 
-test('a pause of 7 s ends in no death, even with 10 % loss', () => {
+test('a 7 s pause causes no false death, even with 10 % loss', () => {
   forClusters([2, 10], ({ cluster, victim, disturb }) => {
     disturb({ loss: 0.1 })
     const resume = cluster.pause(victim)

@@ -21,7 +21,7 @@ const { values } = parseArgs({
   },
 })
 const [crashes, clusters] = [Number(values.crashes), Number(values.clusters)]
-/** Simulated ones cost next to nothing, and leave the error to the real ones. */
+/** Simulated clusters are cheap, so there are enough that nearly all sampling error comes from the real ones. */
 const SIMULATED_CLUSTERS = 60
 const MARGIN = 0.1
 const TIMES = {
@@ -41,7 +41,7 @@ function options(nodes: number, seed: number): RunOptions {
 }
 
 async function real(nodes: number, seed: number): Promise<readonly Crash[]> {
-  // Nobody else may take the port of a member that is down.
+  // Each cluster has its own port range, so that no other process takes the port of a member that is down.
   const basePort = freePort
   freePort += nodes
   const run = { ...options(nodes, seed), basePort }
@@ -56,7 +56,7 @@ async function simulated(nodes: number, seed: number): Promise<readonly Crash[]>
   return measurement.views.conclude(measurement.endedAtNs ?? 0).detection
 }
 
-/** Of two means, with its 95 % interval: relative errors add up as squares. */
+/** The ratio of two means with its 95 % interval. The relative errors add in quadrature. */
 function ratioOfMeans(above: readonly number[], below: readonly number[]) {
   const [one, other] = [above, below].map((values) => estimateMean(values))
   if (one?.interval === undefined || other?.interval === undefined) throw new Error('too few')
@@ -68,7 +68,7 @@ function ratioOfMeans(above: readonly number[], below: readonly number[]) {
 
 const sizes = values.nodes.split(',').map(Number)
 const seeds = Array.from({ length: clusters }, (_, at) => at + 1)
-// They wait nearly all the time, and do not disturb each other.
+// The real clusters run in parallel: they are idle nearly all the time, so they do not disturb each other.
 const measuredBySize = await Promise.all(
   sizes.map(async (nodes) => {
     const measured = await Promise.all(seeds.map((seed) => real(nodes, seed)))

@@ -1,4 +1,4 @@
-/** Runs as many real clusters at once as the machine carries, and keeps the runs that were not short of CPU. */
+/** Runs as many real clusters at once as the machine can handle, and keeps the runs that were not short of CPU. */
 import { randomInt } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
@@ -22,7 +22,7 @@ import {
 
 type Budget = { readonly minutes: number; readonly clustersMax: number }
 
-/** With start-up, and a last crash that outlasts the duration. */
+/** The length of a run, including start-up and a last crash that outlasts the duration. */
 const RUN_MS = WARMUP_MS + DURATION_MS + 20_000
 const HARNESS_STALL_S_MAX = 3
 const SILENT = { progress() {}, note() {} }

@@ -1,4 +1,4 @@
-/** What the quick agents measure: made of the number of the cycle alone, so that it can be made again. */
+/** The latencies that the fake agents report. Each depends only on the cycle number, so it can be recomputed. */
 
 export const AGENTS = 4
 /** 24 hours at 400 a second. */
@@ -19,7 +19,7 @@ export function lagNs(cycle: number): number {
   return Math.round(20e3 + 400e3 * chance(cycle, 5) ** 8)
 }
 
-/** In [0, 1): the same for the same numbers (murmur3's last steps). */
+/** A deterministic pseudo-random number in [0, 1), from the finalizer of murmur3. */
 function chance(cycle: number, salt: number): number {
   let bits = Math.imul(cycle, 0x9e3779b1) ^ Math.imul(salt, 0x85ebca6b)
   bits = Math.imul(bits ^ (bits >>> 16), 0x85ebca6b)

@@ -1,6 +1,7 @@
 /**
- * A process of agents that only speak the contract, as fast as anybody listens: `cycles` tells so many probe
- * cycles with both of their ends, `changes` so many changes of mind. They begin when they are asked to report.
+ * A process of fake agents that only print contract events, as fast as the harness reads them. In `cycles` mode they
+ * report the given number of probe cycles, from both the prober's and the target's side; in `changes` mode, that many
+ * state changes. They start at the first `report` command.
  */
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
@@ -8,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { zeroCounters } from '../../../agent/protocol/counters.ts'
 import { lagNs, rttNs } from './latencies.ts'
 
-/** Right after everybody has reported, the measured part begins. */
+/** The measurement starts right after all agents have answered the first `report` command. */
 const BEGIN_AFTER_MS = 500
 const ROWS = 1000
 
@@ -83,7 +84,7 @@ async function tellCycles(cycles: number): Promise<void> {
   }
 }
 
-/** Everybody suspects everybody else in turn, who refutes it. */
+/** Each agent in turn suspects every other agent, which then refutes the suspicion. */
 async function tellChanges(changes: number): Promise<void> {
   const names = JSON.stringify(agents)
   for (let told = 0, turn = 0; told < changes; told += ROWS, turn += 1) {

@@ -1,6 +1,7 @@
 /**
- * A whole run, but of agents that speak as fast as anybody listens; its folder, what they tell and how much are
- * the arguments. It ends, as by Ctrl-C, when everything has been heard. The last line says what it took.
+ * Performs a full run with the fake agents of quick-agent.ts. The arguments are the output folder, the mode, the event
+ * count and the number of agents. The run is aborted, as by Ctrl-C, once all events have arrived. The last line of
+ * output reports the time and memory used.
  */
 import { extname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -45,7 +46,7 @@ const record = await recordRun(
   },
   {
     progress({ phase, probes }) {
-      // When all changes of mind have been told, a single cycle is.
+      // In `changes` mode, a single probe cycle follows the last state change and marks the end.
       if (phase !== 'measuring' || probes < (mode === 'cycles' ? Number(count) : 1)) return
       if (endedAtMs === 0) {
         endedAtMs = performance.now()

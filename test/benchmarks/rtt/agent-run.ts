@@ -1,4 +1,4 @@
-/** One run of our agents, as `swimbench run` does it, with the CPU time of their threads beside it. */
+/** Runs the built-in agents as `swimbench run` does, and also measures the CPU time of their threads. */
 import { join } from 'node:path'
 import { configFrom, configProblems, type ProtocolConfig } from '../../../agent/index.ts'
 import { type ProbeTable, rowsWith } from '../../../analysis/index.ts'
@@ -23,15 +23,15 @@ export type AgentRunPlan = Pick<RunOptions, 'nodes' | 'durationMs' | 'seed'> &
 export type AgentRun = {
   readonly record: ToldRecord
   readonly probes: ProbeTable
-  /** Of every cycle that was acked directly. */
+  /** The RTT of every directly acked probe cycle. */
   readonly rttS: readonly number[]
-  /** Shares of a core while it was measured, one of each process. */
+  /** CPU use during the measurement as a fraction of a core, with one entry per process. */
   readonly cpu: readonly { readonly processCores: number; readonly mainThreadCores: number }[]
-  /** Of all processes, at the end. */
+  /** The proportional set size (PSS) of all processes at the end of the run. */
   readonly proportionalBytes: number
 }
 
-/** `spectator`: who looks at them meanwhile. */
+/** `spectator` watches the run while it is measured, as the live page does. */
 export async function runAgents(plan: AgentRunPlan, spectator?: Spectator): Promise<AgentRun> {
   await using folder = await temporaryFolder()
   const protocol = configFrom('default', plan.protocol)
@@ -70,7 +70,7 @@ export async function runAgents(plan: AgentRunPlan, spectator?: Spectator): Prom
   }
 }
 
-/** Reads the agents' processes when the measured part begins and when it is over. */
+/** Samples the agents' processes at the start and at the end of the measurement. */
 class Watch {
   proportionalBytes = 0
   readonly #began = new Map<number, CpuReading>()

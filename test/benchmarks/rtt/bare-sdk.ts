@@ -1,6 +1,6 @@
 /**
- * The OpenTelemetry SDK by itself, doing what an agent at a probe a second asks of it: the spans and the
- * histograms of some cycles at a time, exported as often as an agent exports. Runs until it is killed.
+ * Runs the OpenTelemetry SDK alone under the load of an agent that probes once a second: it records the spans and
+ * histograms of a batch of cycles at a time, and exports them as often as an agent does. Runs until it is killed.
  */
 import { setFlagsFromString } from 'node:v8'
 import { metrics, ROOT_CONTEXT, SpanKind, trace } from '@opentelemetry/api'
@@ -11,7 +11,7 @@ import { BatchSpanProcessor } from '@opentelemetry/sdk-trace'
 const [, , exportMs = '', cycles = '', everyMs = ''] = process.argv
 const PEER = { agent: '127.0.0.1:9000', host: '127.0.0.1', port: 9001, transport: 'udp' }
 
-// As agents do.
+// The agents set the same V8 flag.
 setFlagsFromString('--memory-reducer-gc-count=0')
 
 const sdk = new NodeSDK({

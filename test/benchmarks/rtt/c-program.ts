@@ -1,4 +1,4 @@
-/** The programs in test/fixtures/c, compiled where there is a compiler; first of all the bare round trip in C. */
+/** Compiles and runs the programs in test/fixtures/c, mainly the one that measures the baseline RTT. */
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
 import {
@@ -11,7 +11,7 @@ import { UserError } from '../../../harness/machine/errors.ts'
 
 const SOURCES = join(dirname(findPackageJSON(import.meta.url) ?? ''), 'test/fixtures/c')
 
-/** Beyond what the program is to take. */
+/** Added to the program's expected run time to give its timeout. */
 const PATIENCE_MS = 60_000
 
 export const C_COMPILERS = ['cc', 'gcc', 'clang'] as const
@@ -31,7 +31,7 @@ export async function compileCProgram(folder: string, name = 'epoll-bare-rtt'): 
   return program
 }
 
-/** RTTs in seconds of one prober and one echo, both C, both asleep between the round trips. */
+/** Measures RTTs in seconds between a prober and an echo server in C. Both sleep between round trips. */
 export async function probeInC(program: string, gapMs: number, count: number): Promise<number[]> {
   const stdout = await outputOf(program, ['probe', gapMs * 1e6, count], gapMs * count)
   return stdout
@@ -41,8 +41,8 @@ export async function probeInC(program: string, gapMs: number, count: number): P
 }
 
 /**
- * Of `count` wake-ups of a process that does nothing else, how many were so late that the next was due. Rejects
- * where real-time priority is refused.
+ * Wakes an otherwise idle process `count` times, and returns how many wake-ups were so late that the next was already
+ * due. Rejects if real-time priority is requested and refused.
  */
 export async function skippedInC(
   program: string,
@@ -53,7 +53,7 @@ export async function skippedInC(
   return Number(stdout)
 }
 
-/** Answers with blocking recvfrom and sendto until it is disposed of. */
+/** Starts an echo server that uses blocking recvfrom and sendto. It runs until it is disposed of. */
 export async function startCEcho(
   program: string,
 ): Promise<{ readonly echo: RunningCommand; readonly port: number }> {
@@ -84,7 +84,7 @@ export async function floodFromC(
   return JSON.parse(await outputOf(program, args, durationS * 1000)) as Flooded
 }
 
-/** What the program writes that is to take about `tookMs`. */
+/** Runs the program and returns its stdout. `tookMs` is its expected run time. */
 async function outputOf(
   program: string,
   args: readonly (string | number)[],

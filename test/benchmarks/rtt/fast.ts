@@ -1,6 +1,6 @@
 /**
- * Four agents that probe a thousand times a second: whether they keep up, with ordinary and with real-time
- * priority. Before them, four C programs that only wake up as often: what the machine itself makes them skip.
+ * Checks whether four agents keep up with a thousand probes per second, at normal and at real-time priority. As a
+ * baseline, four C programs that only wake up at that rate first show how many cycles the machine itself makes them skip.
  */
 import { formatCount, formatDuration, formatPercent } from '../../../analysis/index.ts'
 import type { ToldRecord } from '../../support/told-record.ts'

@@ -1,6 +1,6 @@
 /**
- * The first run that README proposes, started as it says there, beside the C program: what npx, which waits for
- * the run, and the harness, which watches it, add to the round trips of agents that do next to nothing.
+ * Compares the README's first run, started exactly as documented, with the C baseline. This shows how much the waiting
+ * npx process and the observing harness add to the RTT of nearly idle agents.
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { findPackageJSON } from 'node:module'
@@ -32,9 +32,9 @@ export type FirstRunPlan = {
 const PACKAGE = dirname(findPackageJSON(import.meta.url) ?? '')
 /** The default of `swimbench run`. */
 const GAP_MS = 1000
-/** What npx and a run take besides the measured part; on a busy machine, some times as long. */
+/** Allowance for npx, start-up and shutdown, which take several times longer on a busy machine. */
 const PATIENCE_MS = 120_000
-/** Warnings that blame the machine. */
+/** Warnings that indicate interference from the machine. */
 const DISTURBED = ['busy-machine', 'cores-exhausted', 'cpu-stolen', 'bare-rtt-moved']
 const COLUMNS = ['p50', 'jitter', 'max']
 
@@ -45,7 +45,7 @@ export async function firstRun(plan: FirstRunPlan): Promise<void> {
   const random = seededRandom(plan.seed, 0)
   const measured: Record<Arm, Measured[]> = { npx: [], C: [] }
   const measure = { npx: () => measureRun(plan), C: () => measureC(plan, random) }
-  // This process only waits, too, and so does the npm that started it.
+  // This process and the npm that started it only wait as well, so they are kept out of the measurement's way.
   using _bystanders = bystandersStandBack()
   for (let run = 1; run <= plan.runs; run++) {
     for (const arm of shuffled(['npx', 'C'] as const, random)) {

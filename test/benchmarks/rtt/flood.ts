@@ -1,6 +1,6 @@
 /**
- * A flood of pings from one peer: how many an agent answers, against an echo in C, and whether the
- * agent keeps its members meanwhile.
+ * Floods an agent with pings from one peer. Measures its answer rate against an echo server in C, and checks that no
+ * member is suspected or lost during the flood.
  */
 import { type AgentEvent, configFrom, seededRandom } from '../../../agent/index.ts'
 import { clusterKeys } from '../../../agent/wire/cluster-keys.ts'
@@ -23,10 +23,10 @@ export type FloodPlan = {
 
 const MEMBERS = 3
 const CLUSTER_NAME = 'flooded'
-/** Enough to keep the socket from running dry, too few to overflow it. */
+/** Enough pings in flight to keep the socket busy, but too few to overflow its buffer. */
 const WINDOW = 64
 const MEETING_MS = 15_000
-/** No agent gets there by itself in the time. */
+/** A sequence number that no agent reaches during the benchmark. */
 const SEQUENCE = 0xfeed_beef
 
 export async function flood({ program, rounds, durationS, seed }: FloodPlan): Promise<void> {
@@ -92,7 +92,7 @@ export async function flood({ program, rounds, durationS, seed }: FloodPlan): Pr
   ])
 }
 
-/** A plain ping of the flooded cluster, from that port. */
+/** Encodes a plain ping for the flooded cluster, sent from port `from`. */
 function ping(from: number): Uint8Array {
   const buffer = new Uint8Array(64)
   const message = { kind: 'ping', sequence: SEQUENCE, updates: [] } as const

@@ -1,7 +1,7 @@
 /**
- * What agents cost that have been up for ten minutes, at a probe a second, exports and all: V8 is done with
- * compiling by then. The bare SDK does what telemetry asks of it beside them; what is left between the two is
- * ours to save.
+ * Measures the CPU cost of agents that probe once a second, including telemetry exports, after ten minutes of uptime,
+ * when V8 has finished compiling. The bare OpenTelemetry SDK does the same telemetry work alongside them, so the
+ * difference between the two is the agent's own overhead.
  */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
@@ -17,15 +17,15 @@ import { readCpu } from './process-cpu.ts'
 import { atMost, printTargets } from './targets.ts'
 
 const AGENTS = 4
-/** As `run` has it for its agents, and as they report. */
+/** The export interval that `run` sets for its agents, and the agents' reporting interval. */
 const EXPORT_MS = 60_000
 const REPORT_MS = 15_000
 const BARE = fileURLToPath(new URL(`./bare-sdk${extname(import.meta.filename)}`, import.meta.url))
 
 export type IdlePlan = {
-  /** Whole exports, or the figures flatter. */
+  /** A multiple of the export interval; otherwise the cost is underestimated. */
   readonly durationMs: number
-  /** Until they are what they stay. */
+  /** The warm-up time until the agents reach a steady state. */
   readonly settleMs: number
   readonly seed: number
 }
@@ -71,7 +71,7 @@ function startBare(port: number) {
 
 type Reading = ReturnType<typeof readCpu>
 
-/** Of a core, in between. */
+/** The main thread's CPU use between two readings, as a fraction of a core. */
 function share(began: Reading, ended: Reading): number {
   if (began === undefined || ended === undefined) throw new Error('the bare SDK has ended')
   return (ended.mainThreadNs - began.mainThreadNs) / (ended.atNs - began.atNs)

@@ -1,6 +1,6 @@
 /**
- * What the cluster's key adds to a round trip: agents that seal and check each datagram, beside some whose tags are
- * all zeros. Both clusters run at once, so that whatever the machine does reaches both.
+ * Measures how much datagram authentication adds to the RTT, by comparing normal agents with agents whose tags are all
+ * zeros. Both clusters run at once, so that machine noise affects both.
  */
 import { agentEntry } from '../../../agent/index.ts'
 import { formatDuration } from '../../../analysis/index.ts'
@@ -16,9 +16,9 @@ export type KeyPlan = {
   readonly seed: number
 }
 
-/** Some processes are quicker than others for as long as they run: the more there are, the less that tells. */
+/** Some processes are consistently faster than others. More members average this out. */
 const NODES = 8
-/** Has Node load a hash that computes nothing. */
+/** A module hook that replaces SipHash with a no-op. */
 const NO_TAGS = `
 import { registerHooks } from 'node:module'
 const source = 'export class SipHash { low = 0; high = 0; run() {} }'
@@ -39,7 +39,7 @@ export async function key({ rounds, durationMs, seed }: KeyPlan): Promise<void> 
   const p50S: Record<Arm, number[]> = { sealed: [], 'not sealed': [] }
   for (let round = 1; round <= rounds; round++) {
     console.error(`round ${round} of ${rounds}`)
-    // Whoever starts first has the lower ports and process ids.
+    // Alternate the order, because the cluster that starts first gets the lower ports and process ids.
     const order = round % 2 === 0 ? NAMES : NAMES.toReversed()
     await Promise.all(
       order.map(async (arm) => {

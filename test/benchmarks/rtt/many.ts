@@ -1,4 +1,4 @@
-/** A large cluster at the default preset: whether it holds together, and what it takes. */
+/** Runs a large cluster with the default preset, and measures its false positives, CPU and memory. */
 import { formatBytes, formatDuration, formatPercent } from '../../../analysis/index.ts'
 import { runAgents } from './agent-run.ts'
 import { atMost, printTargets } from './targets.ts'

@@ -1,6 +1,6 @@
 /**
- * What a page that somebody looks at costs the round trips of a run. All sides take turns within one run: nobody looks,
- * a program on this machine reads what a browser is sent, and Chromium shows it on this machine.
+ * Measures how an open live page affects a run's RTT. Three conditions are interleaved within one run: no viewer, a
+ * local program that reads the event stream, and a local Chromium that displays the page.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../../agent/index.ts'
@@ -19,9 +19,9 @@ const SIDES = ['nobody looks', 'a program reads', 'Chromium shows it'] as const
 type Side = (typeof SIDES)[number]
 type Turn = { readonly side: Side; readonly fromS: number; readonly toS: number }
 
-/** A browser that has just opened a page is busy with that. */
+/** Time for the browser to become idle after it opens the page. */
 const SETTLE_MS = 2000
-/** What opening a page may take. */
+/** The time allowed for opening a page. */
 const OPEN_MS_MAX = 1000
 const PROBE_INTERVAL_MS = 100
 const READER = 'for await (const _ of (await fetch(process.argv[1])).body);'

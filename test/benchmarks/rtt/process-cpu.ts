@@ -1,14 +1,14 @@
-/** CPU time of processes and of their main threads, to the nanosecond, and the memory they share fairly. */
+/** Reads from /proc the CPU time of processes and their main threads in nanoseconds, and their proportional memory. */
 import { readdirSync, readFileSync } from 'node:fs'
 
 export type CpuReading = {
   readonly atNs: number
-  /** Of all threads. */
+  /** The sum over all threads. */
   readonly processNs: number
   readonly mainThreadNs: number
 }
 
-/** Undefined when the process is gone, or the kernel does not count (no CONFIG_SCHED_INFO). */
+/** Returns undefined if the process has exited, or the kernel has no scheduler statistics (no CONFIG_SCHED_INFO). */
 export function readCpu(pid: number): CpuReading | undefined {
   try {
     const atNs = Number(process.hrtime.bigint())
@@ -23,7 +23,7 @@ export function readCpu(pid: number): CpuReading | undefined {
   }
 }
 
-/** Each page counted once, whoever maps it. */
+/** The proportional set size (PSS): each shared page is divided among the processes that map it. */
 export function proportionalBytes(pid: number): number {
   try {
     const text = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')

@@ -1,6 +1,6 @@
 /**
- * Round trips at a probe a second: the bare round trip in C, the bare round trip in TypeScript, and our agents over both
- * transports, in rounds of random order, so that what the machine does in the meantime meets all of them.
+ * Measures RTT at one probe per second: the baseline RTT in C and in TypeScript, and the built-in agents over both
+ * transports. Each round runs them in random order, so that drift of the machine affects all of them alike.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../../agent/index.ts'
@@ -21,13 +21,13 @@ import { printTable, printTargets, ratioTarget } from './targets.ts'
 export type RoundTripPlan = {
   readonly program: string
   readonly rounds: number
-  /** Between the probes of one agent, or of one pair. */
+  /** The probe interval of each agent or baseline pair. */
   readonly gapMs: number
   readonly durationMs: number
   readonly seed: number
 }
 
-/** As many agents as pairs, each probing once per gap. */
+/** The number of agents, and of baseline pairs. Each probes once per `gapMs`. */
 const PROBERS = 4
 
 const ARMS = ['C, epoll', 'TypeScript, no protocol', 'ffi', 'ffi, no spans', 'dgram'] as const
@@ -91,7 +91,7 @@ function optionsOf(arm: Arm): Pick<RunOptions, 'transport' | 'spans'> {
   return { transport: arm === 'dgram' ? 'dgram' : 'ffi', spans: arm !== 'ffi, no spans' }
 }
 
-/** Several probers at once, out of step with each other as agents are. */
+/** Runs several probers at once with random phase offsets, like those of agents. */
 export async function inPairs(
   { gapMs, durationMs }: Pick<RoundTripPlan, 'gapMs' | 'durationMs'>,
   random: () => number,
@@ -145,7 +145,7 @@ function printArms(
   printTable(columns, rows)
 }
 
-/** Everything that the thread does in the time of one cycle, timers and exports too. */
+/** All CPU time of the telemetry thread during one probe interval, including timers and exports. */
 function telemetryPerCycleS(runs: readonly AgentRun[], gapMs: number): number {
   return meanOf(runs, 'mainThreadCores') * (gapMs / 1000)
 }

@@ -1,4 +1,4 @@
-/** What rounds say about a ratio: each round is one observation, whatever is in it. */
+/** Estimates a ratio from benchmark rounds. Each round counts as one observation, however many samples it has. */
 
 import { quantileInterval } from '../../../analysis/metrics/latency/quantile-interval.ts'
 import { ROUNDS_MIN } from '../../../analysis/metrics/overhead/arms.ts'
@@ -7,11 +7,11 @@ import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 export type Ratio = {
   /** Geometric mean over the rounds. */
   readonly value: number
-  /** 95 %, from the spread between rounds; undefined where they are too few to have one. */
+  /** The 95 % interval from the spread between rounds; undefined if there are too few rounds. */
   readonly interval: readonly [number, number] | undefined
 }
 
-/** Of `above[i] / below[i]`, one pair a round, all positive. */
+/** The geometric mean of `above[i] / below[i]`, with one pair per round. All values must be positive. */
 export function ratioOfRounds(above: readonly number[], below: readonly number[]): Ratio {
   const estimate = estimateMean(above.map((value, at) => Math.log(value / (below[at] as number))))
   if (estimate === undefined) throw new Error('no rounds')
@@ -25,7 +25,7 @@ export function ratioOfRounds(above: readonly number[], below: readonly number[]
   }
 }
 
-/** Of `above[i] / below[i]`, where single rounds may be far off: the middle one. */
+/** The median of `above[i] / below[i]`, for data in which single rounds may be outliers. */
 export function medianRatio(above: readonly number[], below: readonly number[]): Ratio {
   const ratios = above.map((value, at) => value / (below[at] as number)).sort((a, b) => a - b)
   const { length } = ratios

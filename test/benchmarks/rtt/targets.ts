@@ -1,4 +1,4 @@
-/** What was reached, beside what is wanted. */
+/** Compares measured values with their targets, and prints them as a table. */
 import { plain } from '../../../harness/cli/terminal/paint.ts'
 import { type Column, table } from '../../../harness/cli/terminal/table.ts'
 import type { Ratio } from './spread.ts'

@@ -1,6 +1,6 @@
 /**
- * Something worth tracing: threads that send datagrams to each other and, in between, read and write
- * files, as fast as they are let. Until the process is ended from outside.
+ * A workload for strace: threads that exchange datagrams, and read and write files in between, as fast as they can.
+ * Runs until it is killed.
  */
 import { createSocket } from 'node:dgram'
 import { openSync, readSync, writeSync } from 'node:fs'

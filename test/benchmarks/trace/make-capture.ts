@@ -1,4 +1,4 @@
-/** A large capture of something real: strace on a busy program, until the file is long enough. */
+/** Records a large real capture by running strace on a busy program until the file is long enough. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { closeSync, openSync, readSync, statSync } from 'node:fs'
@@ -9,9 +9,9 @@ import { UserError } from '../../../harness/machine/errors.ts'
 
 const STRACE = 'strace'
 const LOOK_EVERY_MS = 100
-/** Lines of this program are shorter on average. */
+/** More than this program's average line length, so that the capture has at least the requested number of lines. */
 const LINE_BYTES = 150
-/** The program itself, compiled or not. */
+/** The traced program, compiled if this file is. */
 const BUSY = fileURLToPath(new URL(`./busy${extname(import.meta.filename)}`, import.meta.url))
 
 export async function makeCapture(path: string, lines: number): Promise<void> {
@@ -25,12 +25,12 @@ export async function makeCapture(path: string, lines: number): Promise<void> {
     if (child.pid === undefined || child.exitCode !== null) throw failed()
     size = sizeOf(path)
   }
-  // It ends as a traced program may end: in the middle of everything. strace ends with it.
+  // Kill the program in the middle of its system calls, as can happen in a real trace. strace exits with it.
   process.kill(tracedPid(path), 'SIGKILL')
   await gone
 }
 
-/** Of the program's main thread, whose call is the first. */
+/** The id of the program's main thread, which makes the first call in the capture. */
 function tracedPid(path: string): number {
   const head = Buffer.alloc(16)
   const file = openSync(path, 'r')

@@ -1,6 +1,6 @@
 /**
- * One reader reads one capture, once, in a process of its own; what it took is printed as JSON. Time
- * is the core's, all threads together: others that want the core do not count.
+ * Parses one capture with one reader in a separate process, and prints the cost as JSON. `seconds` is the CPU time of
+ * all threads, so other processes that compete for the core do not count.
  */
 import { READERS, type ReaderName } from './readers.ts'
 

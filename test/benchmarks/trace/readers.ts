@@ -1,6 +1,6 @@
 /**
- * What is measured: our scanner, and the loop that one writes for such a file in an afternoon. All of
- * them count calls and errors and sum up the time in each system call, resumed calls included.
+ * The readers under test: swimbench's scanner, and a simple regular-expression loop as the baseline. Each counts calls
+ * and errors and sums the time spent in each system call, including resumed calls.
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
@@ -21,9 +21,9 @@ type Tally = { calls: number; errors: number; seconds: number }
 export type Reading = {
   readonly lines: number
   readonly calls: number
-  /** Lines that nothing was made of. */
+  /** Lines that could not be parsed. */
   readonly unrecognized: number
-  /** By name. */
+  /** Keyed by system call name. */
   readonly tallies: Readonly<Record<string, Tally>>
 }
 

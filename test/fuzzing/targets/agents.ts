@@ -1,4 +1,4 @@
-/** What agents say, to each other and to the harness. */
+/** Fuzz targets for the messages that agents send to each other and to the harness. */
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import type { Message } from '../../../agent/protocol/message.ts'
@@ -26,7 +26,7 @@ import { fileText, target } from '../target.ts'
 
 const KEY = clusterKeys('fuzzed', 'secret').datagrams
 const SELF = '10.0.0.1:9000'
-/** Behind a checksum nothing could be changed. */
+/** The checksum header is stripped, because it would make the decoder reject every mutation. */
 const MEMBERLIST = Object.keys(DATAGRAMS).map((name) => {
   const bytes = memberlistDatagram(name as keyof typeof DATAGRAMS)
   return name === 'alive' ? bytes.subarray(5) : bytes
@@ -44,7 +44,7 @@ export const datagram = target({
   },
 })
 
-/** What is read of a stream once both sides have shown the key. */
+/** The state sync payload, which is decoded after both sides have authenticated. */
 export const state = target({
   samples: fc.sample(fc.array(member), SOME).map((members) => encodeState(members, SELF)),
   read: (input) => decodeState(input),
@@ -103,7 +103,7 @@ function encoded(one: Message): Uint8Array {
   return buffer.slice(0, encodeMessage(one, KEY, buffer, SELF))
 }
 
-/** As one that has the key would send it, or nothing behind the seal would ever be read. */
+/** Adds a valid header and authentication tag. Without them, the decoder would never reach the payload. */
 function sealed(input: Buffer): Buffer {
   const bytes = Buffer.from(input)
   if (bytes.length < HEADER_BYTES) return bytes

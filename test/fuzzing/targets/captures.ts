@@ -1,4 +1,4 @@
-/** Captures of system calls: every line is accounted for, in whatever pieces it comes. */
+/** Fuzz targets for system call captures. Every line must be accounted for, however the input is chunked. */
 import assert from 'node:assert/strict'
 import {
   BpftraceParser,

@@ -8,7 +8,7 @@ import { fileText, target, withLines } from '../target.ts'
 const ENTRY: Entry = { atS: START_S, host: 'ash', level: 'info', message: 'Suspect fir has failed' }
 const LINES = Object.values(PROGRAMS).map((write) => ({ ...ENTRY, text: write(ENTRY) }))
 
-/** A list does not say who printed it. */
+/** Observation kinds from pasted lists, which do not identify an observer. */
 const LISTED = ['listed', 'identity', 'ring', 'terminated']
 
 export const log = target({

@@ -1,4 +1,4 @@
-/** Stacks and counters of tools: whatever was read can be written in every format, and read again. */
+/** Fuzz targets for profiler output. Every parsed profile must be writable in each format, and survive a round trip. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
@@ -86,7 +86,7 @@ function canBeWritten(profiles: readonly Profile[]): void {
       assert.ok(tree.self.every((weight) => weight >= 0 && Number.isFinite(weight)))
     }
     encodePprof(profile)
-    // Beyond, numbers are not exact, and no tool counts as far.
+    // Larger counts lose floating-point precision, and no real tool produces them.
     if (threads.some(({ tree }) => [...tree.samples, ...tree.self].some(isTooMuch))) continue
     const text = foldedStacks(profile)
     const counts =

@@ -1,4 +1,4 @@
-/** What lies on disk, and may have come from anywhere: what is accepted can be shown, and stored again as it is. */
+/** Fuzz targets for stored files, which are untrusted. Every accepted record must render and survive a round trip. */
 import assert from 'node:assert/strict'
 import {
   bisectionDocument,

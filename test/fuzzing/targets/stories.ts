@@ -1,4 +1,4 @@
-/** What people bring along to be explained: logs of members, and captures of networks. */
+/** Fuzz targets for the inputs of `explain`: member logs and packet captures. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
@@ -15,7 +15,7 @@ import { fileText, target, withLines } from '../target.ts'
 
 const FOLDER = 'test/fixtures/flapping'
 const PIECE_BYTES = 61
-/** Of captures: a few packets, since a change in a later one finds nothing else. */
+/** Only the first few packets of a capture are used, because mutating later ones reaches no new code. */
 const HEAD_BYTES = 3000
 
 export const memberLog = target({

@@ -1,4 +1,4 @@
-/** A published result, and what simulated members make of the same experiment. */
+/** Shared types and helpers for repeating published experiments with simulated members. */
 import { configFrom, type PresetName, type ProtocolConfig } from '../../../agent/index.ts'
 import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
@@ -9,7 +9,7 @@ export type Result = {
   readonly what: string
   readonly published: number
   readonly simulated: number
-  /** How far the two may lie apart, as a share of what was published; undefined where they are only shown. */
+  /** The tolerance as a fraction of the published value; undefined if the values are shown but not checked. */
   readonly within: number | undefined
 }
 
@@ -33,14 +33,14 @@ export async function clusterOf(
   return cluster
 }
 
-/** What members say of a crash, in seconds after it; what they say of others is for `others`. */
+/** When a crashed member was first suspected and declared dead, in seconds after the crash. */
 export type Crash = {
   readonly suspectedS: number
-  /** By each survivor that came to think so, the first first. */
+  /** One time per survivor that declared it dead, in ascending order. */
   readonly deadS: readonly number[]
 }
 
-/** Kills a member at a random moment of the protocol period, and waits until all know. */
+/** Kills a member at a varying phase of the protocol period, and waits for full detection. */
 async function crashIn(setup: Setup): Promise<Crash> {
   let killedAtNs = Number.POSITIVE_INFINITY
   const suspectedS: number[] = []

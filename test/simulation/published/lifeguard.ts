@@ -1,6 +1,6 @@
 /**
- * What Lifeguard is good for: members that read their packets late, while their timers run on time, accuse others of
- * their own slowness (bytevader/kinship, 2026, simulated; Dadgar, Phillips, Currey 2018, real).
+ * Experiments on the problem that Lifeguard solves: a member that reads its packets late, while its timers fire on time,
+ * suspects healthy members (bytevader/kinship, 2026, simulated; Dadgar, Phillips, Currey 2018, real).
  */
 import { median } from 'simple-statistics'
 import type { ProtocolConfig } from '../../../agent/index.ts'
@@ -8,15 +8,15 @@ import { clusterOf, NEVER, type Result } from './experiment.ts'
 
 type Knobs = Partial<ProtocolConfig>
 
-/** What remains of SWIM without each of Lifeguard's three parts. */
+/** Settings that turn off each of Lifeguard's three components. */
 const NO_PROBING: Knobs = { localHealthMax: 0, nack: false }
 const NO_SUSPICION: Knobs = { confirmationCount: 0, suspicionStretch: 1 }
 const NO_BUDDY: Knobs = { buddy: false }
 const PLAIN: Knobs = { ...NO_PROBING, ...NO_SUSPICION, ...NO_BUDDY }
 const HALF_MS = 60_000
 /**
- * There, each packet is read 0.5 to 2.5 s late, in order: whoever waits for all before it waits for 2.1 s, at the 10 to
- * 20 packets a second that such a member gets.
+ * The published simulation delays each packet by 0.5 to 2.5 s and delivers them in order. At the 10 to 20 packets per
+ * second that such a member receives, waiting for all earlier packets gives an effective delay of 2.1 s.
  */
 const STARVED_MS = 2100
 
@@ -50,7 +50,7 @@ const CELLS: readonly Cell[] = [
   },
 ]
 
-/** 50 members, of which a healthy one crashes after a minute. */
+/** Runs clusters of 50 members, in which a healthy member crashes after a minute. */
 export async function lifeguardGrid(share: number): Promise<Result[]> {
   const results: Result[] = []
   const runs = Math.ceil(100 * share)
@@ -109,7 +109,7 @@ async function accusationsIn(
   return { suspicions, deadS }
 }
 
-/** By what is switched on: the share of plain SWIM's false deaths that was left in the paper. */
+/** For each enabled component, the paper's false deaths as a fraction of those with plain SWIM. */
 const ARMS = [
   ['local health in probing', { ...NO_SUSPICION, ...NO_BUDDY }, 0.677],
   ['suspicions that wait for confirmations', { ...NO_PROBING, ...NO_BUDDY }, 0.03],
@@ -120,7 +120,7 @@ const ANOMALY_MS = 16_000
 const BETWEEN_MS = 2000
 const ANOMALIES = 6
 
-/** The paper stops members from reading for a while, again and again; its grid of times and numbers is larger. */
+/** As in the paper, some members repeatedly stop reading packets. The paper covers more durations and member counts. */
 export async function lifeguardArms(share: number): Promise<Result[]> {
   const runs = Math.ceil(20 * share)
   const deathsWith = async (knobs: Knobs) => {
@@ -142,7 +142,7 @@ export async function lifeguardArms(share: number): Promise<Result[]> {
   return results
 }
 
-/** How often somebody healthy was declared dead, by whomever. */
+/** Counts how often any member declared a healthy member dead. */
 async function falseDeathsIn(knobs: Knobs, seed: number): Promise<number> {
   let deaths = 0
   const setup = { nodes: 50, seed, preset: 'lan', knobs } as const

@@ -1,12 +1,12 @@
-/** How soon crashes are known with the settings of memberlist for local networks: its closed form, and real processes. */
+/** Compares detection times at memberlist's LAN settings with its closed-form estimate and with real processes. */
 import { median } from 'simple-statistics'
 import { crashes, type Result } from './experiment.ts'
 
 const SIZES = [50, 100, 300, 1000]
-/** In all clusters of a size together. */
+/** Limits the number of runs: the total member count over all clusters of one size. */
 const CRASHED_MEMBERS = 40_000
 
-/** The first verdict among `nodes` members, at the median. */
+/** The median time until the first member declares a crashed member dead, for each cluster size. */
 export async function memberlistSettings(share: number): Promise<Result[]> {
   const results: Result[] = []
   for (const nodes of SIZES) {
@@ -38,7 +38,7 @@ export async function memberlistProcesses(share: number): Promise<Result[]> {
       what: 'seconds from the first survivor that knows to the last, at the median',
       published: 0.38,
       simulated: median(all.map(({ deadS }) => (deadS.at(-1) ?? 0) - (deadS[0] ?? 0))),
-      // Our members pass news on at once, and memberlist with its next tick.
+      // Not checked: the built-in agent gossips an update immediately, whereas memberlist waits for its next tick.
       within: undefined,
     },
   ]

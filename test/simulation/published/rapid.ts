@@ -1,14 +1,14 @@
-/** What the authors of Rapid (Suresh et al., USENIX ATC 2018) saw of memberlist at a thousand processes. */
+/** Repeats the Rapid paper's experiments on a thousand memberlist processes (Suresh et al., USENIX ATC 2018). */
 import type { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { clusterOf, NEVER, type Result } from './experiment.ts'
 
-/** One member in a hundred hears nothing for 20 s in every 40. */
+/** One member in a hundred has its inbound packets dropped for 20 s out of every 40. */
 const DEAF_MS = 20_000
 const TURNS = 3
 const STEP_MS = 1000
 const JOINED_MS_MAX = 120_000
 
-/** `share`: of a thousand members. */
+/** `share` is the fraction of a thousand members to simulate. */
 export async function rapidUnstable(share: number): Promise<Result[]> {
   const nodes = Math.ceil(1000 * share)
   const cluster = await clusterOf({ nodes, seed: 1, preset: 'lan' })
@@ -31,7 +31,7 @@ export async function rapidUnstable(share: number): Promise<Result[]> {
   return [{ what, published: 0, simulated: agreed / steps, within: undefined }]
 }
 
-/** All but one start at the same moment. */
+/** All members except the seed start at the same moment. */
 export async function rapidStart(share: number): Promise<Result[]> {
   const nodes = Math.ceil(1000 * share)
   const cluster = await clusterOf({ nodes: 1, seed: 1, preset: 'lan' })

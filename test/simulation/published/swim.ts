@@ -1,4 +1,4 @@
-/** The formulas of the SWIM paper (Das, Gupta, Motivala 2002), at 50 members that do what it says and nothing else. */
+/** Checks the formulas of the SWIM paper (Das, Gupta, Motivala 2002) against 50 members that run plain SWIM. */
 import { mean } from 'simple-statistics'
 import { clusterOf, crashes, NEVER, type Result } from './experiment.ts'
 
@@ -28,7 +28,7 @@ export async function swim(share: number): Promise<Result[]> {
     {
       what: 'periods until a crash is noticed, on the average',
       published: 1 / (1 - Math.exp(-1)),
-      // A ping that nobody answers is noticed one period later.
+      // An unanswered ping leads to a suspicion one period later.
       simulated: mean(detected.map(({ suspectedS }) => Math.ceil(suspectedS - 1))),
       within: 0.08,
     },

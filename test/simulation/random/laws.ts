@@ -1,4 +1,4 @@
-/** What holds of every word that members say, whatever happens to them. */
+/** Invariants that every event from a member must satisfy, in any scenario. */
 import assert from 'node:assert/strict'
 import { supersedes } from '../../../agent/index.ts'
 import { areFarApart } from '../../../agent/protocol/precedence.ts'
@@ -7,9 +7,9 @@ import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts
 type Told = Extract<HeardEvent, { event: 'member' }>
 
 export class Laws {
-  /** By who thinks so and of whom, in its present life. */
+  /** The latest state change by observer and peer, since the observer last started. */
   readonly #views = new Map<string, Map<string, Told>>()
-  /** So that a run in which nothing happened shows. */
+  /** Event counts, which reveal a run in which nothing happened. */
   readonly seen = { suspicions: 0, deaths: 0, refutations: 0, cycles: 0 }
 
   take(event: HeardEvent): void {
@@ -35,7 +35,7 @@ export class Laws {
     if (state === 'dead') this.seen.deaths += 1
     if (state === 'alive' && before?.state === 'suspect') this.seen.refutations += 1
     if (before === undefined || before.state === 'reaped' || state === 'reaped') return
-    // It calls itself something else, which lines do not tell.
+    // Only the peer's metadata changed, and the event does not include it.
     if (state === 'alive' && before.state === 'alive' && before.incarnation === incarnation) return
     const claims = [
       { status: state, incarnation },

@@ -1,4 +1,4 @@
-/** Looks for scenarios that no member can take: `npm run check:simulation -- --seeds 4096 --minutes 5`. */
+/** Searches for scenarios that break an invariant: `npm run check:simulation -- --seeds 4096 --minutes 5`. */
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { formatCount } from '../../../analysis/index.ts'

@@ -1,4 +1,4 @@
-/** Has a random scenario happen to a simulated cluster. Throws where a law is broken, or where members do not agree in the end. */
+/** Runs a random scenario on a simulated cluster. Throws if an invariant is violated or the cluster does not converge. */
 import assert from 'node:assert/strict'
 import { configFrom, seededRandom, suspicionTimeoutMs } from '../../../agent/index.ts'
 import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
@@ -9,9 +9,9 @@ import type { Act, RandomScenario } from './scenario.ts'
 
 const NEVER = new AbortController().signal
 const JOIN_GAP_MS = 20
-/** With fewer running there is nobody left who knows of the others. */
+/** With fewer running members, none would remember the rest of the cluster. */
 const RUNNING_MIN = 2
-/** Until those find each other again who took each other for dead: they ask in turns, rarely. */
+/** Time for members that declared each other dead to reconnect. They retry dead members rarely, one at a time. */
 const REUNION_MS = 300_000
 
 export type Happened = Laws['seen'] & { acts: number; lies: number; agreedMs: number }
@@ -20,7 +20,7 @@ export async function perform(scenario: RandomScenario): Promise<Happened> {
   const { nodes, seed, preset, acts } = scenario
   const laws = new Laws()
   const options = { seed, protocol: configFrom(preset) }
-  // Half of them know each other from the start, the others join.
+  // With an even seed, the cluster starts converged. With an odd seed, the members join one by one.
   const whole = seed % 2 === 0 ? nodes : 1
   const cluster = new SimulatedCluster({ ...options, nodes: whole }, (_, event) => laws.take(event))
   while (cluster.addresses.length < nodes) {
@@ -35,13 +35,13 @@ export async function perform(scenario: RandomScenario): Promise<Happened> {
   await run.calm()
   const calmAtNs = cluster.nowNs()
   const isAgreed = () => cluster.views.isAgreed && run.isKnownGone()
-  // Some may believe that a dead member lives until they have probed it themselves.
+  // A member may consider a dead member alive until it probes that member itself.
   const { length: members } = cluster.running
   const roundMs = members * options.protocol.probeIntervalMs
   const verdictMs = 2 * roundMs + suspicionTimeoutMs(options.protocol, members, 0)
   const calmMs = REUNION_MS + verdictMs
   const hasAgreed = await cluster.until(isAgreed, calmMs, NEVER)
-  // Without anti-entropy, as in the SWIM paper, whoever was declared dead by all is lost to them for ever.
+  // Without anti-entropy, as in the SWIM paper, a member that all others declared dead never rejoins.
   const mustAgree = options.protocol.antiEntropyMs > 0
   assert.ok(
     hasAgreed || !mustAgree,
@@ -57,9 +57,9 @@ class Performance {
   readonly #disturbances: Disturbance[] = []
   readonly #paused = new Set<string>()
   readonly #random: () => number
-  /** What liars have said, to be said again. */
+  /** The false messages sent so far, kept for replay. */
   readonly #lies: Scene['cluster']['sent'][number][] = []
-  /** Acts that did something, lies among them. */
+  /** The number of actions that had an effect, including false updates. */
   done = 0
   lies = 0
 
@@ -87,14 +87,14 @@ class Performance {
     this.done += 1
   }
 
-  /** Everything ends that was done to them, but death. */
+  /** Ends all network faults and pauses. Killed members stay down. */
   async calm(): Promise<void> {
     for (const disturbance of this.#disturbances.splice(0)) await disturbance.end()
     for (const member of this.#paused) this.#cluster.resume(member)
     this.#paused.clear()
   }
 
-  /** Whether nobody takes a member that is gone for alive. */
+  /** Whether every stopped member is no longer considered alive by any member. */
   isKnownGone(): boolean {
     const { addresses, running, views } = this.#cluster
     return addresses.every((member) => running.includes(member) || views.aliveBy(member) === 0)
@@ -116,7 +116,7 @@ class Performance {
       members: running.filter((one) => one !== liar),
       isInside: true,
       random: this.#random,
-      // Not that others have left: nobody looks for those, and who believes it while it is cut off stays alone.
+      // No false "left" updates: members never reconnect to one that left, so a partitioned member would stay isolated.
       accusations: ['suspect', 'dead'],
       cluster: {
         sent: this.#lies,

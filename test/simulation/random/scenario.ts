@@ -1,14 +1,14 @@
-/** Anything that can happen to a cluster, in any order: what fast-check makes up, and shrinks to the least that still fails. */
+/** Generates random sequences of faults and membership changes with fast-check, which also shrinks a failing sequence. */
 import fc from 'fast-check'
 import { PRESETS, type PresetName } from '../../../agent/index.ts'
 import type { Conditions } from '../../../harness/network/conditions/conditions.ts'
 import { LIES } from '../../support/liars.ts'
 
-/** Members by number, of all that there ever were. */
+/** Members are identified by their index among all members that ever joined. */
 export type Act =
   | { readonly kind: 'kill' | 'restart' | 'pause' | 'resume' | 'leave'; readonly member: number }
   | { readonly kind: 'join' }
-  /** A member says what is not so. */
+  /** A member sends false updates. */
   | { readonly kind: 'lie'; readonly member: number; readonly what: keyof typeof LIES }
   | {
       readonly kind: 'disturb'
@@ -23,7 +23,7 @@ export type RandomScenario = {
   readonly preset: PresetName
   readonly nodes: number
   readonly seed: number
-  /** Each with how long it goes on undisturbed afterwards. */
+  /** Each action is paired with the time to wait after it. */
   readonly acts: readonly (readonly [act: Act, thenMs: number])[]
 }
 
@@ -63,7 +63,7 @@ const act: fc.Arbitrary<Act> = fc.oneof(
   fc.constant({ kind: 'heal' } as const),
 )
 
-/** Of about so long altogether, before it becomes calm. */
+/** `durationMs` is the approximate total time of the actions, before all faults end. */
 export function randomScenario(nodes: number, durationMs: number): fc.Arbitrary<RandomScenario> {
   const acts = Math.max(1, Math.round(durationMs / 4000))
   return fc.record({

@@ -1,9 +1,9 @@
-/** Tries random scenarios, and makes the first that fails smaller for a while. */
+/** Runs random scenarios, and shrinks the first failing one for a limited time. */
 import fc from 'fast-check'
 import { type Happened, perform } from './perform.ts'
 import { randomScenario } from './scenario.ts'
 
-/** A scenario of minutes has tens of thousands of smaller ones that fail too. */
+/** Shrinking needs a limit: a scenario of several minutes has tens of thousands of smaller variants that also fail. */
 const SHRINKING_MS = 120_000
 
 export type Search = {
@@ -14,9 +14,9 @@ export type Search = {
 }
 
 export async function search({ seeds, durationMs, members, seed }: Search): Promise<{
-  /** Undefined where all went well. */
+  /** Undefined if every scenario passed. */
   readonly problem: string | undefined
-  /** What happened in all scenarios together. */
+  /** Event counts summed over all scenarios. */
   readonly seen: Readonly<Record<keyof Omit<Happened, 'agreedMs'>, number>>
 }> {
   const seen = { acts: 0, lies: 0, suspicions: 0, deaths: 0, refutations: 0, cycles: 0 }
