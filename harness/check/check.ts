@@ -31,7 +31,6 @@ import { abandonRun, listRuns } from '../records/store/store.ts'
 import { writePage } from '../records/write-report.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
-import { ownAgent } from '../subjects/own-agent.ts'
 import { CASES } from './cases/registry.ts'
 import { type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
 import { type CaseRun, shownRun, summarize } from './summary.ts'
@@ -55,9 +54,8 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   const id = before?.id ?? newId('check', startedAt)
   const folder = resumed ?? join(plan.resultsDir, id)
   const traces = join(plan.tracesDir, id)
-  const subject = program ?? ownAgent()
-  const programs = { [subject.name]: await fingerprintOf(subject) }
-  const pinned = { ...settings, subject: subject.name, cases, attempts, limits, notGuaranteed }
+  const programs = { [program.name]: await fingerprintOf(program) }
+  const pinned = { ...settings, subject: program.name, cases, attempts, limits, notGuaranteed }
   const seeds = simulation && { runs: simulation.runs }
   await pinConditions(folder, { programs, settings: { ...pinned, ...seeds } }, context)
   const finished: Finished = new Map()

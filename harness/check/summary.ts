@@ -48,7 +48,7 @@ export function summarize(
         reason === 'interrupted' || (result === 'failed' && runs.length < planned),
     ),
     implementation: {
-      name: reported?.name ?? run.program?.name ?? 'swimbench',
+      name: reported?.name ?? run.program.name,
       version: reported?.version ?? null,
     },
     command,

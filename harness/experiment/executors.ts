@@ -1,13 +1,15 @@
 /** The backends that perform one attempt at a trial: clusters of processes, or simulations in worker threads. */
+
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { readEnvironment } from '../machine/environment.ts'
 import { raisePriority } from '../run/pool/pool-priority.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
 import { RunQueue } from '../run/pool/run-queue.ts'
 import { recordRun } from '../run/run.ts'
 import type { RunObserver, RunOptions } from '../run/run-options.ts'
-import { readSurroundings, Simulator } from '../run/simulation/simulator.ts'
+import { Simulator } from '../run/simulation/simulator.ts'
 
 /** The most clusters at once; `auto` is as many as CPU and memory allow. */
 export type Jobs = number | 'auto'
@@ -66,13 +68,13 @@ function clustersForRepeat(rejected: RunRecord | undefined): number | undefined 
 
 /** One thread per core, started on demand. */
 export async function simulationExecutor(): Promise<Executor> {
-  const surroundings = await readSurroundings()
+  const environment = await readEnvironment()
   const threads = new AsyncDisposableStack()
   const idle: Simulator[] = []
   return {
     width: availableParallelism(),
     async run(options, observer) {
-      const thread = idle.pop() ?? threads.use(new Simulator(surroundings))
+      const thread = idle.pop() ?? threads.use(new Simulator(environment))
       const record = await thread.run(options, options.simulator && observer)
       idle.push(thread)
       return record

@@ -1,5 +1,7 @@
 /** `simulate`: its options, and the function that makes a single run, a sweep or advice on settings. */
+
 import { runsToTell } from '../../analysis/searches/advising/wish.ts'
+import { readCommit } from '../machine/commit.ts'
 import { parseDuration } from '../machine/duration.ts'
 import {
   duration,
@@ -15,7 +17,7 @@ import {
 } from '../machine/option.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { refuseUndecidable } from '../run/refuse-undecidable.ts'
-import { directOptions, type RunOptions } from '../run/run-options.ts'
+import { directOptions, type RunOptions, soleAgent } from '../run/run-options.ts'
 import { plannedScenario } from '../run/scenarios/planned-scenario.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { chooseSettings } from '../subjects/settings.ts'
@@ -216,7 +218,7 @@ async function subjectOptions(
       )
     }
     const { preset, protocol } = chooseSettings(swimbench, request)
-    return { preset, protocol }
+    return { preset, protocol, program: soleAgent(await readCommit()) }
   }
   if (parseDuration(spec).ok)
     refuse(`unexpected argument ${spec}`, `Did you mean --duration ${spec}?`)

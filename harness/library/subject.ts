@@ -3,7 +3,7 @@
 import type { SimulatedSubject } from '../cluster/simulation/library/simulated-subject.ts'
 import { parseDuration } from '../machine/duration.ts'
 import { refuse, type Values } from '../machine/option.ts'
-import type { RunOptions } from '../run/run-options.ts'
+import { type RunOptions, soleAgent } from '../run/run-options.ts'
 import type { Subject } from '../subjects/subject.ts'
 import { readOwnSettings } from './options/own-settings.ts'
 import { type protocolOptions, settingsRequest } from './options/protocol.ts'
@@ -39,7 +39,10 @@ export async function openMeasured(
   if (!program.isOurs && (realtime || transport !== 'auto')) {
     refuse(`${realtime ? '--realtime' : '--transport'} does not apply to ${program.name}`)
   }
-  return { ...subject, run: { preset, protocol, ...(!program.isOurs && { program }) } }
+  return {
+    ...subject,
+    run: { preset, protocol, program: program.isOurs ? soleAgent(program.commit) : program },
+  }
 }
 
 /** Validates the settings of `--set` with the library's simulator. Returns undefined if there are none. */

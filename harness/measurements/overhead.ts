@@ -28,6 +28,7 @@ import { refuse } from '../machine/option.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
 import { findMeasurement } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
+import { type MeasuredProgram, soleAgent } from '../run/run-options.ts'
 import { openSubject } from '../subjects/subject.ts'
 import { ARMS, type Arm } from './overhead-arms.ts'
 
@@ -64,8 +65,10 @@ export async function measureOverhead(
   const { signal, observer } = context
   const { keepDir, seed, rounds } = options
   const { arms, skipped } = await measurableArms(options.arms, observer)
+  const subject = await openSubject()
+  const program = soleAgent(subject.program.commit)
   const trials = shuffledRounds(arms, rounds, seed).map(({ item, round }) =>
-    trialOf(item, round, options),
+    trialOf(item, round, options, program),
   )
   const folder = resumed ?? join(unfinishedDir(), newId('overhead'))
   const resultsDir = keepDir === undefined ? folder : join(keepDir, 'results')
@@ -75,7 +78,7 @@ export async function measureOverhead(
     const suggestion = 'Use another --seed or --keep folder, or continue with --resume latest.'
     refuse(`run ${taken.name} already exists in ${resultsDir}`, suggestion)
   }
-  const programs = { swimbench: await (await openSubject()).fingerprint() }
+  const programs = { swimbench: await subject.fingerprint() }
   await pinConditions(folder, { programs, settings: options }, context)
   observer.note(
     `${plural(trials.length, 'run')}, about ${roughly(expectedMs(trials))}; seed ${seed}`,
@@ -157,7 +160,12 @@ async function measurableArms(
   })
 }
 
-function trialOf(arm: Arm, round: number, options: OverheadOptions): ArmTrial {
+function trialOf(
+  arm: Arm,
+  round: number,
+  options: OverheadOptions,
+  program: MeasuredProgram,
+): ArmTrial {
   const { nodes, durationMs, warmupMs, preset, protocol, transport, seed, rounds } = options
   return {
     name: `overhead-${seed}-${round}-${arm.name}`,
@@ -165,6 +173,7 @@ function trialOf(arm: Arm, round: number, options: OverheadOptions): ArmTrial {
     arm: arm.name,
     round,
     options: {
+      program,
       nodes,
       durationMs,
       warmupMs,

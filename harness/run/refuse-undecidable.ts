@@ -55,7 +55,7 @@ export function refuseUndecidable(
     members: nodes,
     answeredMin: answeredMin(nodes, planned),
     // For such programs the probe interval is only assumed, or other requests count as probes too.
-    isRateUnknown: program?.isOurs === false && (preset === null || program.decoder === undefined),
+    isRateUnknown: !program.isOurs && (preset === null || program.decoder === undefined),
     crashS,
     crashes,
     isPlayedWith,

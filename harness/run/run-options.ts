@@ -1,4 +1,5 @@
 /** The options of a run, and its progress events. */
+
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
@@ -11,11 +12,22 @@ import { choice, integer, optionType, refuse, toggle, type Values } from '../mac
 import type { ToolName } from '../machine/tools/tool.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
+import { ownAgent } from '../subjects/own-agent.ts'
 import type { Spectator } from './live/spectator.ts'
 import type { Partner } from './rendezvous.ts'
 
-/** A program other than this build's agent, and its commit. */
-export type MeasuredProgram = MemberProgram & { readonly commit: RunRecord['commit'] }
+/** The program that a run measures, and its commit. */
+export type MeasuredProgram = MemberProgram & {
+  readonly commit: RunRecord['commit']
+  /** It is this build's agent and is compared with nothing, so it may use features that older builds lack. */
+  readonly isSoleAgent?: true
+}
+
+/** The built-in agent as the only subject of a measurement. Its notes concern comparisons, so it has none. */
+export function soleAgent(commit: RunRecord['commit']): MeasuredProgram {
+  const { notes: _, ...agent } = ownAgent()
+  return { ...agent, commit, isSoleAgent: true }
+}
 
 /** Enough for a day of four agents that probe once a second, or for 40 minutes at 400 probes a second. */
 export const TRACES_BYTES_MAX = 2 * 1024 ** 3
@@ -125,8 +137,7 @@ export interface RunOptions extends Pick<Direct, Always>, Partial<Omit<Direct, A
   readonly phasePosition?: PhasePosition
   /** Set if the other side of a comparison runs at the same time. */
   readonly partner?: Partner | undefined
-  /** Default: the built-in agent. */
-  readonly program?: MeasuredProgram
+  readonly program: MeasuredProgram
   /** Write the report and charts. Default: true. `swimbench report` can do it later. */
   readonly report?: boolean
   readonly thresholds?: readonly Threshold[]

@@ -15,13 +15,11 @@ import { usesReceiver } from '../cluster/telemetry/routing.ts'
 import { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
 import { bystandersStandBack } from '../machine/bystanders.ts'
 import { staySmall } from '../machine/collect-garbage.ts'
-import { readCommit } from '../machine/commit.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import { newRunId } from '../records/store/run-id.ts'
 import { abandonRun, createRun, type RunFolders } from '../records/store/store.ts'
-import { ownAgent } from '../subjects/own-agent.ts'
 import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { Journal } from './journal/journal.ts'
 import { MeasuredRun } from './measured-run.ts'
@@ -84,10 +82,8 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   const isParallel = monitor?.isParallel === true
   const state = () => run.state(options.nodes)
   using phases = new RunPhases(plan.observer, state, options.bareRtt ? 'bare-rtt' : 'starting')
-  const [[machine, ticksPerSecond], commit] = await Promise.all([
-    isParallel ? readMachineOnce() : readMachine(),
-    options.program === undefined ? readCommit() : options.program.commit,
-  ])
+  const [machine, ticksPerSecond] = await (isParallel ? readMachineOnce() : readMachine())
+  const { commit } = options.program
   await using hosts = await openHosts(run, plan)
   const diskNote = roomNote(options)
   if (diskNote !== undefined) plan.observer.note(diskNote)
@@ -113,7 +109,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
       : new Journal(run, sampler, { ...plan, environment, commit })
     await runBareRtt.measureBefore()
     phases.enter('starting')
-    const measured = await measure(run, plan, { phases, sampler, commit, hosts })
+    const measured = await measure(run, plan, { phases, sampler, hosts })
     await runBareRtt.measureAfter()
     return measured
   })
@@ -177,7 +173,6 @@ type Surroundings = {
   readonly sampler: CostSampler
   /** Undefined if the members run on this machine. */
   readonly hosts: Hosts | undefined
-  readonly commit: RunRecord['commit']
 }
 
 /** Starts the cluster and measures it. When this returns, the members are gone and all raw data is on disk. */
@@ -216,17 +211,16 @@ async function measure(run: MeasuredRun, plan: RunPlan, surroundings: Surroundin
 function clusterSpec(
   run: MeasuredRun,
   { options, folders, scenario }: RunPlan,
-  { hosts, commit }: Surroundings,
+  { hosts }: Surroundings,
   receiver: Receiver | undefined,
 ): ClusterSpec {
-  // A program that was given may be compared with older builds of our agent, which have no key and no report interval.
-  const subject = options.program
-    ? { program: options.program, key: false as const }
-    : { program: ownAgent(), reportMs: reportIntervalMs(options), startsWithSeed: true }
-  const { name, rttSource } = subject.program
+  const { name, rttSource, commit, isSoleAgent } = options.program
   return {
     ...options,
-    ...subject,
+    // Older builds of our agent have no key and no report interval, so neither side of a comparison gets them.
+    ...(isSoleAgent
+      ? { reportMs: reportIntervalMs(options), startsWithSeed: true }
+      : { key: false }),
     name: folders.id,
     signal: run.stop,
     hosts,

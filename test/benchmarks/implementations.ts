@@ -44,14 +44,12 @@ async function outcomeOf(scenario: string, name: string): Promise<string> {
   await using base = await temporaryFolder()
   const preset = findImplementation(name).presets.find((one) => one === PRESET)
   const { run: measured } = await openMeasured(name, { preset }, console.error)
-  const { program, ...settings } = measured
   const options = shortRun(base.path, {
     scenario,
     nodes: 4,
     spans: false,
     durationMs: Number(values.seconds) * 1000,
-    ...settings,
-    ...(program !== undefined && { program }),
+    ...measured,
   })
   try {
     const record = await recordRun(options, { progress() {}, note() {} })

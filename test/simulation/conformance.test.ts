@@ -15,7 +15,7 @@ import { seedCount } from '../support/seed-count.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const surroundings = { environment: await readEnvironment(), commit: null }
+const environment = await readEnvironment()
 
 const PRESET_NAMES = ['default', 'resilient'] as const
 
@@ -38,7 +38,7 @@ for (const [preset, name] of PRESET_NAMES.flatMap((one) =>
       protocol,
     })
     for (let seed = 1; seed <= (preset === 'default' ? seedCount(3) : 1); seed++) {
-      const record = await simulateRun({ ...options, seed, name: `seed-${seed}` }, surroundings)
+      const record = await simulateRun({ ...options, seed, name: `seed-${seed}` }, environment)
       const { result, observed } = judgeCase(record, limits, exemption)
       assert.equal(result, expected, `seed ${seed}: ${observed}`)
     }

@@ -10,7 +10,7 @@ import { seedCount } from '../support/seed-count.ts'
 import { shortRun } from '../support/short-run.ts'
 
 const SEEDS = seedCount(3)
-const NOWHERE = { environment: {} as RunRecord['environment'], commit: null }
+const NOWHERE = {} as RunRecord['environment']
 
 async function simulated(
   scenario: string,

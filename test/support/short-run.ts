@@ -2,16 +2,20 @@
  * Whole runs with real agents, kept short: a protocol some times faster than the default, and neither a report nor
  * spans unless a test looks at them, because either takes as long as most of these runs.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { configFrom } from '../../agent/index.ts'
+import { readCommit } from '../../harness/machine/commit.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunObserver, RunOptions, RunProgress } from '../../harness/run/run-options.ts'
+import { soleAgent } from '../../harness/run/run-options.ts'
 import { type ToldRecord, told } from './told-record.ts'
 
 const PATIENCE_MS = 30_000
+const AGENT = soleAgent(await readCommit())
 
 export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptions {
   return {
@@ -31,6 +35,7 @@ export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptio
     }),
     seed: 42,
     scenarioOptions: {},
+    program: AGENT,
     name: undefined,
     spans: false,
     transport: 'auto',

@@ -108,7 +108,7 @@ export async function adviseSubject(
 
 async function searchOf(asked: AdviceRequest): Promise<Search> {
   const { program, nodes, weather = {} } = asked.options
-  const library = program?.name ?? ''
+  const library = program.name
   if (!isAdvisable(library)) {
     refuse(`--advise does not know the settings of ${library}`, 'Compare settings with --sweep.')
   }
@@ -159,7 +159,7 @@ function plannedPoint(
 
 /** A checkout may have other defaults than the releases. */
 function labelOf(candidate: Candidate | undefined, { options }: Search): string {
-  const isRelease = options.program?.checkout === undefined
+  const isRelease = options.program.checkout === undefined
   return candidate === undefined || (candidate.isDefault && isRelease)
     ? DEFAULTS_LABEL
     : candidate.label

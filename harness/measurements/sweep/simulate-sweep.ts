@@ -26,7 +26,6 @@ import type { RunOptions } from '../../run/run-options.ts'
 import { plannedScenario } from '../../run/scenarios/planned-scenario.ts'
 import { fingerprintOf } from '../../subjects/fingerprint.ts'
 import { configOverrides, configure } from '../../subjects/memberlist/settings.ts'
-import { openSubject } from '../../subjects/subject.ts'
 import { type MeasuredSweep, openSweep, runSweep, type SweepRequest } from './sweep.ts'
 
 type Point = SurveyPlan['points'][number]
@@ -37,7 +36,7 @@ export async function simulateSweep(
 ): Promise<MeasuredSweep> {
   const options = variations.map((variation) => variation.options)
   const points = variations.map(({ settings, options: { program } }) => ({
-    side: program?.name ?? 'swimbench',
+    side: program.name,
     settings,
   }))
   const survey = await openSweep(
@@ -127,7 +126,7 @@ export async function conditionsOf(options: readonly RunOptions[]): Promise<Cond
       ...(simulator && { own: simulator.own }),
     }),
   )
-  const program = options[0]?.program ?? (await openSubject()).program
+  const { program } = options[0] as RunOptions
   const scenarios = options.map(({ scenario }) => scenario)
   return {
     programs: { [program.name]: await fingerprintOf(program) },

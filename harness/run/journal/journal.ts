@@ -151,7 +151,7 @@ function headerOf({ startedAt, environment, commit, options, scenario }: Plan) {
     options: plain,
     startedAt: startedAt.toISOString(),
     scenario: { ...scenario, scenario: { options: scenario.scenario.options } },
-    program: program && {
+    program: {
       name: program.name,
       version: program.version,
       notes: program.notes,

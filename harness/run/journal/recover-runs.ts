@@ -18,6 +18,7 @@ import type { MeasuredProcess } from '../recording/agent-life.ts'
 import { keepRun, type MeasuredFacts } from '../recording/keep-run.ts'
 import { Measurement } from '../recording/measurement.ts'
 import { oldNewsS } from '../recording/view-log.ts'
+import { soleAgent } from '../run-options.ts'
 import {
   JOURNAL_VERSION,
   type JournalEntry,
@@ -59,7 +60,10 @@ async function recoveredFacts(id: string, path: string): Promise<MeasuredFacts> 
   const options = {
     ...header.options,
     report: false,
-    program: program && { ...program, suspicionTimeoutMs: () => program.suspicionMs },
+    // Earlier releases stored no program for the built-in agent.
+    program: program
+      ? { ...program, suspicionTimeoutMs: () => program.suspicionMs }
+      : soleAgent(header.commit),
   } as unknown as MeasuredFacts['options']
   const extent = await readExtent(path)
   const replayed = await replay(path, options, extent.completeUntilNs)

@@ -54,7 +54,7 @@ export class LiveView {
     const probes = new ProbeSample(LIVE_PROBES_MAX)
     measurement.cycles.watcher = (cycle) => probes.append(cycle)
     const settings = settingsInForce(this.#options, measurement.lives[0]?.ready?.settings)
-    const name = this.#options.program?.name ?? 'swimbench'
+    const { name } = this.#options.program
     const implementation = { name, version: null, transport: null, ...settings }
     return {
       nowS: () => elapsedS(parts),

@@ -95,12 +95,12 @@ export class RunQueue implements Disposable {
   #candidate({ options, monitor, clustersMax }: Entry): Candidate {
     const cost = monitor.cost ?? this.#costs.get(kindOf(options))
     const { nodes, isBursty, program } = options
-    return { nodes, cost, clustersMax, isBursty, isOurs: program?.isOurs ?? true }
+    return { nodes, cost, clustersMax, isBursty, isOurs: program.isOurs }
   }
 }
 
 function programOf({ program, protocol }: RunOptions): string {
-  return [program?.name, protocol.probeIntervalMs].join(' ')
+  return [program.name, protocol.probeIntervalMs].join(' ')
 }
 
 function kindOf(options: RunOptions): string {

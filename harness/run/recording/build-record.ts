@@ -19,7 +19,6 @@ import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
 import type { Setting } from '../../subjects/implementation.ts'
-import { ownAgent } from '../../subjects/own-agent.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { PlannedScenario } from '../scenarios/planned-scenario.ts'
 import type { AgentLife } from './agent-life.ts'
@@ -155,9 +154,9 @@ type Ready = AgentLife['ready']
 
 function implementationOf(options: RunOptions, ready: Ready): RunRecord['implementation'] {
   return {
-    name: ready?.implementation?.name ?? options.program?.name ?? 'swimbench',
-    version: ready?.implementation?.version ?? options.program?.version ?? null,
-    ...(options.program?.notes && { notes: [...options.program.notes] }),
+    name: ready?.implementation?.name ?? options.program.name,
+    version: ready?.implementation?.version ?? options.program.version ?? null,
+    ...(options.program.notes && { notes: [...options.program.notes] }),
     transport: ready?.transport ?? null,
     ...settingsInForce(options, ready?.settings),
   }
@@ -165,15 +164,13 @@ function implementationOf(options: RunOptions, ready: Ready): RunRecord['impleme
 
 /** Whether state changes are known only from the members' own output, which may leave some states out. */
 function reportsOwnStates({ options, witnessed }: RunFacts): boolean {
-  return (
-    options.program?.isOurs === false && witnessed === undefined && options.simulator === undefined
-  )
+  return !options.program.isOurs && witnessed === undefined && options.simulator === undefined
 }
 
 function suspectReportsOf(facts: RunFacts): RunRecord['implementation']['suspectReports'] {
   if (!reportsOwnStates(facts)) return undefined
   if (facts.measurement.views.hasSuspicions) return 'seen'
-  return facts.options.program?.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
+  return facts.options.program.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
 }
 
 function measuredUnder(
@@ -232,15 +229,15 @@ export function settingsInForce(
     ...asked,
     ...Object.fromEntries(reportedNames.map((name) => [name, reported[name]])),
   } as ProtocolConfig
-  const given = (program ?? ownAgent()).settings
+  const given = program.settings
   const ownDefaults = reportedNames.filter((name) => !given.includes(name))
   const settings = [...given, ...ownDefaults]
-  const ownTimeoutMs = program?.suspicionTimeoutMs?.(protocol, nodes)
+  const ownTimeoutMs = program.suspicionTimeoutMs?.(protocol, nodes)
   const suspicion = {
     leastS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, nodes)) / 1000,
     mostS: (ownTimeoutMs ?? suspicionTimeoutMs(protocol, nodes, 0)) / 1000,
   }
-  const own = Object.entries((simulator ?? program)?.own ?? {}).map(([name, one]) => [
+  const own = Object.entries((simulator ?? program).own ?? {}).map(([name, one]) => [
     name,
     ownText(one),
   ])

@@ -32,7 +32,7 @@ export function oldNewsS({
   program,
 }: Pick<RunOptions, 'protocol' | 'nodes' | 'program'>): number {
   const timeoutMs =
-    program?.suspicionTimeoutMs?.(protocol, nodes) ?? suspicionTimeoutMs(protocol, nodes, 0)
+    program.suspicionTimeoutMs?.(protocol, nodes) ?? suspicionTimeoutMs(protocol, nodes, 0)
   return (timeoutMs + 3 * protocol.probeIntervalMs) / 1000
 }
 

@@ -4,7 +4,6 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { UserError } from '../../machine/errors.ts'
-import { ownAgent } from '../../subjects/own-agent.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
@@ -71,7 +70,7 @@ function disturbsPackets({ needs = [] }: Scenario, { weather, packets }: RunOpti
 
 /** Members of other implementations each need a host of their own, because they may use fixed ports. */
 function needsHosts({ program }: RunOptions): boolean {
-  return program?.isOurs === false
+  return !program.isOurs
 }
 
 function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): void {
@@ -115,7 +114,7 @@ function refuseUnsimulated(
 }
 
 function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void {
-  const { name, overridable, isOurs } = run.program ?? ownAgent()
+  const { name, overridable, isOurs } = run.program
   refuseUnsupported(needs, overridable, `${name} members`)
   // They read their key from a file, which exists on this machine only.
   if (isOurs && run.hosts !== undefined) refuseUnsupported(needs, [], `${name} members on --hosts`)
@@ -129,7 +128,7 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   if (network === 'loopback' && hosts !== undefined) {
     refuse('--network loopback cannot connect several hosts', 'Use --network real, or virtual.')
   }
-  if (hosts !== undefined && program?.localOnly) {
+  if (hosts !== undefined && program.localOnly) {
     refuse(
       `${program.name} cannot run on --hosts: its adapter uses ${program.localOnly}`,
       'Leave out --hosts.',
@@ -140,7 +139,7 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
   }
   if (network === 'loopback' && needsHosts(run)) {
     refuse(
-      `members of ${program?.name} need a host each and cannot share loopback`,
+      `members of ${program.name} need a host each and cannot share loopback`,
       'Leave out --network loopback.',
     )
   }

@@ -32,7 +32,7 @@ export type StageParts = {
   readonly faults: FaultLog
   readonly timeline: TimelineLog
   readonly protocol: ProtocolConfig
-  readonly program?: Traits | undefined
+  readonly program: Traits
   /** Uniform in [0, 1), from the run's seed. */
   readonly random: () => number
   /** The planned end of the measurement, by the cluster's clock; infinite if the scenario decides when it ends. */
@@ -273,6 +273,6 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
 function longestDetectionMs({ protocol, program }: StageParts, members: number): number {
   const suspicionMs = suspicionTimeoutMs(protocol, members, 0)
   const probingMs = protocol.probeIntervalMs * (2 * members + protocol.localHealthMax + 10)
-  const predictedMs = program?.predictDetection?.(protocol, members, 0).maxMs ?? 0
+  const predictedMs = program.predictDetection?.(protocol, members, 0).maxMs ?? 0
   return Math.max(probingMs + suspicionMs, 2 * predictedMs) + SLACK_MS
 }

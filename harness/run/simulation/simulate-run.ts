@@ -17,15 +17,12 @@ import { UpdateAges } from './update-ages.ts'
 const NO_PROGRESS = { enter() {} }
 const NO_CAPTURES = { event: async () => {}, failed: new Promise<never>(() => {}) }
 
-/** The machine and commit, which are the same for all runs. */
-export type Surroundings = Pick<RunRecord, 'environment' | 'commit'>
-
 type NamedOptions = RunOptions & { readonly name: string }
 
 /** Performs a simulated run and returns its measurements, without writing any file. */
 export async function performSimulated(
   options: NamedOptions,
-  surroundings: Surroundings,
+  environment: RunRecord['environment'],
   observer?: RunObserver,
 ) {
   const { name: id } = options
@@ -71,7 +68,8 @@ export async function performSimulated(
     faults,
     warnings,
     unaccounted,
-    ...surroundings,
+    environment,
+    commit: options.program.commit,
     ...result,
     witnessed: simulator === undefined ? updateAges.witnessed : undefined,
   }
@@ -80,12 +78,11 @@ export async function performSimulated(
 /** `options.name` is the run's id and the name of its folder. `observer` receives its progress. */
 export async function simulateRun(
   options: NamedOptions,
-  surroundings: Surroundings,
+  environment: RunRecord['environment'],
   observer?: RunObserver,
 ): Promise<RunRecord> {
-  const { name: id, resultsDir, tracesDir, thresholds = [], report = true, program } = options
-  const commit = program === undefined ? surroundings.commit : program.commit
-  const facts = await performSimulated(options, { ...surroundings, commit }, observer)
+  const { name: id, resultsDir, tracesDir, thresholds = [], report = true } = options
+  const facts = await performSimulated(options, environment, observer)
   if (report) {
     const folders = { id, results: join(resultsDir, id), traces: join(tracesDir, id) }
     const nothingLost = { spansPath: undefined, capturesLeftOut: 0, strangersRefused: 0 }

@@ -2,19 +2,24 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { enterHostProcess } from '../../machine/host-process.ts'
-import type { RunObserver, RunOptions, RunProgress } from '../run-options.ts'
-import { type Surroundings, simulateRun } from './simulate-run.ts'
+import { type RunObserver, type RunOptions, type RunProgress, soleAgent } from '../run-options.ts'
+import { simulateRun } from './simulate-run.ts'
 
-/** Either the options of a run to simulate, or `end` to stop the current run gracefully. */
-export type SimulationRequest =
-  | (Omit<RunOptions, 'signal'> & { readonly name: string; readonly isWatched: boolean })
-  | 'end'
+/** A run of the built-in agent. Its program has functions, which cannot be sent to a thread, so only its commit is sent. */
+type Run = Omit<RunOptions, 'signal' | 'program'> &
+  Pick<RunRecord, 'commit'> & { readonly name: string; readonly isWatched: boolean }
+
+/** `end` stops the current run gracefully. */
+export type SimulationRequest = Run | 'end'
 
 export type SimulationAnswer =
   | { readonly progress: RunProgress }
   | { readonly record: RunRecord; readonly progress?: never }
 
-const { surroundings, isHosted } = workerData as { surroundings: Surroundings; isHosted: boolean }
+const { environment, isHosted } = workerData as {
+  environment: RunRecord['environment']
+  isHosted: boolean
+}
 // V8 flags set in a worker apply to the whole process.
 if (isHosted) enterHostProcess()
 const over = new AbortController()
@@ -26,7 +31,7 @@ parentPort?.on('message', async (request: SimulationRequest) => {
     over.abort()
     return
   }
-  const { isWatched, ...options } = request
-  const run = { ...options, signal: over.signal }
-  post({ record: await simulateRun(run, surroundings, isWatched ? watcher : undefined) })
+  const { isWatched, commit, ...options } = request
+  const run = { ...options, program: soleAgent(commit), signal: over.signal }
+  post({ record: await simulateRun(run, environment, isWatched ? watcher : undefined) })
 })

@@ -4,7 +4,6 @@ import { extname } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { MemoryBudget } from '../../cluster/simulation/library/memory.ts'
-import { readCommit } from '../../machine/commit.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { isHostProcess } from '../../machine/host-process.ts'
@@ -12,31 +11,26 @@ import { newRunId } from '../../records/store/run-id.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { isScenarioObject } from '../scenarios/find-scenario.ts'
 import { plannedScenario } from '../scenarios/planned-scenario.ts'
-import { type Surroundings, simulateRun } from './simulate-run.ts'
+import { simulateRun } from './simulate-run.ts'
 import type { SimulationAnswer, SimulationRequest } from './simulation-worker.ts'
 
 const memory = new MemoryBudget()
-
-export async function readSurroundings(): Promise<Surroundings> {
-  const [environment, commit] = await Promise.all([readEnvironment(), readCommit()])
-  return { environment, commit }
-}
 
 /** A single run, with its tables and report. */
 export async function simulateOne(options: RunOptions, observer: RunObserver): Promise<RunRecord> {
   const { name: scenario } = await plannedScenario(options)
   const name = newRunId({ scenario, nodes: options.nodes }, new Date(), Math.random)
-  await using simulator = new Simulator(await readSurroundings())
+  await using simulator = new Simulator(await readEnvironment())
   return await simulator.run({ ...options, name, report: true }, observer)
 }
 
 /** One run at a time. Its thread starts with the first run. */
 export class Simulator implements AsyncDisposable {
-  readonly #surroundings: Surroundings
+  readonly #environment: RunRecord['environment']
   #worker: Worker | undefined
 
-  constructor(surroundings: Surroundings) {
-    this.#surroundings = surroundings
+  constructor(environment: RunRecord['environment']) {
+    this.#environment = environment
   }
 
   /**
@@ -51,14 +45,14 @@ export class Simulator implements AsyncDisposable {
     // The functions of a scenario object or a live page cannot leave this thread. A library has a process of its own.
     if (simulator || isScenarioObject(scenario) || observer?.spectator !== undefined) {
       using _reserved = simulator && (await memory.reserve(simulator.memoryBytes(nodes)))
-      return await simulateRun(requested, this.#surroundings, observer)
+      return await simulateRun(requested, this.#environment, observer)
     }
-    const { signal, ...options } = requested
+    const { signal, program, ...options } = requested
     const worker = this.#start()
     const post = (request: SimulationRequest): void => worker.postMessage(request)
     const end = (): void => post('end')
     if (observer !== undefined) signal.addEventListener('abort', end)
-    post({ ...options, isWatched: observer !== undefined })
+    post({ ...options, commit: program.commit, isWatched: observer !== undefined })
     try {
       const answers = on(worker, 'message', { close: ['exit'], ...(!observer && { signal }) })
       for await (const [answer] of answers as AsyncIterable<[SimulationAnswer]>) {
@@ -81,7 +75,7 @@ export class Simulator implements AsyncDisposable {
     const entry = new URL(`./simulation-worker${extname(import.meta.url)}`, import.meta.url)
     const isHosted = isHostProcess()
     this.#worker ??= new Worker(entry, {
-      workerData: { surroundings: this.#surroundings, isHosted },
+      workerData: { environment: this.#environment, isHosted },
       // A host program's Node options, such as --input-type, may be invalid for a worker.
       ...(isHosted && { execArgv: [] }),
     })

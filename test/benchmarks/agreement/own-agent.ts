@@ -51,7 +51,7 @@ async function real(nodes: number, seed: number): Promise<readonly Crash[]> {
 
 async function simulated(nodes: number, seed: number): Promise<readonly Crash[]> {
   const run = { ...options(nodes, seed), isSimulated: true, name: 'x' }
-  const nowhere = { environment: {} as RunRecord['environment'], commit: null }
+  const nowhere = {} as RunRecord['environment']
   const { measurement } = await performSimulated(run, nowhere)
   return measurement.views.conclude(measurement.endedAtNs ?? 0).detection
 }

@@ -1,11 +1,12 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
+
 import { runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'
+import { readEnvironment } from '../../../harness/machine/environment.ts'
 import { buildRecord } from '../../../harness/run/recording/build-record.ts'
 import { Parts } from '../../../harness/run/recording/parts.ts'
 import { performSimulated } from '../../../harness/run/simulation/simulate-run.ts'
-import { readSurroundings } from '../../../harness/run/simulation/simulator.ts'
 import { shortRun } from '../../support/short-run.ts'
 import { nameOf, optionsOf, type Results, SUBJECTS, type Workload } from './workloads.ts'
 
@@ -15,7 +16,7 @@ export async function measureSimulated(
   runs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const surroundings = await readSurroundings()
+  const environment = await readEnvironment()
   for (let seed = 1; seed <= runs; seed++) {
     for (const workload of workloads.filter((one) => results.count(one) < seed)) {
       const values = {
@@ -33,7 +34,7 @@ export async function measureSimulated(
         seed,
         signal,
       })
-      const facts = await performSimulated({ ...options, name: nameOf(workload) }, surroundings)
+      const facts = await performSimulated({ ...options, name: nameOf(workload) }, environment)
       if (signal.aborted) return
       const record = buildRecord(facts, new Parts())
       const problem = runProblem(record)

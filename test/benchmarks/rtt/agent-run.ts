@@ -6,6 +6,7 @@ import { readRunData } from '../../../harness/records/read-run.ts'
 import type { Spectator } from '../../../harness/run/live/spectator.ts'
 import { recordRun } from '../../../harness/run/run.ts'
 import type { RunOptions, RunProgress } from '../../../harness/run/run-options.ts'
+import { soleAgent } from '../../../harness/run/run-options.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { type ToldRecord, told } from '../../support/told-record.ts'
 import { type CpuReading, childrenWith, proportionalBytes, readCpu } from './process-cpu.ts'
@@ -47,6 +48,7 @@ export async function runAgents(plan: AgentRunPlan, spectator?: Spectator): Prom
       warmupMs: 5000,
       preset: 'default',
       scenarioOptions: {},
+      program: soleAgent(null),
       spans: true,
       transport: 'auto',
       bareRtt: false,

@@ -7,8 +7,12 @@ import { plannedRun as options, signal } from '../../support/planned-run.ts'
 
 describe('the flags of run', () => {
   test('make a run of four agents for half a minute when none is given', async () => {
-    const { seed, ...others } = await options()
+    const { seed, program, ...others } = await options()
     assert.ok(Number.isInteger(seed))
+    assert.deepEqual(
+      [program.name, program.isSoleAgent, program.notes],
+      ['swimbench', true, undefined],
+    )
     assert.deepEqual(others, {
       scenario: 'steady',
       nodes: 4,

@@ -22,7 +22,7 @@ import { SimulatorProcess } from './simulator-process.ts'
 
 export type SimulatorOptions = {
   readonly simulator: SimulatorLaunch
-  readonly program?: Pick<MemberProgram, 'overridable'> | undefined
+  readonly program: Pick<MemberProgram, 'overridable'>
   readonly nodes: number
   readonly seed: number
   /** No faster than real time. */
@@ -113,7 +113,7 @@ export class SimulatorCluster implements Cluster {
   }
 
   get overridable(): Cluster['overridable'] {
-    return this.#options.program?.overridable
+    return this.#options.program.overridable
   }
 
   viewOf(member: string): readonly PeerView[] {

@@ -6,6 +6,7 @@ import { configFrom } from '../../../../agent/index.ts'
 import { foldersOf } from '../../../../harness/records/store/out-folders.ts'
 import { Journal } from '../../../../harness/run/journal/journal.ts'
 import { recoverRuns } from '../../../../harness/run/journal/recover-runs.ts'
+import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import {
   A,
@@ -42,6 +43,7 @@ async function recovered(context, killedS, eventsAt, { tracesBytesMax, faults = 
       commit: null,
       scenario: { name: 'steady', scenario: {}, options: {}, endsRun: false, world: 'local' },
       options: {
+        program: soleAgent(null),
         nodes: 2,
         agentsPerProcess: 1,
         durationMs: 600_000,

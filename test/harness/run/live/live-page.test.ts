@@ -1,4 +1,5 @@
 /** The live page of a simulated cluster, requested as a browser would. */
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,6 +9,7 @@ import { readEnvironment } from '../../../../harness/machine/environment.ts'
 import { LivePage } from '../../../../harness/run/live/live-page.ts'
 import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import { Parts } from '../../../../harness/run/recording/parts.ts'
+import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
 
 /** Yields the page's updates as they arrive. */
@@ -38,6 +40,7 @@ test('a member is killed from the page, its peers detect it, and the page gives 
     name: 'live',
     scenario: 'steady',
     scenarioOptions: {},
+    program: soleAgent(null),
     isSimulated: true,
     nodes: 5,
     agentsPerProcess: 1,
@@ -54,9 +57,8 @@ test('a member is killed from the page, its peers detect it, and the page gives 
     tracesDir: '',
     signal: over.signal,
   }
-  const surroundings = { environment: await readEnvironment(), commit: null }
   const observer = { progress() {}, note: (text: string) => page.note(text), spectator: page }
-  const run = performSimulated(options, surroundings, observer)
+  const run = performSimulated(options, await readEnvironment(), observer)
   let victim: string | undefined
   let liveDropS = Number.NaN
   for await (const { html, members, underWay, charts, remainingS = 0 } of updatesOf(address)) {

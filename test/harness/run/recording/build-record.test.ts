@@ -7,6 +7,7 @@ import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
 import { Parts } from '../../../../harness/run/recording/parts.ts'
 import type { RunOptions } from '../../../../harness/run/run-options.ts'
+import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { steady } from '../../../../harness/run/scenarios/steady.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import {
@@ -35,6 +36,7 @@ const options: RunOptions = {
   protocol: configFrom('default'),
   seed: 7,
   scenarioOptions: {},
+  program: soleAgent(null),
   name: undefined,
   spans: true,
   transport: 'auto',
@@ -50,7 +52,7 @@ function build(
   before: readonly Taken[],
   during: readonly Taken[],
   faults: Fault[] = [],
-  program?: RunOptions['program'],
+  program = soleAgent(null),
 ) {
   const measurement = newMeasurement(faults)
   for (const taken of before) measurement.take(...taken)

@@ -74,10 +74,7 @@ async function recordOf(run: Scenario['run'], more: Partial<RunOptions> = {}) {
     ...subject.run,
     ...more,
   }
-  const facts = await performSimulated(options, {
-    environment: await readEnvironment(),
-    commit: null,
-  })
+  const facts = await performSimulated(options, await readEnvironment())
   return { ...buildRecord(facts, new Parts()), warnings: facts.warnings }
 }
 
