@@ -1,4 +1,5 @@
 /** Starts one of our agents on its own, at a given address. It is not a cluster: it has no network, key or peers of ours. */
+import { onAbort } from '../machine/wait.ts'
 import type { MemberOptions, MemberProgram } from '../subjects/implementation.ts'
 import { LaunchedProcess, type ProcessObserver } from './processes/launched-process.ts'
 
@@ -32,16 +33,12 @@ export async function startAgent(
     },
     observer,
   )
-  const stop = (): void => void agent.stop()
-  signal.addEventListener('abort', stop)
-  if (signal.aborted) stop()
+  using _abort = onAbort(signal, () => agent.stop())
   try {
     await agent.ready()
     return agent
   } catch (error) {
     await agent.stop()
     throw error
-  } finally {
-    signal.removeEventListener('abort', stop)
   }
 }

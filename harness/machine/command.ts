@@ -237,12 +237,8 @@ export async function endWithin(
   process: Pick<RunningCommand, 'signal' | 'exited'>,
   graceMs: number,
 ): Promise<Exit> {
-  const timer = setTimeout(() => process.signal('SIGKILL'), graceMs)
-  try {
-    return await process.exited
-  } finally {
-    clearTimeout(timer)
-  }
+  using _timer = setTimeout(() => process.signal('SIGKILL'), graceMs)
+  return await process.exited
 }
 
 /** Splits a stream into lines. An overlong line is yielded in pieces, so that it cannot exhaust memory. */

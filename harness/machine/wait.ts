@@ -1,4 +1,4 @@
-/** An abortable sleep. */
+/** An abortable sleep, and listening for an abort. */
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** Resolves after at least `durationMs`, or as soon as the signal is aborted. */
@@ -10,4 +10,11 @@ export async function waitFor(durationMs: number, signal: AbortSignal): Promise<
       if (!signal.aborted) throw error
     })
   }
+}
+
+/** Calls `listener` when the signal is aborted, or at once if it already is. Disposing of the result stops listening. */
+export function onAbort(signal: AbortSignal | undefined, listener: () => unknown): Disposable {
+  signal?.addEventListener('abort', listener)
+  if (signal?.aborted) listener()
+  return { [Symbol.dispose]: () => signal?.removeEventListener('abort', listener) }
 }

@@ -9,6 +9,7 @@ import { startAgent } from '../../cluster/start-agent.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { takePorts } from '../../machine/ports.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import { AgentView } from '../terminal/agent-view.ts'
 import { clockTime } from '../terminal/member-change.ts'
@@ -68,19 +69,16 @@ export async function showAgent(options: ShownAgent): Promise<void> {
     if (!signal.aborted) throw error
   })
   if (agent === undefined) return
-  const stop = () => void agent.stop()
-  signal.addEventListener('abort', stop)
+  using _abort = onAbort(signal, () => agent.stop())
   if (metadata !== undefined) agent.send({ command: 'set-metadata', metadata })
   const tick = () => {
     const text = view.tick(columnsOf(stream) - MARGIN.length)
     if (text !== undefined) printLine(text)
   }
-  const ticking = options.json ? undefined : setInterval(tick, TICK_MS)
+  using _ticking = options.json ? undefined : setInterval(tick, TICK_MS)
   try {
     await agent.finished
   } finally {
-    clearInterval(ticking)
-    signal.removeEventListener('abort', stop)
     if (agent.isRunning) await agent.stop()
   }
   if (agent.condition === 'died') {

@@ -1,4 +1,5 @@
 /** The calls with which an adapter reaches a running member. Disposal ends whatever they started. */
+
 import { setMaxListeners } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'
@@ -6,6 +7,7 @@ import { basename, extname } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { systemCode } from '../../machine/errors.ts'
+import { onAbort } from '../../machine/wait.ts'
 import type { Member, RunningMember } from '../../subjects/adapter.ts'
 import type { MemberProcess } from '../members/member-process.ts'
 
@@ -98,10 +100,9 @@ async function httpGet(socketPath: string, path: string, signal: AbortSignal): P
 async function exchange(path: string, text: string, signal: AbortSignal): Promise<string> {
   signal.throwIfAborted()
   const socket = connect({ path })
-  const close = () => socket.destroy()
-  signal.addEventListener('abort', close)
+  using _abort = onAbort(signal, () => socket.destroy())
   socket.write(text)
-  const answer = await readText(socket).finally(() => signal.removeEventListener('abort', close))
+  const answer = await readText(socket)
   // Silence must not be mistaken for an empty member list.
   if (answer === '') throw new Error('the connection was refused, or closed without an answer')
   return answer

@@ -1,4 +1,5 @@
 /** Starts the runner on a host, and first installs swimbench there if this build is missing. */
+
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
@@ -6,6 +7,7 @@ import { pipeline } from 'node:stream/promises'
 import { type RunningCommand, startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { Host } from './host.ts'
 import { requireSamePlatform } from './host-platform.ts'
 import { MISSING, RUN, UNPACK } from './host-scripts.ts'
@@ -125,15 +127,9 @@ export class HostConnector implements AsyncDisposable {
   /** Kills the command on timeout or interruption, which also ends the work that is waiting for it. */
   async #within<T>(ms: number, command: RunningCommand, work: () => Promise<T>): Promise<T> {
     const giveUp = () => void command.signal('SIGKILL')
-    const timer = setTimeout(giveUp, ms)
-    this.#signal.addEventListener('abort', giveUp)
-    if (this.#signal.aborted) giveUp()
-    try {
-      return await work()
-    } finally {
-      clearTimeout(timer)
-      this.#signal.removeEventListener('abort', giveUp)
-    }
+    using _timer = setTimeout(giveUp, ms)
+    using _abort = onAbort(this.#signal, giveUp)
+    return await work()
   }
 
   async #pack(program: PackedProgram): Promise<string> {

@@ -206,24 +206,19 @@ export class LaunchedProcess {
   /** Resolves when every agent of the process listens. */
   async ready(defaultDeadlineMs = READY_DEADLINE_MS): Promise<void> {
     const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
-    const timer = setTimeout(() => {
+    using _deadline = setTimeout(() => {
       const missing = this.addresses.filter((address) => !this.#ready.has(address))
       this.#becameReady.reject(
         this.#failure(`agent ${missing.join(', ')} was not ready within ${deadlineMs / 1000} s`),
       )
     }, deadlineMs)
-    const notice = setTimeout(() => {
+    using _notice = setTimeout(() => {
       if (this.#plainLog.length === 0) return
       this.#observer.note?.(
         `${this.name} prints plain logs instead of events: ${JSON.stringify(this.#plainLog[0])}. Waiting up to ${deadlineMs / 1000} s for {"event": "ready"}.`,
       )
     }, PLAIN_LOG_NOTICE_MS)
-    try {
-      await this.#becameReady.promise
-    } finally {
-      clearTimeout(timer)
-      clearTimeout(notice)
-    }
+    await this.#becameReady.promise
   }
 
   send(command: AgentCommand): void {

@@ -4,7 +4,7 @@
  */
 
 import { UserError } from '../../machine/errors.ts'
-import { waitFor } from '../../machine/wait.ts'
+import { onAbort, waitFor } from '../../machine/wait.ts'
 import { hostOf } from '../../subjects/identity.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
@@ -92,8 +92,7 @@ export class ProcessCluster implements Cluster {
     const addresses =
       options.addresses ?? (await cluster.#place.take(options.nodes, options.agentsPerProcess))
     // After Ctrl-C, do not wait for an agent that may never become ready.
-    const abandon = () => void cluster.stop()
-    options.signal.addEventListener('abort', abandon)
+    using _abort = onAbort(options.signal, () => cluster.stop())
     try {
       await cluster.#startAll(addresses)
     } catch (error) {
@@ -101,8 +100,6 @@ export class ProcessCluster implements Cluster {
       const isMembersFault = error instanceof UserError && cluster.processes.length > 0
       if (!isMembersFault || options.signal.aborted) throw error
       cluster.startError = error
-    } finally {
-      options.signal.removeEventListener('abort', abandon)
     }
     return cluster
   }

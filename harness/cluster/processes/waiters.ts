@@ -1,4 +1,5 @@
 /** Waits for conditions on a cluster, and checks them again whenever its state changes. */
+import { onAbort } from '../../machine/wait.ts'
 export class Waiters {
   readonly #checks = new Set<() => void>()
 
@@ -16,14 +17,12 @@ export class Waiters {
       if (condition()) resolve(true)
     }
     const giveUp = () => resolve(false)
-    const timer = setTimeout(giveUp, timeoutMs)
-    signal.addEventListener('abort', giveUp)
+    using _timer = setTimeout(giveUp, timeoutMs)
+    using _abort = onAbort(signal, giveUp)
     this.#checks.add(check)
     try {
       return await promise
     } finally {
-      clearTimeout(timer)
-      signal.removeEventListener('abort', giveUp)
       this.#checks.delete(check)
     }
   }

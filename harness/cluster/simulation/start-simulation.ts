@@ -1,19 +1,15 @@
 /** Starts a cluster on virtual time. Its members know each other from the start, so it needs no formation. */
+
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { Cluster } from '../members/cluster.ts'
 import type { HeardEvent } from '../members/member-rows.ts'
-import type { LaunchedProcess } from '../processes/launched-process.ts'
 import { SimulatedCluster, type SimulationOptions } from './agent/simulated-cluster.ts'
 import { SimulatorCluster, type SimulatorOptions } from './library/simulator-cluster.ts'
-
-type Process = Pick<
-  LaunchedProcess,
-  'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
->
+import type { SimulatedProcess } from './simulated-process.ts'
 
 type Observer = {
-  event(process: Process, event: HeardEvent): void
-  report(process: Process, line: MemberLine): void
+  event(process: SimulatedProcess, event: HeardEvent): void
+  report(process: SimulatedProcess, line: MemberLine): void
 }
 
 /** With a `simulator` it runs a library's own code, and otherwise our agent's protocol. */

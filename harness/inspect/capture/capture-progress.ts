@@ -55,10 +55,6 @@ export async function withProgress<T>(
   const startedMs = performance.now()
   const show = (elapsedMs: number) => observer.progress({ phase, elapsedMs, plannedMs: undefined })
   show(0)
-  const timer = setInterval(() => show(performance.now() - startedMs), POLL_MS)
-  try {
-    return await work()
-  } finally {
-    clearInterval(timer)
-  }
+  using _timer = setInterval(() => show(performance.now() - startedMs), POLL_MS)
+  return await work()
 }

@@ -1,4 +1,5 @@
 /** Starts one built-in agent outside any cluster of ours, so that it can join the user's cluster (`--join`). */
+
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
@@ -6,6 +7,7 @@ import type { LaunchedProcess } from '../../cluster/processes/launched-process.t
 import { launchedFor, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
 
@@ -33,8 +35,7 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   joined.promise.catch(() => {})
   const program = launchedFor(ownAgent(), options)
   let agent: StartedMember | undefined
-  const abandon = (): void => joined.reject(signal.reason)
-  signal.addEventListener('abort', abandon)
+  using _abort = onAbort(signal, () => joined.reject(signal.reason))
   try {
     const spec = { ...options, address, program, protocol, seed: randomInt(SEED_MAX) }
     const started = await startAgent(spec, { ...observerOf(address, listeners), ended })
@@ -44,8 +45,6 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   } catch (error) {
     await agent?.kill()
     throw signal.aborted ? interrupted(`interrupted while an agent started on ${address}`) : error
-  } finally {
-    signal.removeEventListener('abort', abandon)
   }
 }
 

@@ -2,6 +2,7 @@
  * Diagnoses a running cluster from its packets. tcpdump does the capturing, so only it needs the privilege. The packets
  * are also saved for `explain`.
  */
+
 import { join } from 'node:path'
 import { type Diagnosis, diagnose } from '../../../analysis/diagnosis/diagnose.ts'
 import { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'
@@ -10,6 +11,7 @@ import { createDecoders } from '../../cluster/packets/decoders.ts'
 import { startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { makeFolder } from '../../machine/files/write.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { Spectator } from '../../run/live/spectator.ts'
 import { MetricsExport, type MetricsOptions } from './export-metrics.ts'
@@ -103,9 +105,7 @@ async function runTcpdump(
       install: `sudo apt-get install tcpdump; or capture elsewhere: tcpdump -i any -w x.pcap port ${port}`,
     },
   )
-  const stop = () => void tcpdump.stop(STOP_GRACE_MS)
-  if (signal.aborted) stop()
-  signal.addEventListener('abort', stop)
+  using _abort = onAbort(signal, () => tcpdump.stop(STOP_GRACE_MS))
   let [ticks, idleTicks] = [0, 0]
   const timer = setInterval(() => {
     if (++idleTicks > DELIVERY_TICKS) capture.idle(((idleTicks - DELIVERY_TICKS) * TICK_MS) / 1000)
@@ -128,7 +128,6 @@ async function runTcpdump(
     if (signal.aborted) return file.paths
   } finally {
     clearInterval(timer)
-    signal.removeEventListener('abort', stop)
     await tcpdump.stop(STOP_GRACE_MS)
   }
   const reason = (await tcpdump.lastWords()).trim().split('\n').at(-1) || 'it exited'

@@ -12,6 +12,7 @@ import { findProgram, runCommand, startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { makeFolder, removeFolder, writeWhole } from '../../machine/files/write.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { readPlan, writeStored } from '../../records/store/json-files.ts'
 import { askGit } from './revision.ts'
 
@@ -120,10 +121,9 @@ export async function lockCache(
   const args = [...locker.args(join(cache, 'lock')), 'cat']
   // `cat` echoes the line once the lock is held, and exits when we close its stdin.
   const holder = await startCommand(locker.program, args, { stdin: 'pipe', bound: true })
-  const waiting = setTimeout(onWaiting, FREE_AT_ONCE_MS)
-  const giveUp = () => void holder.stop()
-  signal.addEventListener('abort', giveUp)
   try {
+    using _waiting = setTimeout(onWaiting, FREE_AT_ONCE_MS)
+    using _abort = onAbort(signal, () => holder.stop())
     holder.stdin?.write('locked\n')
     const { done } = await holder.lines().next()
     signal.throwIfAborted()
@@ -133,9 +133,6 @@ export async function lockCache(
   } catch (error) {
     await holder.stop()
     throw error
-  } finally {
-    clearTimeout(waiting)
-    signal.removeEventListener('abort', giveUp)
   }
   if (!existsSync(join(cache, TAG_FILE))) await writeWhole(cache, TAG_FILE, TAG)
   return {

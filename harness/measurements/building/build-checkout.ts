@@ -7,6 +7,7 @@ import { startCommand } from '../../machine/command.ts'
 import { maskSecrets } from '../../machine/credentials.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { onAbort } from '../../machine/wait.ts'
 import {
   type BuildFolders,
   cacheFolder,
@@ -134,14 +135,13 @@ export class BuildSteps {
       },
       ...(file === 'npm' && { install: 'Building commits requires npm, which comes with Node.' }),
     })
-    const stop = () => void step.stop(STOP_GRACE_MS)
-    signal.addEventListener('abort', stop)
+    using _abort = onAbort(signal, () => step.stop(STOP_GRACE_MS))
     const beganAtMs = performance.now()
     const tick = () => {
       const seconds = Math.floor((performance.now() - beganAtMs) / 1000)
       observer.busy?.(`${doing}  ${seconds}s`)
     }
-    const ticking = setInterval(tick, TICK_MS)
+    using _ticking = setInterval(tick, TICK_MS)
     try {
       let output = ''
       step.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -160,9 +160,7 @@ export class BuildSteps {
         suggestion: `The full build log is in ${join(this.#folders.folder, 'build.log')}`,
       })
     } finally {
-      clearInterval(ticking)
       observer.busy?.(undefined)
-      signal.removeEventListener('abort', stop)
     }
   }
 

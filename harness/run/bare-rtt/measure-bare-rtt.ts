@@ -2,6 +2,7 @@
  * Measures the baseline RTT: this machine's round trip with the system calls of the fast transport and no protocol. It
  * uses two processes of its own, which have exited when it returns.
  */
+
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { z } from 'zod'
@@ -12,6 +13,7 @@ import {
 } from '../../cluster/members/member-process.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { onAbort } from '../../machine/wait.ts'
 
 /** Where one of the two processes runs, and its address there. */
 export type BareRttEnd = { readonly host: string; readonly run: StartProgram }
@@ -91,14 +93,8 @@ async function lineOf<T>(
   schema: z.ZodType<T>,
   signal: AbortSignal,
 ): Promise<T> {
-  const kill = () => void end.signal('SIGKILL')
-  signal.addEventListener('abort', kill)
-  if (signal.aborted) kill()
-  try {
-    for await (const { text } of end.lines()) return parseAnswer(text, schema)
-  } finally {
-    signal.removeEventListener('abort', kill)
-  }
+  using _abort = onAbort(signal, () => end.signal('SIGKILL'))
+  for await (const { text } of end.lines()) return parseAnswer(text, schema)
   throw exitError(end, name, await end.exited)
 }
 

@@ -2,6 +2,7 @@
  * Runs a scenario on a cluster. Scenarios need no code for interruptions and failures: after either, the stage's
  * pending and later calls never resolve, so the scenario simply stops.
  */
+import { onAbort } from '../../machine/wait.ts'
 import type { Scenario, Stage } from './scenario.ts'
 
 /** Runs one operation of a scenario, unless the scenario has ended. */
@@ -16,9 +17,7 @@ export async function perform(
 ): Promise<void> {
   const failure = Promise.withResolvers<never>()
   const interruption = Promise.withResolvers<void>()
-  const interrupt = () => interruption.resolve()
-  signal.addEventListener('abort', interrupt)
-  if (signal.aborted) interrupt()
+  using _abort = onAbort(signal, () => interruption.resolve())
   const pending = new Set<Promise<unknown>>()
   const never = new Promise<never>(() => {})
   // Cancels the waits that are still pending when the scenario ends.
@@ -45,7 +44,6 @@ export async function perform(
     ])
   } finally {
     over.abort()
-    signal.removeEventListener('abort', interrupt)
     // A member that is being started must exist before all members are stopped.
     await Promise.allSettled(pending)
   }

@@ -2,8 +2,10 @@
  * The Slurm launcher. It uses the nodes of the current allocation, or requests a new allocation. Partition, account
  * and time limit come from SALLOC_PARTITION and the other variables that `salloc` reads.
  */
+
 import { type RunningCommand, runCommand, startCommand } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
+import { onAbort } from '../../../machine/wait.ts'
 import type { Launcher } from './launcher.ts'
 
 /** Prints the allocation's job and nodes, and holds the allocation until stdin is closed. */
@@ -34,16 +36,10 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
     holder.signal('SIGTERM')
     await holder.endWithin(RELEASE_MS_MAX)
   })
-  const giveUp = () => void holder.signal('SIGTERM')
-  signal.addEventListener('abort', giveUp)
-  if (signal.aborted) giveUp()
-  try {
-    const launcher = await launcherIn(await allocationOf(holder), count)
-    const kept = stack.move()
-    return { ...launcher, [Symbol.asyncDispose]: () => kept.disposeAsync() }
-  } finally {
-    signal.removeEventListener('abort', giveUp)
-  }
+  using _abort = onAbort(signal, () => holder.signal('SIGTERM'))
+  const launcher = await launcherIn(await allocationOf(holder), count)
+  const kept = stack.move()
+  return { ...launcher, [Symbol.asyncDispose]: () => kept.disposeAsync() }
 }
 
 async function allocationOf(holder: RunningCommand): Promise<Allocation> {

@@ -17,6 +17,7 @@ import { MemberNames } from '../../members/member-names.ts'
 import type { HeardEvent } from '../../members/member-rows.ts'
 import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
+import type { SimulatedProcess } from '../simulated-process.ts'
 import { Alarms } from './alarms.ts'
 import { type ExternalEffect, PLAIN_BYTES, SimulatedMember } from './simulated-member.ts'
 import { REFUSED, SimulatedNetwork } from './simulated-network.ts'
@@ -33,7 +34,7 @@ export type SimulationOptions = {
 }
 
 /** Receives the members' events, as if they had printed them. */
-export type MemberEventListener = (process: SimulatedMember['process'], event: HeardEvent) => void
+export type MemberEventListener = (process: SimulatedProcess, event: HeardEvent) => void
 
 const PORT = 9000
 /** A paced simulation is watched live, so its members report after every cycle. */

@@ -2,6 +2,7 @@
  * One life of a simulated member. It runs the real protocol code, with messages and time supplied by the simulated
  * cluster, and emits the same contract events as a real agent.
  */
+
 import { CONTRACT_VERSION } from '../../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import type { Effect, Input } from '../../../../agent/protocol/input.ts'
@@ -12,8 +13,8 @@ import { ContractLines } from '../../../../agent/runtime/contract-lines.ts'
 import { implementation } from '../../../../agent/runtime/implementation.ts'
 import { messageSizeBytes } from '../../../../agent/wire/message-size.ts'
 import { updateSizeBytes } from '../../../../agent/wire/update-codec.ts'
-import type { Exit } from '../../../machine/command.ts'
 import type { HeardEvent } from '../../members/member-rows.ts'
+import { SimulatedProcess } from '../simulated-process.ts'
 import type { TrafficTable } from './traffic-table.ts'
 
 export type MemberOptions = {
@@ -68,17 +69,7 @@ export class SimulatedMember {
   isBusy = false
   /** The inputs that arrived since it was paused, in order. Undefined while it is not paused. */
   held: Input[] | undefined
-  /** Stands in for the member's process, which the run record expects. */
-  readonly process: {
-    readonly name: string
-    readonly addresses: readonly string[]
-    readonly pid: number
-    condition: 'running' | 'paused' | 'stopped' | 'killed'
-    exit: Exit | undefined
-    readonly problemCount: number
-    readonly problems: string[]
-    describeEnd(): string
-  }
+  readonly process: SimulatedProcess
   readonly #swim: Swim
   readonly #lines: ContractLines
   readonly #traffic: TrafficTable
@@ -101,16 +92,7 @@ export class SimulatedMember {
     this.#applyEffect = options.applyEffect
     this.#cyclesPerReport = options.cyclesPerReport
     this.#lines = new ContractLines(address)
-    this.process = {
-      name: address,
-      addresses: [address],
-      pid: 0,
-      condition: 'running',
-      exit: undefined,
-      problemCount: 0,
-      problems: [],
-      describeEnd: () => 'simulated',
-    }
+    this.process = new SimulatedProcess(address)
     this.#swim = new Swim({
       self: address,
       seeds,
@@ -168,9 +150,7 @@ export class SimulatedMember {
   /** Marks its process as ended. */
   end(condition: 'killed' | 'stopped', atNs: number): void {
     this.isRunning = false
-    this.process.condition = condition
-    const signal = condition === 'killed' ? ('SIGKILL' as const) : undefined
-    this.process.exit = { code: signal ? undefined : 0, signal, atNs }
+    this.process.end(condition, atNs)
   }
 
   /** Emits `ready`, which is its first event. */

@@ -2,7 +2,9 @@
  * A virtual clock that advances only while a caller is waiting on it. A caller whose wait has ended gets to act before
  * time advances further, so results do not depend on the load of the machine.
  */
+
 import { setImmediate as otherWork, setTimeout as sleep } from 'node:timers/promises'
+import { onAbort } from '../../../machine/wait.ts'
 
 /** The source of the simulation's scheduled events. */
 export interface ScheduledEvents {
@@ -67,13 +69,11 @@ export class VirtualTime {
     const waiter = { condition, untilMs: this.nowMs + timeoutMs, wake: resolve, fail: reject }
     this.#waiters.add(waiter)
     this.#findSoonest()
-    const giveUp = () => resolve(false)
-    signal.addEventListener('abort', giveUp)
+    using _abort = onAbort(signal, () => resolve(false))
     if (!this.#isAdvancing) void this.#advance()
     try {
       return await promise
     } finally {
-      signal.removeEventListener('abort', giveUp)
       this.#waiters.delete(waiter)
       this.#findSoonest()
     }

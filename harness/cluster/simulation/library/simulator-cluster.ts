@@ -1,10 +1,11 @@
 /** A cluster whose members are a library's own code in a simulator process. They know each other from the start. */
+
 import { z } from 'zod'
 import type { AgentEvent, MemberLine } from '../../../../agent/contract.ts'
 import { type MemberTraffic, memberTraffic } from '../../../../analysis/records/traffic.ts'
-import type { Exit } from '../../../machine/command.ts'
 import { interrupted } from '../../../machine/errors.ts'
 import { refuse } from '../../../machine/option.ts'
+import { onAbort } from '../../../machine/wait.ts'
 import type { Conditions, Members } from '../../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../../network/virtual-network.ts'
 import type { MemberOverrides, MemberProgram } from '../../../subjects/implementation.ts'
@@ -14,7 +15,7 @@ import { MemberNames } from '../../members/member-names.ts'
 import type { HeardEvent } from '../../members/member-rows.ts'
 import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
-import type { LaunchedProcess } from '../../processes/launched-process.ts'
+import { SimulatedProcess } from '../simulated-process.ts'
 import { IdentityViews } from './identity-views.ts'
 import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
 import { SimulatorClock } from './simulator-clock.ts'
@@ -30,17 +31,9 @@ export type SimulatorOptions = {
   readonly signal: AbortSignal
 }
 
-type Process = Pick<
-  LaunchedProcess,
-  'name' | 'addresses' | 'pid' | 'problemCount' | 'problems' | 'describeEnd'
-> & {
-  condition: 'running' | 'paused' | 'stopped' | 'killed'
-  exit: Exit | undefined
-}
-
 type Observer = {
-  event(process: Process, event: HeardEvent): void
-  report?(process: Process, line: MemberLine): void
+  event(process: SimulatedProcess, event: HeardEvent): void
+  report?(process: SimulatedProcess, line: MemberLine): void
 }
 
 const count = z.number().int().nonnegative()
@@ -61,7 +54,7 @@ export class SimulatorCluster implements Cluster {
   readonly #simulator: SimulatorProcess
   readonly #clock: SimulatorClock
   /** The latest process at each address, in the order of the first start. */
-  readonly #processes = new Map<string, Process>()
+  readonly #processes = new Map<string, SimulatedProcess>()
   readonly #hasLeft = new Set<string>()
   readonly #names = new MemberNames()
   readonly #identities = new IdentityViews()
@@ -84,17 +77,14 @@ export class SimulatorCluster implements Cluster {
     const members = Array.from({ length: nodes }, (_, index) => addressOf(index + 1))
     for (const member of members) cluster.#addProcess(member)
     cluster.views.begin(members, 0)
-    const abandon = (): void =>
-      process.fail(interrupted('interrupted before anything was measured'))
-    signal.addEventListener('abort', abandon)
-    if (signal.aborted) abandon()
+    using _abort = onAbort(signal, () =>
+      process.fail(interrupted('interrupted before anything was measured')),
+    )
     try {
       await process.send({ command: 'begin', seed, members, settings, own: valuesOf(own) })
     } catch (error) {
       await cluster.stop()
       throw error
-    } finally {
-      signal.removeEventListener('abort', abandon)
     }
     cluster.#isFormed = true
     return cluster
@@ -251,37 +241,21 @@ export class SimulatorCluster implements Cluster {
   }
 
   #addProcess(member: string): void {
-    const process: Process = {
-      name: member,
-      addresses: [member],
-      pid: 0,
-      problemCount: 0,
-      problems: [],
-      condition: 'running',
-      exit: undefined,
-      describeEnd: () => 'simulated',
-    }
+    const process = new SimulatedProcess(member)
     this.#processes.set(member, process)
     this.lives.push({ member, name: this.#names.at(member), startedAtNs: this.nowNs(), process })
   }
 
   #end(member: string, condition: 'killed' | 'stopped', atNs: number): void {
-    const process = this.#process(member)
-    const isKilled = condition === 'killed'
-    process.condition = condition
-    process.exit = {
-      code: isKilled ? undefined : 0,
-      signal: isKilled ? 'SIGKILL' : undefined,
-      atNs,
-    }
+    this.#process(member).end(condition, atNs)
     this.views.forget(member, atNs)
     this.#identities.forget(member)
   }
 
   #switch(
     member: string,
-    from: Process['condition'],
-    to: Process['condition'],
+    from: SimulatedProcess['condition'],
+    to: SimulatedProcess['condition'],
     command: string,
   ): void {
     const process = this.#process(member)
@@ -320,7 +294,7 @@ export class SimulatorCluster implements Cluster {
   }
 
   /** The change in the state of the peer's address, if any. */
-  #changeOf(process: Process, line: MemberLine): MemberLine | undefined {
+  #changeOf(process: SimulatedProcess, line: MemberLine): MemberLine | undefined {
     if (line.id !== undefined) {
       this.#observer.report?.(process, line)
       const change = this.#identities.take(line)
@@ -340,7 +314,7 @@ export class SimulatorCluster implements Cluster {
     return list
   }
 
-  #process(member: string): Process {
+  #process(member: string): SimulatedProcess {
     return this.#processes.get(member) ?? refuse(`there is no member ${member}`)
   }
 }

@@ -1,7 +1,9 @@
 /** Runs the user's kubectl, and turns its failures into error messages. */
+
 import { quotable } from '../../../../analysis/readers/logs/redact.ts'
 import { startCommand } from '../../../machine/command.ts'
 import { interrupted, UserError } from '../../../machine/errors.ts'
+import { onAbort } from '../../../machine/wait.ts'
 
 export type KubectlCall = {
   /** `get` and `logs` change nothing in the cluster. */
@@ -34,8 +36,7 @@ export async function kubectl({
     isSilent = true
     stop()
   }, SILENCE_S_MAX * 1000)
-  signal?.addEventListener('abort', stop)
-  if (signal?.aborted) stop()
+  using _abort = onAbort(signal, stop)
   try {
     for await (const chunk of command.stdout as AsyncIterable<Buffer>) {
       timer.refresh()
@@ -46,7 +47,6 @@ export async function kubectl({
     if (!isSilent && !signal?.aborted) throw error
   } finally {
     clearTimeout(timer)
-    signal?.removeEventListener('abort', stop)
   }
   const exit = await command.exited
   const lines = (await command.lastWords()).trim().split('\n')

@@ -1,0 +1,27 @@
+/** Stands in for the process of a simulated member, which the run record expects. */
+import type { Exit } from '../../machine/command.ts'
+
+export class SimulatedProcess {
+  readonly name: string
+  readonly addresses: readonly string[]
+  readonly pid: number = 0
+  readonly problemCount: number = 0
+  readonly problems: string[] = []
+  condition: 'running' | 'paused' | 'stopped' | 'killed' = 'running'
+  exit: Exit | undefined
+
+  constructor(address: string) {
+    this.name = address
+    this.addresses = [address]
+  }
+
+  end(condition: 'killed' | 'stopped', atNs: number): void {
+    const signal = condition === 'killed' ? 'SIGKILL' : undefined
+    this.condition = condition
+    this.exit = { code: signal ? undefined : 0, signal, atNs }
+  }
+
+  describeEnd(): string {
+    return 'simulated'
+  }
+}
