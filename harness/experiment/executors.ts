@@ -1,5 +1,4 @@
 /** The backends that perform one attempt at a trial: clusters of processes, or simulations in worker threads. */
-
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'

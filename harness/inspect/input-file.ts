@@ -3,6 +3,7 @@ import { basename } from 'node:path'
 import { formatBytes } from '../../analysis/formatting/format.ts'
 import { decodeChunks } from '../../analysis/records/text-decoding.ts'
 import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import { captureBytes, DamagedArchive } from '../records/syscalls/capture-bytes.ts'
 
 export function inputName(path: string): string {
@@ -35,10 +36,10 @@ export async function collectText(
   for await (const chunk of chunks) {
     text += chunk
     if (text.length <= sizeMax) continue
-    throw new UserError(`${inputName(path)} exceeds the limit of ${formatBytes(sizeMax)}`, {
-      suggestion: 'Record for a shorter time.',
-      exitCode: 2,
-    })
+    refuse(
+      `${inputName(path)} exceeds the limit of ${formatBytes(sizeMax)}`,
+      'Record for a shorter time.',
+    )
   }
   return text
 }

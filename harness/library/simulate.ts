@@ -1,5 +1,4 @@
 /** `simulate`: its options, and the function that makes a single run, a sweep or advice on settings. */
-
 import { runsToTell } from '../../analysis/searches/advising/wish.ts'
 import { readCommit } from '../machine/commit.ts'
 import { parseDuration } from '../machine/duration.ts'

@@ -6,6 +6,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { systemCode, UserError } from './errors.ts'
+import { refuse } from './option.ts'
 import { portOwner } from './port-owner.ts'
 
 const PORT_MAX = 65_535
@@ -51,10 +52,10 @@ export async function takePorts(
   if (basePort === 0) return freePorts(host, count)
   const last = basePort + count - 1
   if (last > PORT_MAX) {
-    throw new UserError(`ports ${basePort} to ${last} do not exist; the highest is ${PORT_MAX}`, {
-      suggestion: `Use --base-port ${PORT_MAX + 1 - count} or lower, or --base-port 0 for free ports.`,
-      exitCode: 2,
-    })
+    refuse(
+      `ports ${basePort} to ${last} do not exist; the highest is ${PORT_MAX}`,
+      `Use --base-port ${PORT_MAX + 1 - count} or lower, or --base-port 0 for free ports.`,
+    )
   }
   const ports: number[] = []
   for (let port = basePort; port <= last; port++) {

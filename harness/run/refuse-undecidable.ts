@@ -3,7 +3,7 @@ import { plural } from '../../analysis/formatting/format.ts'
 import { secondsFor } from '../../analysis/metrics/latency/missing-percentile.ts'
 import { findUndecidable, mostDemanding } from '../../analysis/metrics/undecidable.ts'
 import { writeDuration } from '../machine/duration.ts'
-import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import { type PlannedScenario, plannedScenario } from './scenarios/planned-scenario.ts'
 
@@ -62,7 +62,7 @@ export function refuseUndecidable(
     bareRtt,
   })
   if (undecidable === undefined) return
-  throw new UserError(undecidable.problem, { suggestion: undecidable.advice, exitCode: 2 })
+  refuse(undecidable.problem, undecidable.advice)
 }
 
 function refuseUnsimulated(metrics: readonly string[]): void {
@@ -70,23 +70,22 @@ function refuseUnsimulated(metrics: readonly string[]): void {
     /^(?:rtt|bareRtt|relayed|lag|news|probes|messages|cpu|memory)\b/.test(id),
   )
   if (metric === undefined) return
-  throw new UserError(`${metric} is not measured when a library is simulated`, {
-    suggestion: 'Use metrics of detection, false positives or traffic, or use swimbench run.',
-    exitCode: 2,
-  })
+  refuse(
+    `${metric} is not measured when a library is simulated`,
+    'Use metrics of detection, false positives or traffic, or use swimbench run.',
+  )
 }
 
 /** Only the virtual switch counts traffic. */
 function refuseUncountedTraffic(metrics: readonly string[], { world }: PlannedScenario): void {
   const metric = metrics.find((id) => id.startsWith('traffic.'))
   if (metric === undefined || world === 'virtual-network') return
-  throw new UserError(`${metric} is measured only in a virtual network`, {
-    suggestion:
-      world === 'simulated'
-        ? 'Use messages.perAgent or messages.bytesPerAgent.'
-        : 'Add --network virtual.',
-    exitCode: 2,
-  })
+  refuse(
+    `${metric} is measured only in a virtual network`,
+    world === 'simulated'
+      ? 'Use messages.perAgent or messages.bytesPerAgent.'
+      : 'Add --network virtual.',
+  )
 }
 
 /** A crash that has begun is followed to its end, even beyond the planned duration. */

@@ -1,5 +1,4 @@
 /** The options of a run, and its progress events. */
-
 import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'

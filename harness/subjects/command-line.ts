@@ -8,7 +8,7 @@ import { basename, dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
 import { commandWords } from '../machine/command-words.ts'
-import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import type { Member } from './adapter.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
@@ -81,7 +81,7 @@ function requireOnPath(program: string, folder = '.'): void {
   if (program.includes('/') || findProgram(program) !== undefined) return
   if (!existsSync(resolve(folder, program))) return
   const suggestion = `To run the file in this directory, write ./${program}.`
-  throw new UserError(`${program} is not on the PATH`, { suggestion, exitCode: 2 })
+  refuse(`${program} is not on the PATH`, suggestion)
 }
 
 function validatePlaceholders(text: string, placeholders: readonly string[]): void {
@@ -103,9 +103,8 @@ function validatePlaceholders(text: string, placeholders: readonly string[]): vo
       ? 'is missing {seeds}, the members to join through'
       : unknown && `has an unknown {${unknown}}`
   if (problem === undefined) return
-  throw new UserError(`the command ${JSON.stringify(text)} ${problem}`, {
-    suggestion:
-      "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {peers}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
-    exitCode: 2,
-  })
+  refuse(
+    `the command ${JSON.stringify(text)} ${problem}`,
+    "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {peers}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
+  )
 }

@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom, type PresetName } from '../../agent/protocol/presets.ts'
 import { formatNumber } from '../../analysis/formatting/format.ts'
-import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import type { Setting } from './adapter.ts'
 
 /** One of our settings, with the library's name and value for it. */
@@ -25,10 +25,10 @@ export function configureMultiples(
   ] as const
   for (const [flag, times, remedy] of multiples) {
     if (Math.abs(times - Math.round(times)) < ROUNDING_ERROR) continue
-    throw new UserError(`${flag}: ${name} takes whole multiples only, not ${formatNumber(times)}`, {
-      suggestion: `Make ${flag} ${remedy}.`,
-      exitCode: 2,
-    })
+    refuse(
+      `${flag}: ${name} takes whole multiples only, not ${formatNumber(times)}`,
+      `Make ${flag} ${remedy}.`,
+    )
   }
   const suspicionMs = suspicionMultiplier(basis) * config.probeIntervalMs
   return configFrom(preset, { ...defaults, ...changed, suspicionMs })

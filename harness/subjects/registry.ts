@@ -1,6 +1,6 @@
 /** Looks up a subject: a built-in implementation by name, an adapter file, or a command. */
 import { closest } from '../machine/closest.ts'
-import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import type { Adapter } from './adapter.ts'
 import { commandLine } from './command-line.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'
@@ -57,13 +57,12 @@ export function findImplementation(spec: SubjectSpec, folder?: string): Implemen
   if (COMMAND_CHARACTER.test(spec)) return commandLine(spec, folder)
   const names = ALL.map(({ name }) => name)
   const near = closest(spec, names)
-  throw new UserError(`unknown implementation ${spec}`, {
-    suggestion:
-      near === undefined
-        ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
-        : `Did you mean ${near}?`,
-    exitCode: 2,
-  })
+  refuse(
+    `unknown implementation ${spec}`,
+    near === undefined
+      ? `Use ${names.join(', ')}, an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'.`
+      : `Did you mean ${near}?`,
+  )
 }
 
 function isImplementation(value: unknown): value is Implementation {

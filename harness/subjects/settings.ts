@@ -4,6 +4,7 @@ import { configFrom, type PresetName } from '../../agent/protocol/presets.ts'
 import { configProblems } from '../../agent/protocol/validate-config.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import type { Implementation, Setting } from './implementation.ts'
 
 /** The flag of each setting, without dashes. */
@@ -106,7 +107,7 @@ function validated(
   const unset = [...new Set(problems.flatMap(namedIn))].filter((key) => !changed.includes(key))
   if (unset.length === 0 || changed.length === 0) {
     const suggestion = 'See swimbench run --help for the protocol settings.'
-    throw new UserError(message, { suggestion, exitCode: 2 })
+    refuse(message, suggestion)
   }
   const given = changed.map(flagOf).join(' and ')
   const switches = problems.flatMap((problem) => switchOff(problem, unset, protocol) ?? [])
@@ -114,7 +115,7 @@ function validated(
     switches.length === problems.length
       ? `add ${[...new Set(switches)].join(' ')}`
       : `set ${unset.map(flagOf).join(' and ')} too, instead of the default`
-  throw new UserError(message, { suggestion: `Change ${given}, or ${remedy}.`, exitCode: 2 })
+  refuse(message, `Change ${given}, or ${remedy}.`)
 }
 
 /** The flag that turns off a mechanism of the preset whose prerequisite the user has turned off. */

@@ -2,7 +2,6 @@
  * Whole runs with real agents, kept short: a protocol some times faster than the default, and neither a report nor
  * spans unless a test looks at them, because either takes as long as most of these runs.
  */
-
 import { existsSync, readFileSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'

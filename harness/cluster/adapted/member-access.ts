@@ -1,5 +1,4 @@
 /** The calls with which an adapter reaches a running member. Disposal ends whatever they started. */
-
 import { setMaxListeners } from 'node:events'
 import { get, type IncomingMessage } from 'node:http'
 import { connect } from 'node:net'

@@ -1,5 +1,4 @@
 /** Starts the runner on a host, and first installs swimbench there if this build is missing. */
-
 import { createReadStream } from 'node:fs'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'

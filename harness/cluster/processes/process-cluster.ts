@@ -4,6 +4,7 @@
  */
 
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
 import { hostOf } from '../../subjects/identity.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
@@ -228,7 +229,7 @@ export class ProcessCluster implements Cluster {
     seeds?: readonly string[],
   ): Promise<void> {
     const slot = this.#slot(member)
-    if (isRunning(slot)) throw new UserError(`${member} is already running`, { exitCode: 2 })
+    if (isRunning(slot)) refuse(`${member} is already running`)
     await this.#start([member], seeds, overrides)
   }
 
@@ -398,7 +399,7 @@ export class ProcessCluster implements Cluster {
 
   #slot(member: string): Slot {
     const slot = this.#slots.get(member)
-    if (slot === undefined) throw new UserError(`there is no member ${member}`, { exitCode: 2 })
+    if (slot === undefined) refuse(`there is no member ${member}`)
     return slot
   }
 
@@ -406,9 +407,9 @@ export class ProcessCluster implements Cluster {
   #exclusiveSlot(member: string, what: string): Slot {
     const slot = this.#slot(member)
     if (slot.process.addresses.length > 1) {
-      throw new UserError(
+      refuse(
         `${member} cannot be ${what} alone: its process hosts ${slot.process.addresses.length} agents`,
-        { suggestion: 'Start the cluster with one agent per process.', exitCode: 2 },
+        'Start the cluster with one agent per process.',
       )
     }
     return slot

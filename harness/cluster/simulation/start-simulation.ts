@@ -1,5 +1,4 @@
 /** Starts a cluster on virtual time. Its members know each other from the start, so it needs no formation. */
-
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { Cluster } from '../members/cluster.ts'
 import type { HeardEvent } from '../members/member-rows.ts'

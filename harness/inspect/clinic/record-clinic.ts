@@ -12,6 +12,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
+import { refuse } from '../../machine/option.ts'
 import { descendantsOf, killProcess } from '../../machine/process-info.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -75,12 +76,9 @@ function launcherOf(tool: ClinicTool, { bin }: Clinic): MemberLauncher {
     attaches: false,
     launch(folder, program) {
       if (CLINIC_TOOLS[tool].closesStdin && readsStdin(program)) {
-        throw new UserError(
+        refuse(
           `clinic ${tool} closes standard input, which stops a member of ${program?.name}`,
-          {
-            suggestion: 'Use another clinic tool, or swimbench flamegraph.',
-            exitCode: 2,
-          },
+          'Use another clinic tool, or swimbench flamegraph.',
         )
       }
       return {

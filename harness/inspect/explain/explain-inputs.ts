@@ -12,6 +12,7 @@ import {
   explainResult,
 } from '../../../analysis/reports/diagnosis/explain-result.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { OnCollect, PodQuery } from './kubernetes/collect-pods.ts'
 import { type InputOptions, readInputs } from './read-inputs.ts'
 
@@ -58,10 +59,10 @@ export async function diagnoseInputs(
   }
   if (!inputs.every(isRun)) return diagnoseFiles(inputs, options)
   if (inputs.length > 1) {
-    throw new UserError('only one run can be explained at a time', {
-      suggestion: 'Name one run, or any number of logs and captures.',
-      exitCode: 2,
-    })
+    refuse(
+      'only one run can be explained at a time',
+      'Name one run, or any number of logs and captures.',
+    )
   }
   const { diagnoseRun } = await import('./diagnose-run.ts')
   return diagnoseRun(inputs[0] ?? 'latest', options.resultsDir ?? 'results')

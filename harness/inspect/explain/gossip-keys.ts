@@ -2,6 +2,7 @@
 
 import { UserError } from '../../machine/errors.ts'
 import { readTextOrPipe } from '../../machine/files/read.ts'
+import { refuse } from '../../machine/option.ts'
 
 const KEY_BYTES = [16, 24, 32]
 const LOGGED = /Keys:\[\[([\d \][]+)\]\]/g
@@ -16,7 +17,7 @@ export async function readGossipKeys(path: string | undefined): Promise<Uint8Arr
   const found = logged.length > 0 ? logged : text.split(/[\s",[\]]+/).flatMap(keyFrom)
   const keys = found.filter(({ length }) => KEY_BYTES.includes(length))
   if (keys.length > 0) return keys
-  throw new UserError(`${path} holds no key of 16, 24 or 32 bytes in base64`, { exitCode: 2 })
+  refuse(`${path} holds no key of 16, 24 or 32 bytes in base64`)
 }
 
 function keyFrom(word: string): Uint8Array[] {

@@ -6,7 +6,8 @@ import type { CaptureOptions } from '../../../analysis/diagnosis/packets/observe
 import { labelFiles } from '../../../analysis/readers/logs/file-labels.ts'
 import { COMPLETENESS, findTimestamp } from '../../../analysis/readers/logs/timestamps.ts'
 import { decodeText } from '../../../analysis/records/text-decoding.ts'
-import { interrupted, UserError } from '../../machine/errors.ts'
+import { interrupted } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Chunks } from './inputs/byte-stream.ts'
 import { findSources, type Source } from './inputs/find-sources.ts'
 import { type Input, type Unreadable, unpack, untilDamage } from './inputs/unpack.ts'
@@ -38,16 +39,12 @@ export async function readInputs(
   const captures = listed.filter(({ kind }) => kind === 'capture')
   if (logs.length + captures.length === 0) {
     const [first] = reading.unreadable.values()
-    throw new UserError(
+    refuse(
       first
         ? `cannot read ${first.name}: ${first.problem}`
         : `no text logs or packet captures in ${paths.map((path) => options.names?.get(path) ?? path).join(', ')}`,
-      {
-        suggestion:
-          first?.advice ??
-          'Pass log files, pcap or pcapng files, or a folder or archive that contains them.',
-        exitCode: 2,
-      },
+      first?.advice ??
+        'Pass log files, pcap or pcapng files, or a folder or archive that contains them.',
     )
   }
   const reader = await reading.readLogs(logs)

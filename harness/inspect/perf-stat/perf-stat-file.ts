@@ -5,7 +5,7 @@ import {
 } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CounterReport } from '../../../analysis/records/perf-stat-report.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { collectText, inputChunks, inputName } from '../input-file.ts'
 import { counterWarnings } from './counter-warnings.ts'
 
@@ -30,11 +30,10 @@ export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
     await collectText(path, inputChunks(path), SIZE_MAX),
   )
   if (parsed.counters.length === 0) {
-    throw new UserError(`${name} contains no perf stat counters`, {
-      suggestion:
-        'Save them with perf stat -o FILE. For perf record data, use swimbench flamegraph FILE.',
-      exitCode: 2,
-    })
+    refuse(
+      `${name} contains no perf stat counters`,
+      'Save them with perf stat -o FILE. For perf record data, use swimbench flamegraph FILE.',
+    )
   }
   const warnings = [
     ...mixedRunWarnings(runs),

@@ -11,8 +11,8 @@ import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { profileDiffDocument } from '../../../analysis/reports/flamegraph/profile-diff-document.ts'
 import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
 import { renderPage } from '../../../analysis/reports/render/page.ts'
-import { UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { refuse } from '../../machine/option.ts'
 import { readPageAssets } from '../../records/page-assets.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { readProfiles } from './stored-profile.ts'
@@ -37,12 +37,9 @@ export async function diffStored(
 ): Promise<DiffedProfiles> {
   const [a, b] = await Promise.all([readProfiles(before, options), readProfiles(after, options)])
   if (options.isPerSecond && a.members && b.members && a.members !== b.members) {
-    throw new UserError(
+    refuse(
       `cannot compare time per second between ${a.members} and ${b.members} members`,
-      {
-        suggestion: 'Record both profiles with the same --nodes, or omit --per-second.',
-        exitCode: 2,
-      },
+      'Record both profiles with the same --nodes, or omit --per-second.',
     )
   }
   const title = `${a.name} → ${b.name}`
@@ -55,11 +52,10 @@ export async function diffStored(
       : [diffProfiles(...withMatchingThreads(one, other), { title, measure })]
   })
   if (pairs.length === 0) {
-    throw new UserError(`cannot compare ${a.name} (${kindsOf(a)}) with ${b.name} (${kindsOf(b)})`, {
-      suggestion:
-        'Record both profiles with the same backend, or pass pprof files of the same type.',
-      exitCode: 2,
-    })
+    refuse(
+      `cannot compare ${a.name} (${kindsOf(a)}) with ${b.name} (${kindsOf(b)})`,
+      'Record both profiles with the same backend, or pass pprof files of the same type.',
+    )
   }
   const diffs = pairs.map(diffOf)
   const assets = readPageAssets()
@@ -90,7 +86,7 @@ function withMatchingThreads(before: Profile, after: Profile): [Profile, Profile
 
 function diffOf(result: DiffResult): ProfileDiff {
   if (result.ok) return result.diff
-  throw new UserError(`cannot compare the profiles: ${result.problem}`, { exitCode: 2 })
+  refuse(`cannot compare the profiles: ${result.problem}`)
 }
 
 function kindsOf({

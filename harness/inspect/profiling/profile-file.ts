@@ -10,6 +10,7 @@ import { TOO_LARGE } from '../../../analysis/readers/profiles/profile-builder.ts
 import { detectProfileFormat } from '../../../analysis/readers/profiles/profile-format.ts'
 import { decodeChunks } from '../../../analysis/records/text-decoding.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { collectText, inputBytes, inputName } from '../input-file.ts'
 import { hasSamples } from './has-samples.ts'
 import { readPerfData, readPerfScript } from './perf/read-samples.ts'
@@ -74,10 +75,10 @@ async function parseFile(path: string, rest: AsyncGenerator<Buffer, void>): Prom
           existsSync(object) && statSync(object).mtimeMs <= file.mtimeMs ? object : undefined
         return await readPerfData(path, { title, locate, findBinary }, [])
       }
-      throw new UserError('perf.data must be an uncompressed regular file', {
-        suggestion: 'Decompress it and pass its path, or pipe in the output of perf script.',
-        exitCode: 2,
-      })
+      return refuse(
+        'perf.data must be an uncompressed regular file',
+        'Decompress it and pass its path, or pipe in the output of perf script.',
+      )
     case 'perf-script':
       return await readPerfScript(chunks, { title, locate })
     case 'cpuprofile': {
@@ -154,10 +155,10 @@ function gunzipped(title: string, bytes: Buffer): Buffer {
 
 function readPprof(title: string, bytes: Buffer): Profile[] {
   if (bytes.length > PPROF_BYTES_MAX) {
-    throw new UserError(`${title} exceeds the limit of ${formatBytes(PPROF_BYTES_MAX)} for pprof`, {
-      suggestion: 'Record for a shorter time.',
-      exitCode: 2,
-    })
+    refuse(
+      `${title} exceeds the limit of ${formatBytes(PPROF_BYTES_MAX)} for pprof`,
+      'Record for a shorter time.',
+    )
   }
   const parsed = parsePprof(bytes, title)
   if (parsed.ok && parsed.profiles.length > 0) return [...parsed.profiles]

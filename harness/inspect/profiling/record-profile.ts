@@ -9,6 +9,7 @@ import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -218,17 +219,14 @@ async function addMembers(
 
 function requireSupported(backend: Backend, { frequencyHz, isOffCpu }: ProfileOptions): void {
   if (isOffCpu && !backend.seesOffCpu) {
-    throw new UserError(`the ${backend.name} backend cannot measure off-CPU time`, {
-      suggestion: 'Use --off-cpu with --backend perf.',
-      exitCode: 2,
-    })
+    refuse(
+      `the ${backend.name} backend cannot measure off-CPU time`,
+      'Use --off-cpu with --backend perf.',
+    )
   }
   const fixedHz = backend.fixedFrequencyHz
   if (fixedHz === undefined || frequencyHz === undefined || frequencyHz === fixedHz) return
-  throw new UserError(`${backend.name} always samples ${fixedHz} times a second`, {
-    suggestion: 'Omit --frequency.',
-    exitCode: 2,
-  })
+  refuse(`${backend.name} always samples ${fixedHz} times a second`, 'Omit --frequency.')
 }
 
 function requireSamples(

@@ -5,6 +5,7 @@
  */
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import {
   boundSockets,
   type Holder,
@@ -62,11 +63,10 @@ export async function findByPid(
   const there = socketsAt(held, wanted)
   if (there.length > 0) return { ...info, address: addressAmong(there) }
   const bound = [...new Set(held.map(addressOf))].slice(0, SHOWN_MAX).join(', ')
-  throw new UserError(`process ${pid} is not bound to ${describe(wanted)}`, {
-    suggestion:
-      bound === '' ? 'Omit the address.' : `It is bound to ${bound}. Use that address, or omit it.`,
-    exitCode: 2,
-  })
+  refuse(
+    `process ${pid} is not bound to ${describe(wanted)}`,
+    bound === '' ? 'Omit the address.' : `It is bound to ${bound}. Use that address, or omit it.`,
+  )
 }
 
 async function findSockets(wanted: TargetAddress): Promise<BoundSocket[]> {

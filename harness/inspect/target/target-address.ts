@@ -1,6 +1,6 @@
 /** Parses the address of a process to inspect: a port, with or without one of this machine's addresses. */
 import { parseAddress } from '../../../agent/wire/address.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { isWildcard } from '../../machine/socket-table.ts'
 
 export type TargetAddress = {
@@ -18,12 +18,12 @@ export function parseTargetAddress(text: string, mayBeProcess = true): TargetAdd
   const parsed = Number.isNaN(port) ? parseAddress(text) : { host: undefined, port }
   if (parsed === undefined || parsed.port < 1 || parsed.port > PORT_MAX) {
     const isPort = /^\d{1,5}$/.test(text) && Number(text) >= 1 && Number(text) <= PORT_MAX
-    throw new UserError(`${JSON.stringify(text)} is not a valid address`, {
-      suggestion: isPort
+    refuse(
+      `${JSON.stringify(text)} is not a valid address`,
+      isPort
         ? `For a port, use :${text}${mayBeProcess ? `; for a process id, use --pid ${text}` : ''}.`
         : 'Use :9000, or an IP address and port such as 127.0.0.1:9000 or [::1]:9000.',
-      exitCode: 2,
-    })
+    )
   }
   const { host } = parsed
   return {

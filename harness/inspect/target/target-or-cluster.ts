@@ -6,6 +6,7 @@ import { plural } from '../../../analysis/formatting/format.ts'
 import { isNodeCommand, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -78,9 +79,9 @@ export async function openTargetOrCluster(
   const isNamed = address !== undefined || request.pid !== undefined
   const running = isNamed ? await findRunning(request.pid, address) : undefined
   if (running !== undefined && profiler?.tool.attaches === false) {
-    throw new UserError(
+    refuse(
       `${profiler.tool.name} cannot attach to process ${running.pid}, which is already running`,
-      { suggestion: 'Use swimbench flamegraph with --backend inspector or perf.', exitCode: 2 },
+      'Use swimbench flamegraph with --backend inspector or perf.',
     )
   }
   // Absolute, because some profilers start the agent in another directory.
@@ -186,9 +187,9 @@ function requireNode({ program, protocol }: Subject, tool: string): void {
     transport: 'auto',
   })
   if (isNodeCommand(file)) return
-  throw new UserError(
+  refuse(
     `${tool} profiles Node.js only, and ${program.name} is not started with node`,
-    { suggestion: 'Use swimbench flamegraph with its default backend.', exitCode: 2 },
+    'Use swimbench flamegraph with its default backend.',
   )
 }
 

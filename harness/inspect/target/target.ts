@@ -7,7 +7,7 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { ProbeLog } from '../../cluster/packets/probe-log.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { commandOf } from '../../machine/port-owner.ts'
 import { isRunning, readProcess, readThreads } from '../../machine/process-info.ts'
 import { addressOf } from '../../machine/socket-table.ts'
@@ -71,12 +71,9 @@ export async function openTarget(request: TargetRequest, start: StartAgent): Pro
   const found = await findRunning(request.pid, wanted)
   if (found !== undefined) {
     if (start.join.length === 0) return targetOf(found)
-    throw new UserError(
+    refuse(
       `--join starts a new agent, but process ${found.pid} is already running there`,
-      {
-        suggestion: 'Omit --join, or choose a free port.',
-        exitCode: 2,
-      },
+      'Omit --join, or choose a free port.',
     )
   }
   const address = addressOf({ host: wanted?.host ?? HOST, port: wanted?.port ?? 0 })
@@ -98,10 +95,7 @@ export async function findRunning(
 ): Promise<FoundProcess | undefined> {
   if (pid !== undefined) return findByPid(pid, wanted)
   if (wanted !== undefined) return findByAddress(wanted)
-  throw new UserError('no process was specified', {
-    suggestion: 'Pass an address such as :9000, or a process id with --pid.',
-    exitCode: 2,
-  })
+  refuse('no process was specified', 'Pass an address such as :9000, or a process id with --pid.')
 }
 
 export async function targetOf(found: FoundProcess, agent?: StartedMember): Promise<Target> {

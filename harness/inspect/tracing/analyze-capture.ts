@@ -6,7 +6,8 @@ import { basename, join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
-import { interrupted, UserError } from '../../machine/errors.ts'
+import { interrupted } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { resolveRun } from '../../records/store/store.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'
 import { NOT_A_CAPTURE } from '../../records/syscalls/read-capture.ts'
@@ -41,7 +42,7 @@ export async function analyzeCapture(
   const other = warnings.find(({ code }) => code === NOT_A_CAPTURE)
   if (other !== undefined) {
     const suggestion = other.advice ?? undefined
-    throw new UserError(`${what}${more}: ${other.message}`, { suggestion, exitCode: 2 })
+    refuse(`${what}${more}: ${other.message}`, suggestion)
   }
   const findings: SyscallFindings = {
     title: `System calls in ${what}${more}`,

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
 import { CAPTURE_FILE } from '../../records/store/recorded-folders.ts'
 import { resolveCapture } from '../../records/store/store.ts'
@@ -25,10 +25,10 @@ export async function loadTrace(argument: string, resultsDir: string): Promise<L
   if (record.kind === 'syscalls') {
     return { name: record.id, tool: record.tool.name, report: record.syscalls }
   }
-  throw new UserError(`${record.id} is a ${record.kind} capture, not a system call trace`, {
-    suggestion: 'Pass swimbench trace-syscalls captures or strace files.',
-    exitCode: 2,
-  })
+  refuse(
+    `${record.id} is a ${record.kind} capture, not a system call trace`,
+    'Pass swimbench trace-syscalls captures or strace files.',
+  )
 }
 
 /** Undefined when the argument names a recorded capture. */

@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os'
 import type { Side } from '../../../agent/telemetry/watch-metrics.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 
 export type Subnet = { readonly address: string; readonly prefix: number }
 type Route = Subnet & { readonly device: string; readonly hasGateway: boolean }
@@ -56,10 +56,10 @@ export function parseSubnet(text: string): Subnet {
   const bits = isIP(address) === 6 ? 128 : 32
   const prefix = Number(digits ?? bits)
   if (isIP(address) !== 0 && prefix <= bits) return { address, prefix }
-  throw new UserError(`--local: ${text} is not a valid address or subnet`, {
-    suggestion: 'Use CIDR notation, such as 10.244.1.0/24.',
-    exitCode: 2,
-  })
+  refuse(
+    `--local: ${text} is not a valid address or subnet`,
+    'Use CIDR notation, such as 10.244.1.0/24.',
+  )
 }
 
 /** The subnets in /proc/net/route that are attached to devices without a gateway or a path off the host. */

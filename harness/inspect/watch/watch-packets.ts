@@ -2,7 +2,6 @@
  * Diagnoses a running cluster from its packets. tcpdump does the capturing, so only it needs the privilege. The packets
  * are also saved for `explain`.
  */
-
 import { join } from 'node:path'
 import { type Diagnosis, diagnose } from '../../../analysis/diagnosis/diagnose.ts'
 import { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'

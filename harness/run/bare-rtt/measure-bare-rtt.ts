@@ -2,7 +2,6 @@
  * Measures the baseline RTT: this machine's round trip with the system calls of the fast transport and no protocol. It
  * uses two processes of its own, which have exited when it returns.
  */
-
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { z } from 'zod'

@@ -5,7 +5,7 @@ import { z } from 'zod'
 import type { UntimedFault } from '../../../analysis/records/fault.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { makeKeyFile } from '../../cluster/processes/key-file.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Overridable } from '../../subjects/implementation.ts'
 import type { Member, Misconfiguration } from './scenario.ts'
 
@@ -43,29 +43,25 @@ export function refuseUnsupported(
 ): void {
   const missing = wanted.filter(isSetting).find((setting) => !supported?.includes(setting))
   if (missing === undefined) return
-  throw new UserError(`${subject} cannot be started with a different ${SETTINGS[missing].noun}`, {
-    suggestion: `Use swimbench run with serf, memberlist, or a command that contains {${missing}}.`,
-    exitCode: 2,
-  })
+  refuse(
+    `${subject} cannot be started with a different ${SETTINGS[missing].noun}`,
+    `Use swimbench run with serf, memberlist, or a command that contains {${missing}}.`,
+  )
 }
 
 export function checkMisconfiguration(cluster: Cluster, settings: Misconfiguration): void {
   const [issue] = shape.safeParse(settings).error?.issues ?? []
   if (issue !== undefined) {
-    throw new UserError(['misconfigure', ...issue.path, issue.message].join(': '), {
-      suggestion:
-        "Pass { key: 'random' }, { name: otherMember } or { advertise: '192.0.2.1:9000' }.",
-      exitCode: 2,
-    })
+    refuse(
+      ['misconfigure', ...issue.path, issue.message].join(': '),
+      "Pass { key: 'random' }, { name: otherMember } or { advertise: '192.0.2.1:9000' }.",
+    )
   }
   refuseUnsupported(Object.keys(settings), cluster.overridable, "this cluster's members")
   if (settings.advertise !== undefined && cluster.disturb === undefined) {
-    throw new UserError(
+    refuse(
       'on a real network, a wrong advertise address would send gossip to another host',
-      {
-        suggestion: 'Use --network virtual.',
-        exitCode: 2,
-      },
+      'Use --network virtual.',
     )
   }
 }

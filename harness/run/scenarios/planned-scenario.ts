@@ -3,7 +3,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
@@ -76,24 +76,24 @@ function needsHosts({ program }: RunOptions): boolean {
 function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): void {
   const { needs = [], membersMin = 2 } = scenario
   if (needs.some((need) => PROCESS_NEEDS.includes(need)) && run.agentsPerProcess > 1) {
-    throw new UserError(
+    refuse(
       `scenario ${name} needs a process for each agent: a fault would hit all ${run.agentsPerProcess} agents of a process`,
-      { suggestion: 'Leave out --agents-per-process, or set it to 1.', exitCode: 2 },
+      'Leave out --agents-per-process, or set it to 1.',
     )
   }
   if (run.nodes < membersMin) {
-    throw new UserError(`scenario ${name} needs ${membersMin} agents, not ${run.nodes}`, {
-      suggestion: `Add --nodes ${membersMin}.`,
-      exitCode: 2,
-    })
+    refuse(
+      `scenario ${name} needs ${membersMin} agents, not ${run.nodes}`,
+      `Add --nodes ${membersMin}.`,
+    )
   }
   for (const [option, { isOfMembers }] of Object.entries(scenario.options ?? {})) {
     const count = run.scenarioOptions[option] ?? 0
     if (isOfMembers !== true || count < run.nodes) continue
-    throw new UserError(`--${option} ${count} is too many for ${run.nodes} members`, {
-      suggestion: `Use at most ${run.nodes - 1}: one member must stay healthy.`,
-      exitCode: 2,
-    })
+    refuse(
+      `--${option} ${count} is too many for ${run.nodes} members`,
+      `Use at most ${run.nodes - 1}: one member must stay healthy.`,
+    )
   }
   refuseUnsimulated(needs, run)
   refuseMisconfiguration(scenario, run)
@@ -122,9 +122,6 @@ function refuseMisconfiguration({ needs = [] }: Scenario, run: RunOptions): void
 
 function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void {
   const { network, hosts, program, agentsPerProcess } = run
-  const refuse = (problem: string, suggestion: string) => {
-    throw new UserError(problem, { suggestion, exitCode: 2 })
-  }
   if (network === 'loopback' && hosts !== undefined) {
     refuse('--network loopback cannot connect several hosts', 'Use --network real, or virtual.')
   }

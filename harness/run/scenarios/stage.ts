@@ -11,6 +11,7 @@ import type { FaultKind, UntimedFault } from '../../../analysis/records/fault.ts
 import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { type Conditions, conditionsProblems } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
 import type { Traits } from '../../subjects/adapter.ts'
@@ -133,9 +134,7 @@ async function misconfigure(
   const { cluster, faults, signal, act } = context
   checkMisconfiguration(cluster, settings)
   if (!cluster.running.includes(member)) {
-    throw new UserError(`cannot misconfigure ${member}: it is not a running member`, {
-      exitCode: 2,
-    })
+    refuse(`cannot misconfigure ${member}: it is not a running member`)
   }
   await cluster.report(FLUSH_MS, signal, [member])
   const endFaults = logFaults(

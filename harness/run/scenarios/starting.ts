@@ -1,7 +1,7 @@
 /** The stage's operations that start a member at a new address or under a new name. */
 import { z } from 'zod'
 import type { Cluster } from '../../cluster/members/cluster.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { EndFault, FaultLog } from '../recording/fault-log.ts'
 import type { Member, StartOptions } from './scenario.ts'
 
@@ -53,25 +53,22 @@ export class MemberStarter {
   checkRestartable(action: string, member: Member): void {
     checkMembers(this.#cluster, action, [member])
     if (this.#cluster.running.includes(member)) {
-      throw new UserError(`cannot ${action} ${member}: it is already running`, {
-        suggestion: 'Call crash or leave first.',
-        exitCode: 2,
-      })
+      refuse(`cannot ${action} ${member}: it is already running`, 'Call crash or leave first.')
     }
     if (this.#vacated.has(member)) {
-      throw new UserError(`cannot ${action} ${member}: it has moved to another address`, {
-        suggestion: 'Use the address that move returned.',
-        exitCode: 2,
-      })
+      refuse(
+        `cannot ${action} ${member}: it has moved to another address`,
+        'Use the address that move returned.',
+      )
     }
   }
 
   #seeds(options: StartOptions): StartOptions['seeds'] {
     if (!startOptions.safeParse(options).success) {
-      throw new UserError(`invalid options for starting a member: ${JSON.stringify(options)}`, {
-        suggestion: 'Pass { seeds: [member] }, or nothing.',
-        exitCode: 2,
-      })
+      refuse(
+        `invalid options for starting a member: ${JSON.stringify(options)}`,
+        'Pass { seeds: [member] }, or nothing.',
+      )
     }
     const { seeds } = options
     if (seeds !== undefined) checkMembers(this.#cluster, 'seeds', seeds)
@@ -86,8 +83,8 @@ export function checkMembers(cluster: Cluster, subject: string, members: readonl
   const problem = Array.isArray(members)
     ? `there is no member ${members.find((member) => !known.has(member))}`
     : 'expected an array of members'
-  throw new UserError(`${subject}: ${problem}`, {
-    suggestion: 'Use addresses from stage.members, or those that join and move return.',
-    exitCode: 2,
-  })
+  refuse(
+    `${subject}: ${problem}`,
+    'Use addresses from stage.members, or those that join and move return.',
+  )
 }

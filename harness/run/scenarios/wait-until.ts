@@ -1,6 +1,6 @@
 /** Waits for a scenario's own condition. It runs inside the cluster's event handling, where it must not throw. */
 import type { Cluster } from '../../cluster/members/cluster.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 
 /** For conditions on time or traffic, which no event announces. */
 const POLL_MS = 250
@@ -12,10 +12,10 @@ export async function waitUntil(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!Number.isFinite(timeoutMs)) {
-    throw new UserError(`until: invalid timeout ${timeoutMs}`, {
-      suggestion: 'Pass a number of milliseconds: until(condition, 30_000).',
-      exitCode: 2,
-    })
+    refuse(
+      `until: invalid timeout ${timeoutMs}`,
+      'Pass a number of milliseconds: until(condition, 30_000).',
+    )
   }
   const errors: unknown[] = []
   const isOver = () => {
@@ -40,8 +40,8 @@ function evaluate(condition: () => unknown): boolean {
   const result = condition()
   if (!(result instanceof Promise)) return Boolean(result)
   result.catch(() => {})
-  throw new UserError('until: the condition returned a promise', {
-    suggestion: 'Pass a synchronous function, or poll in a loop with wait.',
-    exitCode: 2,
-  })
+  refuse(
+    'until: the condition returned a promise',
+    'Pass a synchronous function, or poll in a loop with wait.',
+  )
 }

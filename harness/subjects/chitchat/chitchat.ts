@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, type PresetName } from '../../../agent/protocol/presets.ts'
 import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Member } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
@@ -58,10 +58,10 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
   const { gossipIntervalMs = DEFAULTS.gossipIntervalMs } = changed
   if (gossipIntervalMs <= 0 || gossipIntervalMs >= DETECTOR.gapMaxMs) {
     const limit = `${DETECTOR.gapMaxMs / 1000}s`
-    throw new UserError(`chitchat needs gossip, and ignores heartbeats more than ${limit} apart`, {
-      suggestion: `Set --gossip-interval above 0 and below ${limit}.`,
-      exitCode: 2,
-    })
+    refuse(
+      `chitchat needs gossip, and ignores heartbeats more than ${limit} apart`,
+      `Set --gossip-interval above 0 and below ${limit}.`,
+    )
   }
   return configFrom(preset, {
     probeIntervalMs: gossipIntervalMs,

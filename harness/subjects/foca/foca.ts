@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom, PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Member, Setting } from '../adapter.ts'
 import { crateCommand, crateLibrary } from '../building/crate.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
@@ -103,10 +103,7 @@ export const foca = builtIn({
 /** As in foca's presets, the suspicion timeout follows the probe interval unless it is set too. */
 function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
   if (changed.relayCount === 0) {
-    throw new UserError('foca cannot run without indirect probes', {
-      suggestion: 'Set --relays to 1 or more.',
-      exitCode: 2,
-    })
+    refuse('foca cannot run without indirect probes', 'Set --relays to 1 or more.')
   }
   const { suspicionMs, probeIntervalMs } = PRESETS[preset]
   const intervals = suspicionMs / probeIntervalMs

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import { writeDuration } from '../../machine/duration.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { pythonExecutable } from '../building/python.ts'
 import { builtIn } from '../from-adapter.ts'
@@ -77,10 +77,10 @@ function configure(preset: PresetName, changed: Partial<ProtocolConfig>): Protoc
   if (gossipIntervalMs > 0 && gossipIntervalMs <= probeIntervalMs) {
     return { ...config, gossipIntervalMs }
   }
-  throw new UserError('kinship needs a --gossip-interval above 0 and at most the probe interval', {
-    suggestion: `Use --gossip-interval ${writeDuration(probeIntervalMs)} or less.`,
-    exitCode: 2,
-  })
+  refuse(
+    'kinship needs a --gossip-interval above 0 and at most the probe interval',
+    `Use --gossip-interval ${writeDuration(probeIntervalMs)} or less.`,
+  )
 }
 
 function translate(protocol: ProtocolConfig): Translation<number | boolean>[] {

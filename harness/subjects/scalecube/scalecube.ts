@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS, type PresetName } from '../../../agent/protocol/presets.ts'
 import { CASE_MEMBERS, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import { hostOf, portOf } from '../identity.ts'
@@ -92,10 +92,7 @@ function guarantees(protocol: ProtocolConfig): Guarantees {
 
 function configure(preset: PresetName, changed: Partial<ProtocolConfig>): ProtocolConfig {
   if (changed.gossipIntervalMs === 0 || changed.antiEntropyMs === 0) {
-    throw new UserError('scalecube cannot turn off gossip or state sync', {
-      suggestion: 'Use a long interval instead of 0.',
-      exitCode: 2,
-    })
+    refuse('scalecube cannot turn off gossip or state sync', 'Use a long interval instead of 0.')
   }
   return configureMultiples('scalecube', preset, changed, {
     ...DEFAULTS,

@@ -1,5 +1,5 @@
 /** Consul client agents, which form a LAN gossip pool without any server. */
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Member } from '../adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import { hostOf, portOf } from '../identity.ts'
@@ -48,7 +48,7 @@ export const consul = builtIn({
   fixedSettings: MEMBERLIST_SETTINGS,
   configure(preset, changed) {
     if (Number.isInteger(changed.retransmitFactor ?? 0)) return configure(preset, changed)
-    throw new UserError('--retransmit-factor must be an integer for Consul', { exitCode: 2 })
+    refuse('--retransmit-factor must be an integer for Consul')
   },
   predictDetection: swimDetection,
   guarantees: serfGuarantees,
@@ -60,10 +60,10 @@ export const consul = builtIn({
 
 function configuration({ name, host, port, advertise, dataDir, key, protocol }: Member): object {
   if (portOf(advertise) !== port) {
-    throw new UserError('Consul cannot advertise a port that it does not listen on', {
-      suggestion: `Advertise another host with port ${port}.`,
-      exitCode: 2,
-    })
+    refuse(
+      'Consul cannot advertise a port that it does not listen on',
+      `Advertise another host with port ${port}.`,
+    )
   }
   return {
     node_name: name,

@@ -3,7 +3,8 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { finding, type Machine } from '../../machine/doctor/finding.ts'
-import { ToolUnavailableError, UserError } from '../../machine/errors.ts'
+import { ToolUnavailableError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { BuiltInAdapter } from '../from-adapter.ts'
 
 export type Server = {
@@ -52,10 +53,7 @@ async function findServer(
     const [found] = await identify(server, machine, [resolve(at)])
     if (found !== undefined) return found
     const problem = existsSync(at) ? `is not a working ${name} executable` : 'does not exist'
-    throw new UserError(`${at} ${problem}`, {
-      suggestion: `Name the executable itself: ${byPath}.`,
-      exitCode: 2,
-    })
+    refuse(`${at} ${problem}`, `Name the executable itself: ${byPath}.`)
   }
   const installed = await identify(server, machine, executables)
   if (installed.length === 0)

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import { requireUserModule } from '../../machine/user-module.ts'
 import type { Adapter } from '../adapter.ts'
 import { fromAdapter } from '../from-adapter.ts'
@@ -39,10 +40,10 @@ export function userAdapter(asked: string, folder?: string): Implementation | un
   if (existsSync(path) || existsSync(resolve(folder ?? '.', path)))
     return adapterIn(path, at, folder)
   if (!PATH.test(path)) return undefined
-  throw new UserError(`adapter ${path} does not exist`, {
-    suggestion: 'Check the path. It is relative to the working directory.',
-    exitCode: 2,
-  })
+  refuse(
+    `adapter ${path} does not exist`,
+    'Check the path. It is relative to the working directory.',
+  )
 }
 
 function adapterIn(path: string, at: string | undefined, folder?: string): Implementation {
@@ -52,7 +53,7 @@ function adapterIn(path: string, at: string | undefined, folder?: string): Imple
   const adapter = checked(load(path, source, place), `adapter ${path}`)
   if (at !== undefined && adapter.prepare === undefined) {
     const suggestion = `Remove @${at}, or add a prepare({ at }) function.`
-    throw new UserError(`adapter ${path} cannot select a version`, { suggestion, exitCode: 2 })
+    refuse(`adapter ${path} cannot select a version`, suggestion)
   }
   const prepare: Adapter['prepare'] = async (request) => {
     const prepared = (await adapter.prepare?.(request)) ?? { program: [] }

@@ -4,7 +4,8 @@ import { z } from 'zod'
 import { MEMBER_STATES } from '../../../agent/protocol/event.ts'
 import { CASE_NAMES, type Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import { maskCommand } from '../../machine/credentials.ts'
-import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
+import { messageOf, systemCode } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Adapter, Poll, Prepared, PrepareRequest } from '../adapter.ts'
 import { callback, fields, oneOf, problemWith, protocol } from './validate-adapter.ts'
 
@@ -82,10 +83,10 @@ const peers = z.array(
 
 export function withGuardedCallbacks(adapter: Adapter, subject: string, limits = LIMITS): Adapter {
   const fail = (step: string, problem: string): never => {
-    throw new UserError(`${subject}: ${step} ${maskCommand(problem)}`, {
-      suggestion: `Fix the adapter's ${step} function. See docs/your-implementation.md.`,
-      exitCode: 2,
-    })
+    refuse(
+      `${subject}: ${step} ${maskCommand(problem)}`,
+      `Fix the adapter's ${step} function. See docs/your-implementation.md.`,
+    )
   }
   const checked = <Result>(step: keyof typeof RESULTS, result: Result): Result => {
     if (result instanceof Promise) {

@@ -4,7 +4,7 @@ import { z } from 'zod'
 import { MEMBER_STATES } from '../../../agent/protocol/event.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { closest } from '../../machine/closest.ts'
-import { UserError } from '../../machine/errors.ts'
+import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../adapter.ts'
 import { groupNames } from '../log-patterns.ts'
 
@@ -153,9 +153,8 @@ export function problemWith(value: unknown, schema: z.ZodType): string | undefin
 export function validateAdapter(value: unknown, subject: string): asserts value is Adapter {
   const problem = problemWith(value, adapter)
   if (problem === undefined) return
-  throw new UserError(`${subject}: ${problem}`, {
-    suggestion:
-      "An adapter looks like { name: 'mine', command: ({ address, seeds }) => […], … }. See docs/your-implementation.md.",
-    exitCode: 2,
-  })
+  refuse(
+    `${subject}: ${problem}`,
+    "An adapter looks like { name: 'mine', command: ({ address, seeds }) => […], … }. See docs/your-implementation.md.",
+  )
 }

@@ -1,5 +1,4 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
-
 import { runProblem } from '../../../analysis/metrics/invalid-runs.ts'
 import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
 import { workloadFrom } from '../../../harness/library/options/scenario.ts'

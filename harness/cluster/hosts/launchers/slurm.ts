@@ -2,9 +2,9 @@
  * The Slurm launcher. It uses the nodes of the current allocation, or requests a new allocation. Partition, account
  * and time limit come from SALLOC_PARTITION and the other variables that `salloc` reads.
  */
-
 import { type RunningCommand, runCommand, startCommand } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
 import { onAbort } from '../../../machine/wait.ts'
 import type { Launcher } from './launcher.ts'
 
@@ -19,10 +19,10 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
   const { SLURM_JOB_ID: job, SLURM_JOB_NODELIST: nodes } = process.env
   if (job !== undefined && nodes !== undefined) return launcherIn({ job, nodes }, count)
   if (count === undefined) {
-    throw new UserError('not inside a Slurm allocation', {
-      suggestion: 'Give the number of nodes to allocate: --hosts slurm:16',
-      exitCode: 2,
-    })
+    refuse(
+      'not inside a Slurm allocation',
+      'Give the number of nodes to allocate: --hosts slurm:16',
+    )
   }
   await using stack = new AsyncDisposableStack()
   // Without --exclusive, Slurm grants one CPU per node, and other jobs disturb the measurement.
@@ -58,10 +58,10 @@ async function launcherIn({ job, nodes }: Allocation, count?: number): Promise<L
   })
   const hosts = stdout.trim().split('\n')
   if (count !== undefined && count > hosts.length) {
-    throw new UserError(`allocation ${job} has ${hosts.length} hosts, not ${count}`, {
-      suggestion: `Leave out the number, or make a larger allocation: salloc --exclusive -N ${count}`,
-      exitCode: 2,
-    })
+    refuse(
+      `allocation ${job} has ${hosts.length} hosts, not ${count}`,
+      `Leave out the number, or make a larger allocation: salloc --exclusive -N ${count}`,
+    )
   }
   return {
     hosts: hosts.slice(0, count),

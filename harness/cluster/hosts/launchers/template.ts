@@ -3,26 +3,23 @@
  * `kubectl exec -i swimbench-{index} --`. The program and its arguments are appended unchanged.
  */
 import { commandWords } from '../../../machine/command-words.ts'
-import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
 import type { HostsChoice, Launcher } from './launcher.ts'
 
 export function template(command: string, hosts: HostsChoice['hosts']): Launcher {
   if (!/\{(?:host|index)\}/.test(command)) {
-    throw new UserError(
+    refuse(
       `--launcher ${JSON.stringify(command)} contains neither {host} nor {index}`,
-      {
-        suggestion: "Write it as 'kubectl exec -i swimbench-{index} --', with --hosts 3.",
-        exitCode: 2,
-      },
+      "Write it as 'kubectl exec -i swimbench-{index} --', with --hosts 3.",
     )
   }
   const names =
     typeof hosts === 'number' ? Array.from({ length: hosts }, (_, at) => `${at}`) : hosts
   if (names === undefined) {
-    throw new UserError('--launcher needs --hosts with a count or a list of names', {
-      suggestion: 'Use --hosts 3, or --hosts a,b,c.',
-      exitCode: 2,
-    })
+    refuse(
+      '--launcher needs --hosts with a count or a list of names',
+      'Use --hosts 3, or --hosts a,b,c.',
+    )
   }
   const [file = '', ...words] = commandWords(command)
   return {

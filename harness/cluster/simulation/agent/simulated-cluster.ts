@@ -9,7 +9,7 @@ import { LIMITS } from '../../../../agent/protocol/limits.ts'
 import { Roster } from '../../../../agent/protocol/roster.ts'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { expectShortLives } from '../../../machine/collect-garbage.ts'
-import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
 import type { Conditions } from '../../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../../network/virtual-network.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
@@ -156,9 +156,7 @@ export class SimulatedCluster implements Cluster {
   }
 
   async #restart(member: string, seeds?: readonly string[]): Promise<void> {
-    if (this.#member(member).isRunning) {
-      throw new UserError(`${member} is already running`, { exitCode: 2 })
-    }
+    if (this.#member(member).isRunning) refuse(`${member} is already running`)
     await this.#time.wait(START_MS, NEVER)
     this.#start(member, undefined, seeds)
   }
@@ -396,7 +394,7 @@ export class SimulatedCluster implements Cluster {
 
   #member(address: string): SimulatedMember {
     const member = this.#members.get(address)
-    if (member === undefined) throw new UserError(`there is no member ${address}`, { exitCode: 2 })
+    if (member === undefined) refuse(`there is no member ${address}`)
     return member
   }
 }

@@ -2,7 +2,6 @@
  * One life of a simulated member. It runs the real protocol code, with messages and time supplied by the simulated
  * cluster, and emits the same contract events as a real agent.
  */
-
 import { CONTRACT_VERSION } from '../../../../agent/contract.ts'
 import type { ProtocolConfig } from '../../../../agent/protocol/config.ts'
 import type { Effect, Input } from '../../../../agent/protocol/input.ts'

@@ -1,7 +1,7 @@
 /** Carries datagrams and TCP streams between simulated members, subject to the network conditions. */
 import type { Input } from '../../../../agent/protocol/input.ts'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
-import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
 import type { Conditions, Protocol } from '../../../network/conditions/conditions.ts'
 import { type Inbox, InFlight } from '../../../network/conditions/in-flight.ts'
 import {
@@ -272,12 +272,9 @@ export class SimulatedNetwork {
 }
 
 export function refusePacketSizes(): never {
-  throw new UserError(
+  refuse(
     'the simulator cannot select packets by size: it does not model TCP segments',
-    {
-      suggestion: 'Use swimbench run for this scenario.',
-      exitCode: 2,
-    },
+    'Use swimbench run for this scenario.',
   )
 }
 

@@ -2,7 +2,6 @@
  * A virtual clock that advances only while a caller is waiting on it. A caller whose wait has ended gets to act before
  * time advances further, so results do not depend on the load of the machine.
  */
-
 import { setImmediate as otherWork, setTimeout as sleep } from 'node:timers/promises'
 import { onAbort } from '../../../machine/wait.ts'
 

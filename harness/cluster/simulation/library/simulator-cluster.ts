@@ -1,5 +1,4 @@
 /** A cluster whose members are a library's own code in a simulator process. They know each other from the start. */
-
 import { z } from 'zod'
 import type { AgentEvent, MemberLine } from '../../../../agent/contract.ts'
 import { type MemberTraffic, memberTraffic } from '../../../../analysis/records/traffic.ts'

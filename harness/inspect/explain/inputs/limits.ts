@@ -1,5 +1,5 @@
 /** The limits on input files and archives. docs/log-formats.md states them. */
-import { UserError } from '../../../machine/errors.ts'
+import { refuse } from '../../../machine/option.ts'
 
 const FILES_MAX = 100_000
 /** A `.tar.gz` is two layers. */
@@ -35,8 +35,4 @@ export function checkBuffered(name: string, bytes: number): void {
       EXTRACT,
     )
   }
-}
-
-function refuse(message: string, suggestion: string): never {
-  throw new UserError(message, { suggestion, exitCode: 2 })
 }

@@ -14,6 +14,7 @@ import {
   removeLeftovers,
   writeWhole,
 } from '../../../machine/files/write.ts'
+import { refuse } from '../../../machine/option.ts'
 import { kubectl, listFailure, logFailure } from './kubectl.ts'
 import { type Pod, PodList } from './pod-list.ts'
 
@@ -103,10 +104,10 @@ async function requireEmpty(folder: string): Promise<void> {
     systemCode(error) === 'ENOENT' ? [] : undefined,
   )
   if (entries?.length === 0) return
-  throw new UserError(`--save ${folder}: not an empty folder`, {
-    suggestion: 'Name a new or empty folder, so that two collections are not mixed.',
-    exitCode: 2,
-  })
+  refuse(
+    `--save ${folder}: not an empty folder`,
+    'Name a new or empty folder, so that two collections are not mixed.',
+  )
 }
 
 async function listPods(
@@ -131,11 +132,10 @@ async function listPods(
   if (pods.length > PODS_MAX) throw tooMany()
   if (pods.length > 0) return pods
   const where = namespace === undefined ? "the context's namespace" : `namespace ${namespace}`
-  throw new UserError(`no pods in ${where}${selector === undefined ? '' : ` match ${selector}`}`, {
-    suggestion:
-      'List the namespaces and labels with kubectl get pods --all-namespaces --show-labels.',
-    exitCode: 2,
-  })
+  refuse(
+    `no pods in ${where}${selector === undefined ? '' : ` match ${selector}`}`,
+    'List the namespaces and labels with kubectl get pods --all-namespaces --show-labels.',
+  )
 }
 
 function tooMany(): UserError {

@@ -1,5 +1,4 @@
 /** Runs the user's kubectl, and turns its failures into error messages. */
-
 import { quotable } from '../../../../analysis/readers/logs/redact.ts'
 import { startCommand } from '../../../machine/command.ts'
 import { interrupted, UserError } from '../../../machine/errors.ts'

@@ -10,6 +10,7 @@ import { findProgram } from '../../../machine/command.ts'
 import { installCommand } from '../../../machine/doctor/tools.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
+import { refuse } from '../../../machine/option.ts'
 import { readText } from '../../../machine/process-info.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { runtimeOf } from '../process-runtime.ts'
@@ -39,10 +40,7 @@ export const asyncProfiler: Backend = {
 
   requireWatchable(pid) {
     if (runtimeOf(pid) === 'jvm') return
-    throw new UserError(`async-profiler profiles JVMs only, and process ${pid} is not one`, {
-      suggestion: 'Omit --backend.',
-      exitCode: 2,
-    })
+    refuse(`async-profiler profiles JVMs only, and process ${pid} is not one`, 'Omit --backend.')
   },
 
   async watch(target, { frequencyHz }) {

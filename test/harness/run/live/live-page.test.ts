@@ -1,5 +1,4 @@
 /** The live page of a simulated cluster, requested as a browser would. */
-
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
