@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { cli } from '../support/cli.ts'
 
-/** These do not probe as SWIM does, so they may have a reason instead of probe cycles. */
+/** These subjects do not probe as SWIM does, so their records may give a reason instead of probe cycles. */
 const WITHOUT_PROBES = ['chitchat', 'valkey']
 const SAMPLES_MIN = 1000
 
@@ -60,7 +60,7 @@ async function json({ argument }: Subject, out: string, command: string, ...flag
   return JSON.parse(stdout)
 }
 
-/** Formats a value that needs probe cycles, and fails if it is missing without an excuse. */
+/** Formats a value that needs probe cycles. Fails if it is missing, unless the subject has none and says why. */
 function cycles(
   { name }: Subject,
   what: string,

@@ -1,8 +1,8 @@
 /**
- * For each built-in adapter: form a cluster, crash a member, and check the record; then run the four main commands,
- * and print a table of what they found. An adapter whose packages cannot be had is skipped.
- * Any other problem fails, and so does running nothing. With --available, only the exit code tells
- * whether the named adapters' programs are installed.
+ * For each built-in adapter: forms a cluster, crashes a member and checks the record; then runs the four main commands
+ * and prints a table of their results. An adapter whose packages are unavailable is skipped. Any other problem is a
+ * failure, and so is running nothing. With --available, it only sets the exit code to say whether the named adapters'
+ * programs are installed.
  */
 import assert from 'node:assert/strict'
 import { parseArgs } from 'node:util'

@@ -1,10 +1,10 @@
-/** Simulated runs as somebody wants them, where settings are looked for. */
+/** Builds run records with chosen numbers of late detections and false deaths, for tests of the settings search. */
 import type { RunRecord } from '../../analysis/index.ts'
 import { sampleRun } from './sample-run.ts'
 
 export type AdvisedRuns = {
   readonly runs: number
-  /** Of 100 crashes in each run, those that not all knew of in time. */
+  /** How many of the 100 crashes in each run are not fully detected within `WITHIN_S`. */
   readonly late: number
   /** Healthy members declared dead, in all runs together. */
   readonly wrong: number

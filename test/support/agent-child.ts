@@ -1,4 +1,4 @@
-/** A real agent process under test: its lines as they come, its stdin, its end. */
+/** Starts a real agent process for a test, and gives access to its events, its stdin and its exit status. */
 import { type ChildProcessByStdio, spawn } from 'node:child_process'
 import { EventEmitter, once } from 'node:events'
 import { createInterface } from 'node:readline'
@@ -12,7 +12,7 @@ import { configFrom } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
 import { memberLines } from '../../harness/cluster/members/member-rows.ts'
 
-/** Quick enough for a test; every deadline is generous beside what a busy machine may take. */
+/** Settings that keep tests fast, with deadlines that still tolerate a busy machine. */
 const KNOBS: Partial<ProtocolConfig> = {
   probeIntervalMs: 100,
   probeTimeoutMs: 50,
@@ -21,19 +21,19 @@ const KNOBS: Partial<ProtocolConfig> = {
   joinTimeoutMs: 5000,
 }
 
-/** Nothing that a test waits for takes as long, and the test before the limit of all can say what was missing. */
+/** Longer than any expected wait, but below the test timeout, so that the failure can name the missing event. */
 const PATIENCE_MS = 60_000
 
 export type Start = {
   readonly transport?: TransportChoice
   readonly seeds?: readonly string[]
   readonly knobs?: Partial<ProtocolConfig>
-  /** More arguments. */
+  /** Additional command-line arguments. */
   readonly more?: readonly string[]
   readonly variables?: Readonly<Record<string, string>>
 }
 
-/** An agent on a free port that is quick in everything. */
+/** Starts an agent with short intervals and timeouts on a free port. */
 export function startAgent(t: TestContext, options: Start = {}): AgentChild {
   const { transport = 'auto', seeds = [], knobs = {}, more = [], variables = {} } = options
   const config = JSON.stringify(configFrom('default', { ...KNOBS, ...knobs }))
@@ -61,7 +61,7 @@ export class AgentChild {
   readonly #news = new EventEmitter()
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>
 
-  /** Killed at the end of the test, whatever happens in it. */
+  /** The process is killed when the test ends, even if it fails. */
   constructor(
     t: TestContext,
     args: readonly string[],
@@ -95,13 +95,13 @@ export class AgentChild {
     return (await this.until('ready', () => true, count)).map(({ agent }) => agent)
   }
 
-  /** Until it counts a peer among its members. The peer itself says a moment earlier that it has joined. */
+  /** Waits until this agent sees the peer alive. The peer's own `joined` event comes slightly earlier. */
   async met(peer: AgentChild): Promise<void> {
     const [address] = await peer.addresses()
     await this.until('member', (event) => event.peer === address && event.state === 'alive')
   }
 
-  /** The first events of a name that match, as soon as there are `count`; fails when they do not come. */
+  /** Waits for `count` matching events and returns them. Throws on a timeout, or if the process exits first. */
   async until<Name extends AgentEvent['event']>(
     name: Name,
     matches: (event: EventOf<Name>) => boolean = () => true,
@@ -136,7 +136,7 @@ export class AgentChild {
     this.#child.stdin.end()
   }
 
-  /** As a reader that dies: nobody takes the lines any more. */
+  /** Simulates the death of the process that reads the agent's output. */
   closeStdout(): void {
     this.#child.stdout.destroy()
   }

@@ -1,16 +1,16 @@
-/** Documents with every kind of block, for laws that hold for whatever is written. */
+/** Generates report documents with every kind of block, for property tests of the renderers. */
 import fc from 'fast-check'
 import type { Block, Cell, Document, Piece, Table, Text } from '../../analysis/index.ts'
 import { HOSTILE } from './hostile-record.ts'
 
-/** Whatever others may have written, attacks among it. */
+/** Untrusted text, including injection attempts. */
 const foreignText = fc.oneof(
   fc.constant(HOSTILE),
   fc.string({ unit: 'binary', maxLength: 12 }),
   fc.constantFrom('', 'RTT p50', '84.2 µs', '`', '\\', '|', '- x', '1. x', '@all', '#1', 'a\nb'),
 )
 
-/** `text` stands wherever a document can hold any text. */
+/** `text` generates the value of every free-text field in the document. */
 export function arbitraryDocument(text = foreignText): fc.Arbitrary<Document> {
   const tone = fc.constantFrom('good' as const, 'attention' as const, 'bad' as const)
   const look = fc.constantFrom('strong' as const, 'quiet' as const, 'code' as const)

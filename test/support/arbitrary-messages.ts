@@ -1,4 +1,4 @@
-/** Arbitrary messages for laws of the codecs. */
+/** Generates protocol messages for property tests of the codecs. */
 import fc from 'fast-check'
 import type { MemberUpdate, Message, Status } from '../../agent/protocol/message.ts'
 import { addressFromBytes } from '../../agent/wire/address.ts'
@@ -16,7 +16,7 @@ export const address = fc
   .oneof(
     fc.uint8Array({ minLength: 6, maxLength: 6 }),
     fc.uint8Array({ minLength: 18, maxLength: 18 }),
-    // Long runs of zeros are where the text form has its corners.
+    // Long runs of zeros exercise the edge cases of the IPv6 text form.
     fc
       .array(fc.constantFrom(0, 0, 0, 1), { minLength: 18, maxLength: 18 })
       .map((bytes) => Uint8Array.from(bytes)),

@@ -1,11 +1,11 @@
-/** Profiles for laws: any threads, any stacks, names that anybody may have given to functions. */
+/** Generates profiles with arbitrary threads, stacks and function names, for property tests. */
 import fc from 'fast-check'
 import type { Frame, Profile, ProfileKind } from '../../analysis/readers/profiles/profile.ts'
 import { ProfileBuilder } from '../../analysis/readers/profiles/profile-builder.ts'
 
 type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
 
-/** Names and files that formats have to get past. */
+/** Function names that collide with the syntax of the profile formats. */
 const TRAPS = [
   '(anonymous)',
   '(idle)',
@@ -68,7 +68,7 @@ export const arbitraryProfile = (kind?: ProfileKind): fc.Arbitrary<Profile> =>
       profileOf(samples, { kind, unit: kind === 'off-cpu' ? 'seconds' : unit }),
     )
 
-/** Samples are a thousandth of a second each. */
+/** Builds a profile in which each sample represents one millisecond. */
 export function profileOf(
   samples: readonly Sample[],
   about: {
@@ -91,7 +91,7 @@ export function profileOf(
   return builder.build({ title, unit, durationS: 1 })
 }
 
-/** Stacks as `thread;name@file;name` and how often each was seen. */
+/** Builds a profile from sample counts, keyed by stacks in the form `thread;name@file;name`. */
 export function profileFrom(
   stacks: Readonly<Record<string, number>>,
   about: Parameters<typeof profileOf>[1] = {},

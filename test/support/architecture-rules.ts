@@ -1,7 +1,6 @@
 /**
- * The invariants of ARCHITECTURE.md that a program can check. Each rule looks at a source tree and
- * names the offenders; beside it stands the smallest tree that breaks it, so that no rule can rot
- * into one that never fails.
+ * The invariants of ARCHITECTURE.md that can be checked automatically. Each rule inspects a source tree and lists the
+ * violations. Each also comes with a minimal tree that violates it, which proves that the rule can still fail.
  */
 import { circlesIn, relativeImports } from './import-graph.ts'
 import { importsOf, modulesIn, type SourceTree, withoutComments } from './source-tree.ts'
@@ -9,7 +8,7 @@ import { importsOf, modulesIn, type SourceTree, withoutComments } from './source
 export type Rule = {
   readonly sentence: string
   readonly offenders: (tree: SourceTree) => string[]
-  /** Files that break the rule, and what it then says. */
+  /** Files that violate the rule. `says` lists the violations that the rule must report for them. */
   readonly broken: Readonly<Record<string, string>>
   readonly says: readonly string[]
 }
@@ -21,9 +20,9 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   harness: ['agent', 'analysis'],
   test: ['agent', 'analysis', 'harness', 'packaging'],
 }
-const LAYERS = ['agent', 'analysis', 'harness'] as const
-/** The wings of each folder, top floor first: a wing imports only from itself and from those below it. */
-const WINGS: Readonly<Record<string, readonly string[]>> = {
+const SOURCE_FOLDERS = ['agent', 'analysis', 'harness'] as const
+/** The layers of each source folder, from top to bottom. A layer may import only from itself and the layers below. */
+const FOLDER_LAYERS: Readonly<Record<string, readonly string[]>> = {
   agent: ['compat', 'process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
   analysis: [
     'compat',
@@ -75,14 +74,14 @@ const STARTERS: Readonly<Record<string, readonly string[]>> = {
   'SimulatorCluster.start(': ['simulation/start-simulation.ts'],
 }
 const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
-const WRITING =
+const FILE_WRITE_CALLS =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
-/** What only Node's `process` has: a variable of that name may hold something else. */
-const OF_PROCESS =
+/** Properties specific to Node's `process`, which distinguish it from a local variable of the same name. */
+const PROCESS_PROPERTIES =
   '(?:arch|argv|chdir|cpuUsage|cwd|emit|env|exec|exit|get[ug]id|kill|memoryUsage|nextTick|off|on|platform|ppid|resourceUsage|send|std(?:in|out|err)|title|umask|uptime|version)'
-const READS_PROCESS = `(?<![\\w.'"\`])process\\.${OF_PROCESS}\\w*`
-/** Tests that are not about one file. */
-const FREE_TESTS =
+const READS_PROCESS = `(?<![\\w.'"\`])process\\.${PROCESS_PROPERTIES}\\w*`
+/** Tests that do not mirror a single source file. */
+const UNMIRRORED_TESTS =
   /^test\/(?:architecture\.test|benchmarks\/|docs\/|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
 
 function importing(
@@ -97,7 +96,7 @@ function importing(
   )
 }
 
-/** Every file whose code, comments apart, has something that matches. */
+/** Lists each file whose code matches the pattern, with the matching text. Comments are ignored. */
 function containing(modules: readonly (readonly [string, string])[], pattern: RegExp): string[] {
   return modules.flatMap(([path, text]) => {
     const found = pattern.exec(withoutComments(text))
@@ -105,9 +104,9 @@ function containing(modules: readonly (readonly [string, string])[], pattern: Re
   })
 }
 
-/** 0 is the top floor; −1 is no wing at all. */
-function floorOf(folder: string, wing: string): number {
-  return WINGS[folder]?.indexOf(wing) ?? -1
+/** Returns 0 for the top layer, and -1 for an unknown one. */
+function layerDepthOf(folder: string, layer: string): number {
+  return FOLDER_LAYERS[folder]?.indexOf(layer) ?? -1
 }
 
 /** -1 for the top-level files, and NaN for an unknown folder. */
@@ -138,7 +137,7 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'the public entry points and their compatibility adapters are not used internally',
     offenders: (tree) =>
-      modulesIn(tree, ...LAYERS)
+      modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([path]) => !PUBLIC.test(path))
         .flatMap(([path, text]) =>
           relativeImports(path, text)
@@ -152,16 +151,16 @@ export const RULES: readonly Rule[] = [
     says: ['harness/b.ts imports analysis/index.ts'],
   },
   {
-    sentence: 'wings import only from the wings below them',
+    sentence: 'layers import only from the layers below them',
     offenders: (tree) =>
-      modulesIn(tree, ...LAYERS).flatMap(([path, text]) => {
-        const [folder = '', wing = '', file] = path.split('/')
+      modulesIn(tree, ...SOURCE_FOLDERS).flatMap(([path, text]) => {
+        const [folder = '', layer = '', file] = path.split('/')
         if (file === undefined) return []
-        const floor = floorOf(folder, wing)
-        if (floor < 0) return [`${path} is in no wing`]
+        const depth = layerDepthOf(folder, layer)
+        if (depth < 0) return [`${path} is in no wing`]
         return relativeImports(path, text)
           .filter((target) => target.split('/').length > 2 && target.startsWith(`${folder}/`))
-          .filter((target) => floorOf(folder, target.split('/')[1] ?? '') < floor)
+          .filter((target) => layerDepthOf(folder, target.split('/')[1] ?? '') < depth)
           .map((target) => `${path} imports ${target}`)
       }),
     broken: {
@@ -212,8 +211,8 @@ export const RULES: readonly Rule[] = [
     says: ['harness/inspect/a.ts: VirtualNetwork.open(', 'harness/run/b.ts: ProcessCluster.start('],
   },
   {
-    sentence: 'no files import each other in a circle, not even types',
-    offenders: (tree) => circlesIn(tree, LAYERS),
+    sentence: 'there are no import cycles, even among types',
+    offenders: (tree) => circlesIn(tree, SOURCE_FOLDERS),
     broken: {
       'agent/a.ts': "import type { B } from './b.ts'",
       'agent/b.ts': "import { c } from './c.ts'",
@@ -245,7 +244,7 @@ export const RULES: readonly Rule[] = [
   },
   {
     sentence:
-      'protocol and network conditions have no clock, chance, timers or console of their own',
+      'the protocol and network conditions use no global clock, randomness, timers or console',
     offenders: (tree) =>
       containing(
         modulesIn(tree, 'agent/protocol', 'harness/network/conditions'),
@@ -273,14 +272,14 @@ export const RULES: readonly Rule[] = [
     says: ['agent/protocol/a.ts: async'],
   },
   {
-    sentence: 'analysis imports nothing of Node',
+    sentence: 'analysis imports no Node modules',
     offenders: (tree) =>
       importing(tree, ['analysis'], /^node:/).map(([path, name]) => `${path} imports ${name}`),
     broken: { 'analysis/a.ts': "import { readFileSync } from 'node:fs'" },
     says: ['analysis/a.ts imports node:fs'],
   },
   {
-    sentence: 'analysis has no clock, no chance and no process',
+    sentence: 'analysis does not use the clock, Math.random or the process object',
     offenders: (tree) =>
       containing(
         modulesIn(tree, 'analysis'),
@@ -298,7 +297,7 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'only harness/machine/command.ts spawns processes',
     offenders: (tree) =>
-      importing(tree, LAYERS, /^(?:node:)?child_process$/)
+      importing(tree, SOURCE_FOLDERS, /^(?:node:)?child_process$/)
         .map(([path]) => path)
         .filter((path) => path !== 'harness/machine/command.ts'),
     broken: {
@@ -310,11 +309,11 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'only harness/machine/files writes files, and only the store removes any',
     offenders: (tree) =>
-      modulesIn(tree, ...LAYERS)
+      modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([path]) => !path.startsWith('harness/machine/files/'))
         .filter(([path]) => path !== 'harness/records/store/store.ts')
         .filter(([, text]) => importsOf(text).some((name) => /^node:fs(?:\/promises)?$/.test(name)))
-        .filter(([, text]) => WRITING.test(withoutComments(text)))
+        .filter(([, text]) => FILE_WRITE_CALLS.test(withoutComments(text)))
         .map(([path]) => path),
     broken: {
       'harness/run/run.ts':
@@ -324,8 +323,8 @@ export const RULES: readonly Rule[] = [
     says: ['harness/run/run.ts'],
   },
   {
-    // hrtime is the clock and pid a name: neither says how the process was started.
-    sentence: 'in the agent only main.ts reads the process',
+    // hrtime and pid are allowed, because neither depends on how the process was started.
+    sentence: 'in the agent, only main.ts reads the process object',
     offenders: (tree) =>
       containing(
         modulesIn(tree, 'agent').filter(([path]) => path !== 'agent/main.ts'),
@@ -344,7 +343,7 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'only harness/cli imports oclif, and the library does not import harness/cli',
     offenders: (tree) =>
-      modulesIn(tree, ...LAYERS)
+      modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([path]) => !path.startsWith('harness/cli/'))
         .flatMap(([path, text]) =>
           [...importsOf(text), ...relativeImports(path, text)]
@@ -361,7 +360,7 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'only agent/telemetry imports OpenTelemetry',
     offenders: (tree) =>
-      importing(tree, LAYERS, /^@opentelemetry\//)
+      importing(tree, SOURCE_FOLDERS, /^@opentelemetry\//)
         .filter(([path]) => !path.startsWith('agent/telemetry/'))
         .map(([path, name]) => `${path} imports ${name}`),
     broken: {
@@ -373,7 +372,7 @@ export const RULES: readonly Rule[] = [
   {
     sentence: 'every source file opens with a comment that says what it is for',
     offenders: (tree) =>
-      modulesIn(tree, ...LAYERS)
+      modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([, text]) => !/^(?:#!.*\n)?\/(?:\*\*|\/)/.test(text))
         .map(([path]) => path),
     broken: {
@@ -384,10 +383,10 @@ export const RULES: readonly Rule[] = [
     says: ['agent/a.ts'],
   },
   {
-    sentence: 'every test of a layer mirrors a file of that layer',
+    sentence: 'every unit test mirrors a source file',
     offenders: (tree) =>
       [...tree.keys()]
-        .filter((path) => path.endsWith('.test.ts') && !FREE_TESTS.test(path))
+        .filter((path) => path.endsWith('.test.ts') && !UNMIRRORED_TESTS.test(path))
         .filter((path) => !tree.has(testedBy(path))),
     broken: {
       'test/agent/wire/codec.test.ts': '',
@@ -400,14 +399,14 @@ export const RULES: readonly Rule[] = [
     says: ['test/agent/gone.test.ts'],
   },
   {
-    sentence: 'no folder is a drawer for anything',
+    sentence: 'no folder has a catch-all name such as utils',
     offenders: (tree) => [
       ...new Set(
         [...tree.keys()].flatMap((path) => {
-          const drawer = /^(?:.*\/)?(?:utils?|common|helpers?|types|shared|misc|lib)(?=\/)/.exec(
+          const catchAll = /^(?:.*\/)?(?:utils?|common|helpers?|types|shared|misc|lib)(?=\/)/.exec(
             path,
           )
-          return drawer === null ? [] : [drawer[0]]
+          return catchAll === null ? [] : [catchAll[0]]
         }),
       ),
     ],
@@ -423,7 +422,7 @@ export const RULES: readonly Rule[] = [
     sentence: 'only the public API re-exports',
     offenders: (tree) =>
       containing(
-        modulesIn(tree, ...LAYERS).filter(([path]) => !PUBLIC.test(path)),
+        modulesIn(tree, ...SOURCE_FOLDERS).filter(([path]) => !PUBLIC.test(path)),
         /^export (?:type )?(?:\*|\{[^}]*\})[^\n;]* from /m,
       ).map((offence) => offence.split(':', 1)[0] ?? ''),
     broken: {
@@ -434,13 +433,13 @@ export const RULES: readonly Rule[] = [
     says: ['agent/wire/all.ts', 'agent/wire/some.ts'],
   },
   {
-    sentence: 'nothing names a place that only one machine has',
+    sentence: 'no file contains a machine-specific path',
     offenders: (tree) =>
       [...tree].flatMap(([path, text]) => {
         const found = /(?<![\w.@:/-])\/(?:work|root|home|Users)\/\w+/.exec(text)
         return found === null ? [] : [`${path}: ${found[0]}`]
       }),
-    // Put together here, or this file would break the rule.
+    // The path is assembled at run time, so that this file does not violate the rule itself.
     broken: {
       'README.md': `see ${['', 'home', 'somebody'].join('/')}/notes`,
       'agent/a.ts': "'./work/x'",
@@ -449,7 +448,7 @@ export const RULES: readonly Rule[] = [
   },
 ]
 
-/** The file a test is about: `x.browser.test.ts` and `x.reports.test.ts` are more tests of `x.ts`. */
+/** The source file that a test mirrors. `x.browser.test.ts` and `x.reports.test.ts` also belong to `x.ts`. */
 function testedBy(path: string): string {
   return path.replace(/^test\//, '').replace(/(?:\.\w+)?\.test\.ts$/, '.ts')
 }

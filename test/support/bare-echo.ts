@@ -1,10 +1,10 @@
-/** The echo of the bare round trip in a thread of its own, because it blocks. */
+/** Runs the echo server for the baseline RTT in a worker thread, because it blocks. */
 import { Worker } from 'node:worker_threads'
 import { loadLibc } from '../../agent/transport/linux/libc.ts'
 
 const loaded = loadLibc()
 
-/** Why the bare round trip cannot be tested here; false when it can. */
+/** The reason to skip tests of the baseline RTT, or false. */
 export const FFI_MISSING: string | false = loaded.ok ? false : loaded.reason
 
 const ECHO = new URL('../../agent/bare-rtt/echo.ts', import.meta.url).href

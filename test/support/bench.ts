@@ -1,6 +1,6 @@
 /**
- * One agent under the test's hand: the test feeds inputs and lets time pass, stamps are answered at
- * once, and every effect is kept.
+ * Drives one protocol state machine from a test. The test supplies the inputs and advances the clock. Requests for send
+ * timestamps are answered immediately, and every effect is recorded.
  */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { ProtocolEvent } from '../../agent/protocol/event.ts'
@@ -38,14 +38,14 @@ export class Bench {
     this.take()
   }
 
-  /** A member speaks to the agent for the first time, and answers when it is asked who it is. */
+  /** Adds a member: it gossips that it is alive, and then answers the agent's verification query. */
   introduce(member: string): void {
     const updates: MemberUpdate[] = [{ member, status: 'alive', incarnation: 0 }]
     this.receive(member, { kind: 'gossip', updates })
     this.answer(member, updates)
   }
 
-  /** Answers the question that the agent has asked a member last. */
+  /** Acks the latest query (a ping-req) that the agent sent to the member. */
   answer(member: string, updates: readonly MemberUpdate[] = []): void {
     const question = this.sends('ping-req').findLast(({ to }) => to === member)?.message
     if (question?.kind !== 'ping-req') throw new Error(`${member} was not asked`)
@@ -68,7 +68,7 @@ export class Bench {
     this.receive(B, { kind: 'gossip', updates: [update] })
   }
 
-  /** Lets time pass, waking the agent whenever it asks for it. */
+  /** Advances the clock, and wakes the agent at each of its deadlines. */
   pass(durationMs: number): void {
     const untilMs = this.nowMs + durationMs
     while (this.swim.deadlineMs() <= untilMs) {
@@ -78,7 +78,7 @@ export class Bench {
     this.nowMs = untilMs
   }
 
-  /** Lets time pass until the next ping leaves, and returns it. */
+  /** Advances the clock until the agent sends its next ping, and returns that ping. */
   nextPing(): { to: string; sequence: number; context: Message['context'] } {
     for (let step = 0; step < 100; step++) {
       this.nowMs = Math.max(this.nowMs, this.swim.deadlineMs())
@@ -105,7 +105,7 @@ export class Bench {
     return events.filter((event) => event.kind === kind) as never
   }
 
-  /** Forgets what came out so far. */
+  /** Discards the effects recorded so far. */
   take(): void {
     this.effects.length = 0
   }
@@ -115,5 +115,5 @@ export class Bench {
   }
 }
 
-/** A message that no news rides on. */
+/** Spread this into a message that piggybacks no membership updates. */
 export const bare = { updates: [] }

@@ -13,7 +13,7 @@ const SCRIPT = `
 
 export async function startChatting(): Promise<{
   readonly process: RunningCommand
-  /** Waits for further datagrams: only a process that runs gets any. */
+  /** Waits for more datagrams, which proves that the process is still running. */
   readonly chat: (datagrams?: number) => Promise<void>
 }> {
   const process = await startCommand(globalThis.process.execPath, ['-e', SCRIPT])

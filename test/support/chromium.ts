@@ -1,4 +1,4 @@
-/** The system's Chromium for tests of pages; where it is missing they are skipped, except in CI. */
+/** Finds and launches the system's Chromium. Browser tests are skipped without it, except in CI. */
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { type Browser, chromium } from 'playwright-core'
@@ -16,7 +16,7 @@ const FLAGS = [
 
 const executable = findChromium()
 
-/** Why tests that need a browser cannot run, and what to do about it; false when they can, or must. */
+/** The reason to skip browser tests, with the remedy, or false. Always false in CI. */
 export const CHROMIUM_MISSING: string | false =
   executable === undefined && process.env['CI'] === undefined
     ? 'Chromium is not installed: sudo apt-get install chromium, or set CHROMIUM to its path'

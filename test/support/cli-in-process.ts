@@ -16,7 +16,7 @@ export type InProcessOptions = Pick<CliOptions, 'cwd' | 'environment' | 'onOutpu
   readonly executor?: Executor | undefined
 }
 
-/** Tells the command's output from that of the test reporter. */
+/** Distinguishes the command's output from the test reporter's. */
 const currentCall = new AsyncLocalStorage<object>()
 let previous: Promise<unknown> = Promise.resolve()
 

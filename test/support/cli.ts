@@ -1,14 +1,14 @@
-/** Runs the real command line in a process of its own, as a user would, and collects what it says. */
+/** Runs the real CLI in a child process, as a user would, and collects its output. */
 import { spawn } from 'node:child_process'
 import { constants } from 'node:os'
 import { fileURLToPath } from 'node:url'
 
 export const ENTRY = fileURLToPath(new URL('../../harness/cli/main.ts', import.meta.url))
-/** For what hangs, and not for what is slow: the longest command takes half a minute on an idle machine. */
+/** Catches hangs, not slowness: the longest command takes half a minute on an idle machine. */
 const TIMEOUT_MS = 180_000
 
 export type CliResult = {
-  /** As a shell tells it: 130 also where SIGINT itself ended the process. */
+  /** The exit code as a shell reports it, so a process killed by SIGINT gives 130. */
   readonly code: number
   readonly stdout: string
   readonly stderr: string
@@ -18,9 +18,9 @@ export type CliOptions = {
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: string
   readonly cwd?: string
-  /** A program and its arguments that runs it. */
+  /** A wrapper program and its arguments, under which the CLI runs. */
   readonly under?: readonly string[]
-  /** Nobody reads stderr: writing to it fails. */
+  /** Closes the reading end of stderr, so that writes to it fail. */
   readonly isStderrClosed?: boolean
   /** Called with what has been written so far, and may send the process a signal. */
   readonly onOutput?: (

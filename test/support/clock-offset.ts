@@ -1,15 +1,15 @@
 /**
- * How far CLOCK_REALTIME is ahead of CLOCK_MONOTONIC, read without the code under test: the moment at which
- * `Date.now()` goes to the next millisecond is known to within one reading of the other clock.
+ * Measures the offset of CLOCK_REALTIME from CLOCK_MONOTONIC, independently of the code under test. Polling locates the
+ * moment when `Date.now()` advances to the next millisecond to within one reading of the monotonic clock.
  */
 
 import { uptime } from 'node:os'
 
 const EDGES = 20
-/** The time since boot is told in hundredths of a second. */
+/** The uptime has a resolution of 0.01 s, so smaller differences prove nothing. */
 const SUSPENDED_S_MIN = 0.1
 
-/** Of so many such moments, the one that is known best. Takes a millisecond for each. */
+/** Observes `count` millisecond boundaries, and uses the one with the smallest error. Takes a millisecond for each. */
 export function realtimeAheadNs(count = EDGES): { readonly ns: bigint; readonly errorNs: number } {
   let best = { ns: 0n, errorNs: Number.POSITIVE_INFINITY }
   let [lastMs, lastNs] = [Date.now(), process.hrtime.bigint()]
@@ -28,7 +28,7 @@ export function realtimeAheadNs(count = EDGES): { readonly ns: bigint; readonly 
   return best
 }
 
-/** Whether CLOCK_BOOTTIME, which old bpftraces read, is ahead of CLOCK_MONOTONIC. */
+/** Whether CLOCK_BOOTTIME, which old versions of bpftrace read, is ahead of CLOCK_MONOTONIC. */
 export function wasSuspended(): boolean {
   return uptime() - Number(process.hrtime.bigint()) / 1e9 > SUSPENDED_S_MIN
 }

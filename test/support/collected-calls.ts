@@ -1,4 +1,4 @@
-/** A sink that keeps what parsers hand over, as plain data. */
+/** A sink that stores the system calls from a parser as plain data. */
 import type { Syscall, SyscallMessage, SyscallSink } from '../../analysis/readers/syscall.ts'
 
 export type CollectedCall = Pick<

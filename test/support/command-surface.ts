@@ -7,11 +7,11 @@ type Manifest = { readonly name: string; readonly oclif: object }
 
 type CommandSurface = {
   readonly args: readonly string[]
-  /** `-n --nodes`, with what it takes: `=number`, or one of the choices. */
+  /** For example `-n --nodes`, followed by `=` and the value's type or choices. */
   readonly flags: readonly string[]
 }
 
-/** Our own commands, and not those of plugins. */
+/** Loads swimbench's own commands, without those of oclif plugins. */
 export async function loadCommands(): Promise<Command.Loadable[]> {
   settings.enableAutoTranspile = false
   const root = fileURLToPath(new URL('../..', import.meta.url))

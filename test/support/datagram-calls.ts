@@ -1,6 +1,6 @@
 /**
- * Reads the captures of strace and bpftrace, as far as tests need them: which call carried which
- * datagram of ours, and when it began and ended. Written against the tools' formats, not with our code.
+ * A minimal reader of strace and bpftrace captures: it finds which system call carried each agent datagram, and when the
+ * call began and ended. It uses none of the product's parsers, so that it can serve as an independent reference.
  */
 
 /** One datagram that crossed the system-call boundary. Times are CLOCK_MONOTONIC. */
@@ -15,9 +15,9 @@ export type DatagramCall = {
 }
 
 const SENDING = /^send/
-/** The shortest datagram. */
+/** The size of the shortest valid datagram. */
 const HEADER_BYTES = 15
-/** After what all messages begin with comes the kind, with and without trace context, and then the number. */
+/** The common header is followed by the kind, which also flags a trace context, and then by the sequence number. */
 const [KIND_AT, SEQUENCE_AT] = [10, 11]
 const KINDS: Readonly<Record<number, DatagramCall['kind']>> = {
   0: 'ping',
@@ -42,11 +42,11 @@ function datagramCall(
   }
 }
 
-/** A call in a capture of bpftrace, and the same with a datagram that it carried. */
+/** Matches a system call in a bpftrace capture. A `_data` line also has a datagram that the call carried. */
 const NOTED = /^@(?:even|odd)(?:_data)?\[(.*)\]: 1$/gm
 const [CALL_FIELDS, ADDRESS_WORDS] = [7, 3]
 
-/** A capture of ours; see `bpftrace-program.ts` for its lines. Sockets are known by `pid fd`. */
+/** Reads a capture in the format of `bpftrace-program.ts`. `sockets` maps `pid fd` to a local address. */
 export function readBpftrace(text: string, sockets: ReadonlyMap<string, string>): DatagramCall[] {
   const headers = text.matchAll(/^# calls (.*)$/gm)
   const names = new Map(
@@ -68,14 +68,14 @@ export function readBpftrace(text: string, sockets: ReadonlyMap<string, string>)
   })
 }
 
-/** How many calls bpftrace saw and had no room for. */
+/** The number of calls that bpftrace saw but dropped because its map was full. */
 export function lostByBpftrace(text: string): number {
   const seen = Number(/^@seen: (\d+)$/m.exec(text)?.[1])
   const calls = notedKeys(text).map((key) => key.split(', ').slice(0, CALL_FIELDS).join())
   return seen - new Set(calls).size
 }
 
-/** What bpftrace printed when it was told to end, it may print once more. */
+/** Removes duplicates, because bpftrace may print a map entry again when it exits. */
 function notedKeys(text: string): string[] {
   return [...new Set([...text.matchAll(NOTED)].map(([, key = '']) => key))]
 }
@@ -119,11 +119,11 @@ function callsIn(said: string, enterNs: number): DatagramCall[] {
   })
 }
 
-/** Finds who sent or received a message of some kind and number. */
+/** Looks up the call that sent or received a message, by socket, kind and sequence number. */
 export class CallIndex {
   readonly #calls = new Map<string, DatagramCall>()
   readonly #inOrder: readonly DatagramCall[]
-  /** While these were captured, both directions were: a tool attaches to calls, and lets go, one by one. */
+  /** The window in which both directions were captured. A tool attaches to and detaches from each call separately. */
   readonly fromNs: number
   readonly toNs: number
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { type Command, Flags, Parser } from '@oclif/core'
 import { readCall } from '../../harness/cli/command-line/read-call.ts'
 
-/** The words of swimbench's own part of a line, as a shell would hand them over. */
+/** Extracts swimbench's arguments from a command line, split and unquoted as a shell would. */
 export function wordsOf(line: string): string[] {
   const words = [...line.matchAll(/(?:'[^']*'|"[^"]*"|[^\s'"])+/g)].map(([word]) => word)
   const [, ...own] = words.slice(words.indexOf('swimbench'))

@@ -1,9 +1,9 @@
-/** A machine on which all is well, for the doctor; each test makes ill what it is about. */
+/** A healthy fake machine for tests of `doctor`. Each test overrides the facts that it examines. */
 import type { Machine, Output } from '../../harness/machine/doctor/finding.ts'
 
 export type FakeMachine = Partial<Omit<Machine, 'read' | 'run' | 'packageVersion'>> & {
   readonly files?: Readonly<Record<string, string>>
-  /** By command line; a program that is not there is not installed. */
+  /** Output by command line. A program that is not listed counts as not installed. */
   readonly programs?: Readonly<Record<string, Partial<Output>>>
   /** Versions by name. */
   readonly packages?: Readonly<Record<string, string>>

@@ -1,10 +1,10 @@
-/** System calls as a parser would hand them over, made by hand; and small captures of a prober. */
+/** Builds parsed system calls directly, and small synthetic captures of a probing member. */
 import type { Syscall, SyscallMessage, SyscallSink } from '../../analysis/readers/syscall.ts'
 
 export type FakeSyscall = {
   readonly tid?: number
   readonly name?: string
-  /** Microseconds, as all times here. */
+  /** All times in this file are in microseconds. */
   readonly atUs?: number
   readonly tookUs?: number
   readonly result?: number
@@ -35,7 +35,7 @@ export function feed<Sink extends SyscallSink>(sink: Sink, fakes: readonly FakeS
   return sink
 }
 
-/** `ping 42` as bytes: what `decodeWords` reads. */
+/** Encodes a text message such as `ping 42`, which `decodeWords` can decode. */
 export function words(text: string, peer = '127.0.0.1:9001'): SyscallMessage {
   const bytes = new TextEncoder().encode(text)
   return { peer, bytes, sizeBytes: bytes.length }
@@ -68,8 +68,8 @@ export function receives(
 }
 
 /**
- * A prober of two peers as Node would be seen: each cycle sends a ping, waits, receives the ack, and
- * finds nothing on a second try. `rttUs` is what each cycle takes from send to ack.
+ * The calls of a Node process that probes two peers. Each cycle sends a ping, waits, receives the ack, and gets EAGAIN
+ * on a second read. `rttUs` is the time from the send to the ack.
  */
 export function probing(cycles: number, { rttUs = 100, gapUs = 10_000 } = {}): FakeSyscall[] {
   return Array.from({ length: cycles }, (_, index) => {

@@ -1,4 +1,4 @@
-/** A fault that befell one member. */
+/** Builds the record of a fault that affects one member. */
 import type { Fault, FaultKind } from '../../analysis/index.ts'
 
 export function faultOf(

@@ -1,4 +1,4 @@
-/** What Go fetches modules from: a folder with releases of memberlist, made of the sources that Debian has. */
+/** Builds a file-based Go module proxy that serves memberlist releases made from Debian's source packages. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { GO_PATH, MODULE } from '../../harness/subjects/memberlist/library.ts'
 
 const LIBRARY_VERSION = 'v1.0.0'
 
-/** Returns the variables with which Go takes modules from there, and keeps them there. */
+/** Returns the environment variables that make Go fetch and cache its modules in `folder`. */
 export function goProxy(folder: string, releases: readonly string[]): Record<string, string> {
   const proxy = join(folder, 'proxy')
   const libraries = librariesOf(MODULE)
@@ -23,7 +23,7 @@ export function goProxy(folder: string, releases: readonly string[]): Record<str
 
 type Library = { readonly name: string; readonly source: string }
 
-/** The modules of everything that a package imports; some lie in its folder `vendor`. */
+/** Lists the modules that a package depends on. Some are in its `vendor` folder. */
 function librariesOf(name: string): Library[] {
   const query = ['list', '-deps', '-f', '{{if not .Standard}}{{.Dir}}{{end}}', name]
   const environment = { ...process.env, GO111MODULE: 'off', GOFLAGS: '', GOPATH: GO_PATH }
@@ -44,7 +44,7 @@ function publish(
   from: string,
   needs: readonly string[],
 ): void {
-  // Go writes capital letters so, for systems that do not tell them apart.
+  // Go escapes capital letters in module paths, for case-insensitive file systems.
   const place = join(
     proxy,
     name.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`),

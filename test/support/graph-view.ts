@@ -1,4 +1,4 @@
-/** What the script of a flame graph's page is given, made from folded stacks. */
+/** Builds the input of the flame graph page's script from folded stacks. */
 import { diffProfiles } from '../../analysis/metrics/profiles/diff-profiles.ts'
 import type { GraphSheet } from '../../analysis/reports/flamegraph/graph-sheet.ts'
 import { profileFrom } from './arbitrary-profile.ts'

@@ -1,4 +1,4 @@
-/** What carries an agent through time, moved by the test's hand: its clock, alarms and deferred acts. */
+/** A manually advanced driver for tests, with a fake clock, alarms and deferred callbacks. */
 import type { Driver } from '../../agent/runtime/driver.ts'
 
 export class HandDriver implements Pick<Driver, 'alarm' | 'clock' | 'defer'> {
@@ -26,12 +26,12 @@ export class HandDriver implements Pick<Driver, 'alarm' | 'clock' | 'defer'> {
     return Math.min(...this.#alarms.map(({ dueMs }) => dueMs))
   }
 
-  /** Does what was deferred so far. */
+  /** Runs the callbacks deferred so far. */
   turn(): void {
     for (const act of this.#deferred.splice(0)) act()
   }
 
-  /** Lets time pass, with all that falls due in it. */
+  /** Advances the clock, and runs every alarm and deferred callback that becomes due. */
   pass(durationMs: number): void {
     const untilMs = this.nowMs + durationMs
     this.turn()

@@ -1,6 +1,6 @@
-/** Small programs for hosts of a virtual network, as arguments of Node. All of them use port 9000. */
+/** Small programs for the hosts of a virtual network, given as Node arguments. All of them use port 9000. */
 
-/** Answers UDP and TCP with what was said; says `ready` when it listens. */
+/** Echoes UDP and TCP. Prints `ready` once it listens. */
 export const ECHO = [
   '-e',
   `const udp = require('dgram').createSocket('udp4')
@@ -9,7 +9,7 @@ export const ECHO = [
    udp.bind(9000, () => tcp.listen(9000, () => console.log('ready')))`,
 ]
 
-/** Says hello to an address by UDP and by TCP; says what came back. */
+/** Sends a greeting to an address over UDP and TCP, and prints the replies. */
 export const HELLO = [
   '-e',
   `const [address] = process.argv.slice(1)
@@ -23,8 +23,8 @@ export const HELLO = [
 ]
 
 /**
- * Sends so many numbered datagrams to an address, so many ms apart, and waits so many ms for echoes; says of each
- * that came back its number, and after how many ms.
+ * Sends `count` numbered datagrams to an address, `gapMs` apart, and then waits `patienceMs` for echoes. Prints the
+ * number and the RTT in milliseconds of each echo.
  */
 export const COUNT = [
   '-e',

@@ -1,4 +1,4 @@
-/** A run record in which every text that is free to be anything is an attack on whoever renders it. */
+/** A run record in which every free-text field holds an injection payload, for tests of escaping. */
 import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
 import { faultOf } from './fault-of.ts'
 import { sampleRun } from './sample-run.ts'
@@ -6,7 +6,7 @@ import { sampleRun } from './sample-run.ts'
 export const HOSTILE =
   '"><img src=x onerror=hacked()></script><script>hacked()</script>\'`|@all\u202e\u001b[31m<!--{{7*7}}'
 
-/** Fields with a closed set of values, or a form of their own that reading a record checks. */
+/** Fields that are left alone, because the record parser restricts their values or format. */
 const CLOSED: ReadonlySet<string> = new Set(['id', 'startedAt', 'outcome', 'tool', 'world', 'kind'])
 
 export function hostileRecord(): RunRecord {

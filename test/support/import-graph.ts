@@ -2,14 +2,14 @@
 import { join, normalize } from 'node:path/posix'
 import { importsOf, modulesIn, type SourceTree } from './source-tree.ts'
 
-/** `folder/a.ts imports folder/b.ts`, resolved, for every relative import. */
+/** Resolves a file's relative imports to paths from the repository root. */
 export function relativeImports(path: string, text: string): string[] {
   return importsOf(text)
     .filter((specifier) => specifier.startsWith('.'))
     .map((specifier) => normalize(join(path, '..', specifier)))
 }
 
-/** One circle for each import that closes one, walking from file to file in the order of their names. */
+/** Finds import cycles by depth-first search in file name order. Reports one for each import that closes a cycle. */
 export function circlesIn(tree: SourceTree, layers: readonly string[]): string[] {
   const modules = new Map(modulesIn(tree, ...layers).sort())
   const done = new Set<string>()

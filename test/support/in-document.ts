@@ -1,4 +1,4 @@
-/** Finds what a document says, wherever it stands, so that tests need not know the way there. */
+/** Finds content anywhere in a report document, so that tests do not depend on its nesting. */
 import assert from 'node:assert/strict'
 import {
   type Block,
@@ -13,7 +13,7 @@ import {
 type Holder = Pick<Document, 'blocks'>
 type BlockOf<Kind extends Block['kind']> = Extract<Block, { readonly kind: Kind }>
 
-/** Parts come before what is in them; what stands in for pictures counts, too. */
+/** Lists the blocks of a kind, parents before children. The text alternatives of charts and graphs are included. */
 export function blocksIn<Kind extends Block['kind']>(
   { blocks }: Holder,
   kind: Kind,
@@ -27,7 +27,7 @@ export function blocksIn<Kind extends Block['kind']>(
   })
 }
 
-/** What stands at its top, in order: parts by their ids, all else by its kind. */
+/** Lists the top-level blocks in order: parts by id, and other blocks by kind. */
 export function outlineOf({ blocks }: Holder): string[] {
   return blocks.map((block) => (block.kind === 'part' ? block.id : block.kind))
 }
@@ -49,17 +49,17 @@ export function tableIn(holder: Holder, label: string): Table {
   return found
 }
 
-/** The cells as they read, without their looks. */
+/** The cells of a table as plain text. */
 export function rowsIn(holder: Holder, label: string): string[][] {
   return tableIn(holder, label).rows.map((row) => row.map(plainText))
 }
 
-/** Its columns in the order in which they get their room. */
+/** The column names in order of their priority when space is short. */
 export function columnsByRank({ columns }: Table): string[] {
   return columns.toSorted((one, other) => one.rank - other.rank).map(({ name }) => name)
 }
 
-/** The value of a headline number and what stands below it. */
+/** The value of a headline number, followed by its note. */
 export function numberIn(holder: Holder, label: string): string {
   const numbers = blocksIn(holder, 'numbers').flatMap((block) => block.numbers)
   const found = numbers.find((number) => number.label === label)
@@ -77,7 +77,7 @@ export function warningsIn(holder: Holder): string[] {
   )
 }
 
-/** Its sentences and lists, a line for each. */
+/** The text blocks and list items as plain text, one per line. */
 export function saidIn(holder: Holder): string {
   const texts = blocksIn(holder, 'text').map(({ text }) => text)
   const items = blocksIn(holder, 'list').flatMap(({ items }) =>
@@ -86,7 +86,7 @@ export function saidIn(holder: Holder): string {
   return [...texts, ...items].map(withoutLooks).join('\n')
 }
 
-/** As it reads. */
+/** Removes the styling from a text. */
 export function withoutLooks(text: Text): string {
   if (typeof text === 'string') return text
   return 'text' in text ? text.text : text.map(plainText).join('')

@@ -1,4 +1,4 @@
-/** Bytes in pieces, each of which is gone when the next one comes, as with a reader that has one buffer. */
+/** Yields the bytes in chunks through one reused buffer, which exposes a parser that keeps a reference to a chunk. */
 export function* inPieces(bytes: Uint8Array, pieceBytes: number): Generator<Buffer, void> {
   const piece = Buffer.alloc(pieceBytes)
   for (let at = 0; at < bytes.length; at += pieceBytes) {

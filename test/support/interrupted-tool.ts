@@ -1,4 +1,4 @@
-/** Starts a tool, ends it, and has nothing else to do: `node interrupted-tool.ts FOLDER`. */
+/** Starts a tool and stops it, with nothing else keeping the event loop alive: `node interrupted-tool.ts FOLDER`. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { attachCommand } from '../../harness/machine/tools/attached-command.ts'
@@ -7,7 +7,7 @@ const started = join(process.argv[2] ?? '', 'started')
 const tool = await attachCommand(
   {
     file: 'sh',
-    // What it leaves behind has its pipes, and does not hear the signal that ends the tool.
+    // The background child inherits the tool's pipes, and does not receive the signal that stops the tool.
     args: ['-c', 'sleep 60 & touch "$0"; exec sleep 60', started],
     install: '',
     suggestion: '',

@@ -1,4 +1,4 @@
-/** Makes IPv4 packets as they are on a virtual network's wire; nobody looks at their checksums. */
+/** Builds IPv4 packets as the virtual switch sees them. The checksums stay zero, because nothing verifies them. */
 import type { Packet } from '../../analysis/readers/packets/packet.ts'
 
 export function ipPacket({

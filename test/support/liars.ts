@@ -1,7 +1,7 @@
 /**
- * Members of a virtual cluster that lie. They can say anything that is a valid message, to anybody, under any address.
- * What they say are the attacks that real agents once fell for, and whatever else comes to mind. It goes over the
- * wire as bytes, so it is only heard from those who are inside.
+ * Malicious members for a virtual cluster. They can send any valid message to any member, from any source address. The
+ * attacks include those that real agents were once vulnerable to. Messages pass through the real codec, so they arrive
+ * only if the sender has the cluster key (`isInside`).
  */
 import type { Address, MemberUpdate, Message, Status } from '../../agent/protocol/message.ts'
 import { INCARNATION_MAX } from '../../agent/protocol/precedence.ts'
@@ -12,11 +12,11 @@ import type { VirtualCluster } from './virtual-cluster.ts'
 
 export type Scene = {
   readonly cluster: Pick<VirtualCluster, 'tell' | 'sent' | 'incarnation'>
-  /** The honest ones. */
+  /** The honest members. */
   readonly members: readonly Address[]
   readonly liar: Address
   readonly isInside: boolean
-  /** What the liar says of others; anything when left out. */
+  /** The states that the liar may falsely claim for others. By default suspect, dead and left. */
   readonly accusations?: readonly Status[]
   /** Uniform in [0, 1). */
   readonly random: () => number
@@ -31,7 +31,7 @@ const datagram = new Uint8Array(65_507)
 const ACCUSATIONS: readonly Status[] = ['suspect', 'dead', 'left']
 
 export const LIES = {
-  /** It was final once. */
+  /** A member cannot refute this by incrementing its incarnation. */
   'somebody is gone, with the last incarnation': (scene) => {
     const accused = oneOf(scene, scene.members)
     const status = oneOf(scene, scene.accusations ?? ACCUSATIONS)
@@ -96,7 +96,7 @@ export function oneOf<T>({ random }: Pick<Scene, 'random'>, items: readonly T[])
   return items[Math.floor(random() * items.length)] as T
 }
 
-/** Members that nobody has started. */
+/** Returns updates about members that do not exist. */
 function strangers({ random }: Pick<Scene, 'random'>, count: number): MemberUpdate[] {
   const first = Math.floor(random() * 2 ** 24)
   return Array.from({ length: count }, (_, index) => {

@@ -1,4 +1,4 @@
-/** Agents that say what a test lets them say, for what is made of it. Times are seconds from zero. */
+/** Builds scripted agent events for tests of `Measurement`. Times are in seconds from zero. */
 import type { AgentEvent } from '../../agent/index.ts'
 import { zeroCounters } from '../../agent/protocol/counters.ts'
 import { type Fault, outagesOf } from '../../analysis/index.ts'

@@ -1,4 +1,4 @@
-/** Datagrams of Debian's Serf 0.9.4, as they were on the wire: members `realserf` and `fakenode` on 127.0.0.1. */
+/** Datagrams captured from Debian's Serf 0.9.4, with the members `realserf` and `fakenode` on 127.0.0.1. */
 
 export const DATAGRAMS = {
   ping: '0085a44e6f6465a866616b656e6f6465a55365714e6f01aa536f7572636541646472a47f000001aa536f757263654e6f6465a87265616c73657266aa536f75726365506f7274cd461a',
@@ -15,7 +15,7 @@ export function datagram(name: keyof typeof DATAGRAMS): Uint8Array {
   return Buffer.from(DATAGRAMS[name], 'hex')
 }
 
-/** Several messages in one datagram, as memberlist puts them together. */
+/** Packs several messages into a memberlist compound message. */
 export function compound(parts: readonly Uint8Array[]): Uint8Array {
   const lengths = parts.flatMap(({ length }) => [length >> 8, length & 0xff])
   return Buffer.concat([Uint8Array.of(7, parts.length, ...lengths), ...parts])

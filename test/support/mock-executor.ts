@@ -1,4 +1,4 @@
-/** Stands in for clusters in tests of experiments: each attempt leaves a made-up record on disk. */
+/** Replaces real clusters in tests of experiments. Each attempt writes a synthetic record to disk. */
 import { join } from 'node:path'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { plainText } from '../../analysis/reports/document.ts'
@@ -9,7 +9,7 @@ import { writeRecord } from '../../harness/records/write-run.ts'
 import { sampleRun } from './sample-run.ts'
 
 type Options = Parameters<Executor['run']>[0]
-/** Returns what differs from a valid record. It may throw, as a cluster that does not start would. */
+/** Returns overrides for a valid record. It may throw, to simulate a cluster that does not start. */
 export type Script = (
   options: Options,
 ) => Partial<RunRecord> | undefined | Promise<Partial<RunRecord> | undefined>

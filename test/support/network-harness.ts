@@ -1,6 +1,6 @@
 /**
- * A harness as a process, which tests kill or run as another user: opens a virtual network, starts a program in a
- * host that says hello to another one, and tells on one line what came of it. It ends with its stdin.
+ * A minimal harness process that tests can kill or run as another user. It opens a virtual network, has one host send a
+ * greeting to another, and prints the result as one line of JSON. It exits when its stdin closes.
  */
 import { startCommand } from '../../harness/machine/command.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'

@@ -2,7 +2,7 @@
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { virtualNetwork } from '../../harness/machine/doctor/kernel.ts'
 
-/** Why it cannot, and what to do about it; false when it can. */
+/** The reason to skip the test, with the remedy, or false. */
 export async function networkMissing(): Promise<string | false> {
   const { status, detail, advice } = await virtualNetwork(thisMachine())
   return status === 'ok' ? false : `${detail}: ${advice}`

@@ -1,4 +1,4 @@
-/** For tests that read the text of pages: what these carry besides is left out. */
+/** Empty page scripts, for tests that only read a page's text. */
 import type { PageAssets } from '../../analysis/index.ts'
 
 export const NO_ASSETS: PageAssets = { echarts: '', reportScript: '', flameGraphScript: '' }

@@ -1,4 +1,4 @@
-/** As NODE_OPTIONS or in execArgv: has Node fail to load koffi, as where it has no binary for the machine. */
+/** A Node option (for NODE_OPTIONS or execArgv) that makes koffi fail to load, as on a platform without its binary. */
 const HOOK = `
 import { registerHooks } from 'node:module'
 registerHooks({

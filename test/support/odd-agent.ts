@@ -1,6 +1,6 @@
 /**
- * A program that speaks the agent contract badly, in the way its first argument names. For what no
- * real agent would do.
+ * A fake agent that violates the agent contract in the way that its first argument selects. It covers failures that the
+ * real agent does not produce.
  */
 import { writeSync } from 'node:fs'
 
@@ -20,7 +20,7 @@ function ready(): void {
   }
 }
 
-/** The last of its agents finds nobody, and the process lives on with the others. */
+/** Reports that the last agent failed to join, while the process keeps running with the others. */
 function strand(): void {
   const timeNs = Number(process.hrtime.bigint())
   const said = { event: 'error', agent: addresses.at(-1), timeNs, code: 'join-failed' }

@@ -1,2 +1,2 @@
-/** As NODE_OPTIONS: has a process of Node believe that it runs on a system where there is no FFI of ours. */
+/** A value for NODE_OPTIONS that makes Node report a platform on which the FFI transport is not supported. */
 export const OTHER_PLATFORM = `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'sunos'})`

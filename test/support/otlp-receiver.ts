@@ -1,4 +1,4 @@
-/** A collector for tests: a real HTTP server that keeps the OTLP/JSON it is sent and answers as told. */
+/** A test collector: a real HTTP server that stores the OTLP/JSON it receives, and replies with a configurable status. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -27,13 +27,13 @@ export type ReceivedSpan = {
 export class OtlpReceiver implements AsyncDisposable {
   readonly spans: ReceivedSpan[] = []
   readonly resources: Readonly<Record<string, unknown>>[] = []
-  /** Bodies posted to `/v1/metrics`, as they came. */
+  /** The raw bodies posted to `/v1/metrics`. */
   readonly metrics: string[] = []
-  /** What every request is answered with; undefined leaves them without an answer. */
+  /** The HTTP status of every response. If undefined, requests get no response. */
   status: number | undefined = 200
   requests = 0
   readonly #server = createServer(async (request, response) => {
-    // A client may go away in the middle; what it meant to send is of no interest then.
+    // Ignore a request whose client disconnects before the body is complete.
     const body = await text(request).catch(() => '')
     if (body === '') return
     this.requests++

@@ -1,4 +1,4 @@
-/** Reads strace's output into plain objects: what a parser hands over is used again for the next call. */
+/** Parses strace output into plain objects. The calls must be copied, because the parser reuses one object for all. */
 
 import { type StraceOptions, StraceParser } from '../../analysis/readers/strace/strace-parser.ts'
 import type { LineCounts, ParseOutcome, Syscall } from '../../analysis/readers/syscall.ts'
@@ -13,7 +13,7 @@ export type KeptCall = {
   readonly errno: string
   readonly fd: number
   readonly descriptor: string
-  /** Bytes one character each. */
+  /** `text` is Latin-1, with one character per byte. */
   readonly messages: readonly {
     readonly peer: string
     readonly text: string | undefined
@@ -37,7 +37,7 @@ export function parseStrace(
   return { ...parser.end(), calls, countedByStrace: parser.countedByStrace }
 }
 
-/** The sum of what lines were, to compare with `lines`. */
+/** Sums the line counts of all categories. The result should equal `counts.lines`. */
 export function accounted(counts: LineCounts): number {
   const { calls, signals, exits, notices, continuations, unrecognized } = counts
   return calls + signals + exits + notices + continuations + unrecognized

@@ -1,8 +1,8 @@
-/** Whether a test that needs perf can run here. In CI perf must be there; what the machine forbids, it forbids. */
+/** Decides whether tests that need perf can run. CI requires perf to be installed, but skips if it is not permitted. */
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { perfAvailability } from '../../harness/machine/tools/perf.ts'
 
-/** Why it cannot, and what to do about it; false when it can, or must. */
+/** The reason to skip the test, with the remedy, or false. */
 export async function perfMissing(): Promise<string | false> {
   const available = await perfAvailability(thisMachine())
   if (available.ok) return false

@@ -1,4 +1,4 @@
-/** Two sockets of one process that ping each other in words: `node ping-pong.ts ROUNDS`. */
+/** Two sockets in one process that exchange plain-text pings and acks: `node ping-pong.ts ROUNDS`. */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 

@@ -1,4 +1,4 @@
-/** The run that `swimbench run` would make of these arguments. */
+/** Returns the run options that `swimbench run` would derive from the given arguments. */
 import { Parser } from '@oclif/core'
 import Run from '../../harness/cli/commands/run.ts'
 import { inputOf } from '../../harness/cli/flags/option-flags.ts'

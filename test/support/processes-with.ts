@@ -1,7 +1,7 @@
-/** All processes that were started with a variable in their environment, or by one that was. */
+/** Finds all processes whose environment contains a marker variable, including those that inherited it. */
 import { readdirSync, readFileSync } from 'node:fs'
 
-/** Their pids and command lines. Whoever only waits to be buried has no environment any more. */
+/** Returns command lines by pid. Zombies are not included, because they no longer have an environment. */
 export function processesWith(variable: string): Map<number, string> {
   const found = new Map<number, string>()
   for (const name of readdirSync('/proc')) {

@@ -1,4 +1,4 @@
-/** An agent of ours with somebody to talk to, watched by a profiler for a moment, in this process. */
+/** Starts a two-member cluster of the built-in agent from this process, and briefly profiles one member. */
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
 import type { Profile } from '../../analysis/index.ts'
@@ -15,20 +15,20 @@ const SHOWN: Profiled = { profiles: [], raw: [], warnings: [] }
 export type Watching = {
   readonly target: Target
   readonly watched: Profiled
-  /** Where the profiler wrote. */
+  /** The profiler's output folder. */
   readonly folder: string
   /** All functions that were seen, as `agent/protocol/probing.ts:acked`. */
   readonly functions: readonly string[]
 }
 
-/** Two members, one of them watched; `check` looks at it while it still runs. */
+/** Profiles one of two members, and calls `check` while that member is still running. */
 export async function watchAgent(
   backend: Backend,
   options: { readonly durationMs?: number; readonly isOffCpu?: boolean },
   check: (watching: Watching) => void | Promise<void>,
 ): Promise<void> {
   await using whole = await temporaryFolder()
-  // Commands are given relative folders, too: `--out` is `.` by default.
+  // Use a relative path, as the commands do by default with `--out .`.
   const folder = relative('.', whole.path)
   const { durationMs = 3000, isOffCpu = false } = options
   const request = {}
@@ -57,7 +57,7 @@ export function functionsOf({ frames }: Pick<Profile, 'frames'>): string[] {
   return frames.map(({ file, name }) => `${file}:${name}`)
 }
 
-/** The names that a person wants to find: of the state machine and of what carries its datagrams. */
+/** Asserts that the profile names functions of the protocol, the transport and the runtime. */
 export function assertAgentIsSeen(functions: readonly string[]): void {
   for (const part of [/^agent\/protocol\/.*:\S/, /^agent\/transport\/.*:\S/, /^agent\/runtime\//]) {
     assert.ok(
@@ -67,7 +67,7 @@ export function assertAgentIsSeen(functions: readonly string[]): void {
   }
 }
 
-/** Why a test cannot run here, and what to do about it; in CI everything has to be there. */
+/** The reason to skip the test, with the remedy, or false. CI requires every backend. */
 export async function backendMissing(backend: Backend): Promise<string | false> {
   const available = await backend.availability(thisMachine())
   if (available.ok || process.env['CI'] !== undefined) return false

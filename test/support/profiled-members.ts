@@ -51,7 +51,7 @@ export async function buildProfiled(member: ProfiledMember, folder: string): Pro
   return `${path} {address} {seeds}`
 }
 
-/** The planted function leads the own code in the terminal and the record, and has its callers. */
+/** Asserts that the planted function is printed, ranks first among the member's own code, and has its callers. */
 export async function assertPlantedIsFound(
   { planted, callers }: ProfiledMember,
   out: string,

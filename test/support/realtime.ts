@@ -1,10 +1,10 @@
-/** Who may have real-time priority here, and how to start a program that may not. */
+/** Detects whether real-time priority is available, and starts programs without that privilege. */
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 
-/** Why it cannot be had here; false when it can. */
+/** The reason to skip tests that need real-time priority, or false. */
 export const REALTIME_MISSING: string | false = await missing()
 
-/** Why nobody can be started without the privilege; false when somebody can. */
+/** The reason to skip tests that must drop the privilege, or false. */
 export const PRIVILEGE_STAYS: string | false =
   process.getuid?.() === 0 && findProgram('setpriv') !== undefined
     ? false

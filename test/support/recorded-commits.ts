@@ -5,7 +5,7 @@ import { storeSide } from './sample-comparison.ts'
 import { makeRepository } from './stored-history.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-/** A repository of two commits, with ten runs of each beside it; those of the second are slower. */
+/** Creates a repository with two commits, and ten stored runs of each. The second commit's runs are 20 % slower. */
 export async function recordedCommits() {
   const folder = await temporaryFolder()
   const repository = join(folder.path, 'repository')

@@ -1,4 +1,4 @@
-/** A transport's receiver that keeps what it is told, and lets tests wait for it. */
+/** A transport receiver that records every callback, and lets tests wait for them. */
 import { EventEmitter, once } from 'node:events'
 import type { EarlyAnswer, Receiver } from '../../agent/transport/transport.ts'
 
@@ -26,15 +26,15 @@ export type Told =
 export class RecordingReceiver implements Receiver {
   readonly told: Told[] = []
   readonly #news = new EventEmitter()
-  /** What to do with a request; by default nothing, so that the peer waits. */
+  /** Handles a state sync request. By default it does nothing, so the peer keeps waiting. */
   onRequest: (stream: number, state: Uint8Array) => void = () => {}
-  /** What to do with a datagram while the transport delivers it. */
+  /** Called synchronously while the transport delivers a datagram. */
   onDatagram: (text: string, from: string) => void = () => {}
-  /** The first look at a datagram; by default there is none. */
+  /** The fast-path hook that may answer a datagram before it is delivered. Unset by default. */
   answerEarly?: NonNullable<Receiver['answerEarly']>
   readonly #wake: () => void
 
-  /** `wake` is called whenever something was told: a loop of its own may have to let the test go on. */
+  /** `wake` is called after each recorded callback, so that a native event loop can yield to the test. */
   constructor(wake: () => void = () => {}) {
     this.#wake = wake
   }
@@ -81,7 +81,7 @@ export class RecordingReceiver implements Receiver {
     return this.told.filter((one): one is Extract<Told, { kind: Kind }> => one.kind === kind)
   }
 
-  /** Everything of a kind, once there are `count` of it. */
+  /** Waits until at least `count` callbacks of a kind have been recorded, and returns them all. */
   async until<Kind extends Told['kind']>(
     kind: Kind,
     count = 1,

@@ -1,4 +1,4 @@
-/** A stream, a terminal or not, that keeps what is written to it. */
+/** A writable stream that records its output, and can pose as a terminal. */
 import { Writable } from 'node:stream'
 
 export function recordingStream(isTTY: boolean) {

@@ -1,4 +1,4 @@
-/** A bisection of four commits that found its culprit, with one that could not be built on the way. */
+/** A sample bisection of four commits. One does not build, so the result is a range of two suspects. */
 import type { Bisection } from '../../analysis/index.ts'
 
 const sha = (digit: string) => digit.repeat(40)

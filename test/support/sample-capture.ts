@@ -1,4 +1,4 @@
-/** A capture of system calls as reports get it, made from a prober's calls. */
+/** Builds the input of a system call report from the synthetic calls of a probing member. */
 
 import { SyscallSummary } from '../../analysis/metrics/syscalls/summarize.ts'
 import { syscallWarnings } from '../../analysis/metrics/syscalls/syscall-warnings.ts'

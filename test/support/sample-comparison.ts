@@ -1,4 +1,4 @@
-/** Comparisons as reports get them, and runs of two commits on disk, from a seed and without a machine. */
+/** Builds seeded synthetic comparisons for report tests, and stores synthetic runs of a commit on disk. */
 import { join } from 'node:path'
 import {
   type CompareOptions,
@@ -62,13 +62,13 @@ export type StoredSide = {
   readonly name: string
   readonly commit: RunRecord['commit']
   readonly runs: number
-  /** Of RTTs against those of another side. */
+  /** Multiplies the RTTs, to make this side slower or faster than another. */
   readonly factor?: number
   readonly seed?: number
   readonly change?: (record: RunRecord) => RunRecord
 }
 
-/** Runs of one commit in `<folder>/results`, as `run` leaves them, 3 % apart. */
+/** Writes runs of one commit to `<folder>/results`, as `run` does. Their RTTs vary by ±3 %. */
 export async function storeSide(folder: string, side: StoredSide): Promise<void> {
   const { name, commit, runs, factor = 1, seed = 1, change = (record) => record } = side
   const { record, probes, changes } = sampleRun({ agents: 4, durationS: 10, probeIntervalS: 0.1 })

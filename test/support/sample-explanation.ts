@@ -1,4 +1,4 @@
-/** Untimed trials without a machine: two clusters of four members on each side, with noise in members and clusters. */
+/** Synthetic untimed trials: two clusters of four members on each side, with noise per member and per cluster. */
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import { normalFrom } from './simulated-runs.ts'
 

@@ -1,4 +1,4 @@
-/** Runs as a history sees them, and the commits that they are of, without a repository. */
+/** Synthetic runs and commits for tests of `history`, which need no repository. */
 
 import { METRICS, type Quantity } from '../../analysis/index.ts'
 import { buildHistory, type HistoryRequest } from '../../analysis/metrics/history/build-history.ts'
@@ -59,7 +59,7 @@ export function metricNamed(id: string): Quantity {
   return found
 }
 
-/** Of RTT medians, unless asked otherwise. */
+/** Builds a history, by default of the median RTT over forty commits. */
 export function historyOf(request: Partial<HistoryRequest>): History {
   const usual = { metrics: [metricNamed('rtt.p50')], commits: sampleCommits(40) }
   const asked = { runs: [], since: undefined, like: undefined, ...usual, ...request }
@@ -68,7 +68,7 @@ export function historyOf(request: Partial<HistoryRequest>): History {
   return history
 }
 
-/** Forty commits, the 26th of them 10 % slower, one with changes besides, and three runs of another kind. */
+/** Forty commits that get 10 % slower from the 26th on, plus a run with uncommitted changes and three of 6 members. */
 export function steppedHistory(): History {
   const commits = sampleCommits(40)
   const last = commits[39]?.sha ?? null

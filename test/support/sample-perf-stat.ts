@@ -1,10 +1,10 @@
-/** A perf-stat capture with something in every field, for tests of what is made of it. */
+/** A sample perf-stat capture with every field filled in, for tests of its parser and reports. */
 
 import { parsePerfStat } from '../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { sampleRun } from './sample-run.ts'
 
-/** As perf 6.1 writes it for a process of three threads on a machine with few counters. */
+/** Output in the format of perf 6.1, for a process with three threads on a machine with few hardware counters. */
 export const PERF_STAT_CSV = `# started on Mon Nov 23 02:19:54 2026
 
 protocol-51,4.50,msec,task-clock,4535428,100.00,0.001,CPUs utilized

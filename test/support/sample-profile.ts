@@ -1,4 +1,4 @@
-/** A record of a profile, made of folded stacks, with names that somebody hostile chose. */
+/** A sample profile record built from folded stacks. Some of its texts contain terminal escape sequences. */
 import { type ProfileReport, parseFolded, reportProfiles } from '../../analysis/index.ts'
 import type { ProfileRecord } from '../../harness/inspect/profiling/record-profile.ts'
 import { sampleRun } from './sample-run.ts'

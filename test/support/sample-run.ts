@@ -1,7 +1,6 @@
 /**
- * A run that looks like a real one, from a seed and without a cluster: what tests of analysis and
- * report feed on. Probe cycles have log-normal RTTs with a tail; crashes are learned of as the
- * protocol would have it.
+ * Generates a realistic run from a seed, without a cluster, as input for tests of analysis and reports. Probe cycles
+ * have log-normal RTTs with a long tail, and crashes are detected with the protocol's timing.
  */
 import {
   Accusations,
@@ -26,7 +25,7 @@ export type SampleOptions = {
   readonly durationS: number
   readonly probeIntervalS?: number
   readonly crashes?: number
-  /** Probes of members that are up and time out all the same, as a share. */
+  /** The fraction of probes that time out although their target is up. */
   readonly lossShare?: number
   /** Healthy members that get suspected and refute. */
   readonly falseSuspicions?: number
@@ -325,7 +324,7 @@ function probeCycles(
   return builder.build()
 }
 
-/** The cycles with the spans their agents would have made. */
+/** Adds to each cycle the spans that real agents would have emitted. */
 function withSampleSpans(cycles: readonly SlowCycle[], addresses: readonly string[]): SlowCycle[] {
   return cycles.map((cycle, index) => {
     const { agent, target } = cycle

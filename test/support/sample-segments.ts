@@ -1,4 +1,4 @@
-/** The parts of a sample run that only agents with the fast transport tell: segments, and what the runtime did. */
+/** The parts of a sample run that only the FFI transport reports: RTT segments, baseline RTT and runtime pauses. */
 import {
   type CycleFigures,
   type ProbeTable,
@@ -6,15 +6,15 @@ import {
   summarizeLatency,
 } from '../../analysis/index.ts'
 
-/** Of a usual round trip, in the order of `SEGMENT_NAMES`: waking threads up is most of it. */
+/** Each segment's share of a typical RTT, in the order of `SEGMENT_NAMES`. Thread wake-ups dominate. */
 const USUAL_SHARES = [0.12, 0.31, 0.06, 0.11, 0.34, 0.06] as const
-/** Which segment is to blame for a slow one, by how often. */
+/** The segment that causes a slow cycle is drawn from this list, so repeated entries are more likely. */
 const SLOW_SEGMENTS = [1, 1, 1, 4, 4, 4, 2, 3, 0] as const
 const SLOWER_THAN_MEDIAN = 2
-/** The other end of a few cycles is never told. */
+/** The fraction of cycles for which the target's timestamps are missing. */
 const UNSPLIT_SHARE = 0.004
 
-/** Tells `figures`, which are of this table, of segments that sum to its RTTs. */
+/** Adds to `figures`, which must be computed from `probes`, segments that sum to each cycle's RTT. */
 export function sampleSplit(probes: ProbeTable, figures: CycleFigures, random: () => number): void {
   const medianS = figures.rtt.p50
   for (let row = 0; row < probes.length; row += 1) {
@@ -31,7 +31,7 @@ export function sampleSplit(probes: ProbeTable, figures: CycleFigures, random: (
   }
 }
 
-/** Round trips of this machine, a little faster than those of its agents. */
+/** A baseline RTT that is slightly lower than the sample agents' RTT. */
 export function sampleBareRtt(random: () => number): NonNullable<RunRecord['bareRtt']> {
   const side = () =>
     summarizeLatency([

@@ -1,15 +1,15 @@
-/** Points of a survey whose runs have crashes that become known, and mistakes, as somebody wants them. */
+/** Builds sweep points whose runs have chosen detection times and false deaths. */
 import type { Accusation, RunRecord, SurveyPoint } from '../../analysis/index.ts'
 import { sampleRun } from './sample-run.ts'
 
 export type SamplePoint = {
   readonly side: string
   readonly settings?: Readonly<Record<string, string>>
-  /** Until all know of the crash, one a run. */
+  /** The full detection time of each run's crash. */
   readonly knownAfterS: readonly (number | null)[]
   /** Healthy members declared dead, in each run. */
   readonly wrong?: number
-  /** The fewest members that anybody saw, of ten. */
+  /** The smallest cluster size that any member reported, out of ten. */
   readonly seen?: number
 }
 

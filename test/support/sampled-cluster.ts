@@ -1,4 +1,4 @@
-/** A CPU profile of V8's of real agent code: a cluster on virtual time, its messages through the codec. */
+/** Records a V8 CPU profile of real agent code: a cluster on virtual time, and the codec on its messages. */
 import { Session } from 'node:inspector/promises'
 import { clusterKeys } from '../../agent/wire/cluster-keys.ts'
 import { decodeMessage, encodeMessage } from '../../agent/wire/codec.ts'

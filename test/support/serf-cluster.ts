@@ -1,4 +1,4 @@
-/** Members of Serf in a virtual network, with a packet observer, and what they write to their logs. */
+/** Runs Serf members in a virtual network with a packet observer, and collects their logs. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AgentEvent } from '../../agent/index.ts'
 import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
@@ -10,7 +10,7 @@ import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
 import type { VirtualHost } from '../../harness/network/virtual-switch.ts'
 import { networkMissing } from './network-missing.ts'
 
-/** Why there can be none here, and what to do about it; false when there can. */
+/** The reason to skip tests that need a Serf cluster, with the remedy, or false. */
 export async function serfMissing(): Promise<string | false> {
   const version = await thisMachine().run('serf', ['version'])
   return version === undefined

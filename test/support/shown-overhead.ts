@@ -1,4 +1,4 @@
-/** What instruments cost somewhere, for tests of how it is shown. */
+/** A synthetic overhead measurement, for tests of its report. */
 import { type ArmRun, armCosts, type Overhead, overheadWarnings } from '../../analysis/index.ts'
 import { ARMS } from '../../harness/measurements/overhead-arms.ts'
 import { sampleRun } from './sample-run.ts'

@@ -1,4 +1,4 @@
-/** A small run record with every figure fixed, for tests that compare what is shown word by word. */
+/** A small run record with fixed values, for tests that compare report output exactly. */
 import type { AgentRecord, Distribution, RunRecord } from '../../analysis/index.ts'
 import { sampleRun } from './sample-run.ts'
 import type { ToldRecord } from './told-record.ts'
@@ -24,7 +24,7 @@ const RTT: Distribution = {
   },
 }
 
-/** The same distribution, so many times as long. */
+/** `RTT` with its minimum, p50, p90 and maximum multiplied by `factor`. */
 function scaled(factor: number): Distribution {
   const times = (seconds: number | null) => (seconds === null ? null : seconds * factor)
   const [p50, p90] = [times(RTT.p50), times(RTT.p90)]
@@ -69,7 +69,7 @@ const PROBES: ToldRecord['probes'] = {
   late: 1,
 }
 
-/** Everything that a report shows is set here; the rest is a sample like any other. */
+/** Every field that a report shows has a fixed value. The rest comes from `sampleRun`. */
 export function shownRun(changes: Partial<ToldRecord> = {}): ToldRecord {
   const { record } = sampleRun({ agents: 3, durationS: 30 })
   return {

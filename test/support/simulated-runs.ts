@@ -1,6 +1,6 @@
 /**
- * Runs of two builds without a machine, as noise makes them: runs of one build differ by a few percent,
- * samples of a run resemble their neighbours, and the machine drifts while all of it is measured.
+ * Generates synthetic runs of two builds with realistic noise: runs of one build differ by a few percent, samples within
+ * a run are autocorrelated, and the machine's speed drifts during the comparison.
  */
 import { seededRandom } from '../../agent/runtime/random.ts'
 import type { RunValues, Side } from '../../analysis/index.ts'
@@ -12,17 +12,17 @@ export type SimulatedComparison = {
   readonly change: number
   /** Standard deviation of the logarithms of runs. */
   readonly spread: number
-  /** From the first run to the last. */
+  /** The relative change in the machine's speed from the first run to the last. */
   readonly drift: number
   readonly samplesPerRun?: number
 }
 
-/** Samples of a run: log-normal with this deviation, each so much like the one before. */
+/** The samples of a run are log-normal, with this standard deviation and lag-1 autocorrelation. */
 const SAMPLE_DEVIATION = 0.25
 const AUTOCORRELATION = 0.3
 const BASE_S = 120e-6
 
-/** Standard normal numbers from a seed, by Box and Muller. */
+/** Seeded standard normal numbers, from the Box-Muller transform. */
 export function normalFrom(seed: number): () => number {
   const random = seededRandom(seed, 0)
   return () => Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())

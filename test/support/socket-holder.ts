@@ -1,4 +1,4 @@
-/** Processes that hold sockets, for tests that look for the holders. Killed at the end of the test. */
+/** Starts processes that hold a socket, for tests that look up a port's owner. They are killed when the test ends. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'

@@ -13,7 +13,7 @@ const PATTERNS = [
   '{agent,analysis,harness,test}/**/*.{ts,md}',
   '{results,traces}/*.md',
 ]
-/** Made by others: tools' output in fixtures, and what npm writes. */
+/** Generated files: tool output in the fixtures, and npm's lock file. */
 const NOT_OURS = /^test\/fixtures\/|^package-lock\.json$/
 
 export async function readSourceTree(root: URL): Promise<SourceTree> {
@@ -33,13 +33,13 @@ export function modulesIn(tree: SourceTree, ...folders: readonly string[]): [str
   )
 }
 
-/** What a module imports or re-exports, statically or not, as written. */
+/** The specifiers of a module's static imports, dynamic imports and re-exports, unresolved. */
 export function importsOf(text: string): string[] {
   const found = withoutComments(text).matchAll(/\b(?:from|import)\s*\(?\s*'([^'\n]+)'/g)
   return [...found].map(([, specifier = '']) => specifier)
 }
 
-/** Good enough to search for words: `//` inside a string, as in a URL, ends that line too. */
+/** An approximation that suffices for word searches: `//` inside a string, as in a URL, also cuts off the line. */
 export function withoutComments(text: string): string {
   return text.replaceAll(/\/\*[\s\S]*?\*\//g, '').replaceAll(/\/\/.*$/gm, '')
 }

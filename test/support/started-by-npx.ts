@@ -1,6 +1,6 @@
 /**
- * Run by a process that may be npx: has bystanders stand back, and says which policies the threads of its
- * grandparent have before, meanwhile and after. With `exit` it ends while they still stand back.
+ * Runs under a launcher that may be npx. Calls `bystandersStandBack`, and prints the scheduling policies of its
+ * grandparent's threads before, during and after. With the argument `exit`, it exits without disposing of the result.
  */
 import { bystandersStandBack } from '../../harness/machine/bystanders.ts'
 import { readProcess } from '../../harness/machine/process-info.ts'

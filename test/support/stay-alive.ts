@@ -1,4 +1,4 @@
-/** Test files share a process, which none of them may end. */
+/** Makes `process.exit` throw, because test files share a process that none of them may end. */
 import { isMainThread } from 'node:worker_threads'
 
 if (isMainThread) {

@@ -1,4 +1,4 @@
-/** A repository and runs of its commits, as months of `swimbench run` would leave them. */
+/** Creates a repository and stored runs of its commits, as months of `swimbench run` would. */
 import { execFileSync } from 'node:child_process'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ export type StoredHistory = {
 
 type Change = (record: ToldRecord, commit: number, run: number) => Partial<RunRecord>
 
-/** Commits whose subjects are `change 1`, `change 2` …, all along one line. */
+/** Creates a linear history of commits with the subjects `change 1`, `change 2` and so on. */
 export function makeRepository(folder: string, commits: number): StoredHistory {
   const git = (...args: string[]) =>
     execFileSync('git', ['-C', folder, ...args], { encoding: 'utf8', env: gitEnvironment() })
@@ -32,7 +32,7 @@ export function makeRepository(folder: string, commits: number): StoredHistory {
   return { folder, shas }
 }
 
-/** `runs` records of each of `shas`, with RTTs that wander by 3 % and what `change` makes of them. */
+/** Stores `runs` records for each of `shas`, with RTTs that vary by ±3 %. `change` returns overrides for each record. */
 export async function storeRuns(
   folder: string,
   shas: readonly (string | null)[],
@@ -65,7 +65,7 @@ export function slower({ rtt }: ToldRecord, factor: number): Pick<RunRecord, 'rt
   return { rtt: { ...rtt, p50: (rtt.p50 ?? 0) * factor, p99: (rtt.p99 ?? 0) * factor } }
 }
 
-/** Nothing of the git settings of whoever runs the tests. */
+/** Ignores the user's and the system's git configuration. */
 function gitEnvironment(): NodeJS.ProcessEnv {
   return { ...process.env, GIT_CONFIG_GLOBAL: '/dev/null', GIT_CONFIG_NOSYSTEM: '1' }
 }

@@ -1,4 +1,4 @@
-/** A sample run on disk, as `run` leaves one. */
+/** Writes a sample run to disk in the layout that `run` uses. */
 import { join } from 'node:path'
 import { histogramOf, type RunRecord } from '../../analysis/index.ts'
 import { writeRun } from '../../harness/records/write-run.ts'

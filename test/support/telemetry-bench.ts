@@ -1,4 +1,4 @@
-/** Telemetry as an agent process sets it up, reporting to a collector of the test's own. */
+/** Sets up telemetry as an agent process does, exporting to a test collector. */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import type { TestContext } from 'node:test'
@@ -10,14 +10,14 @@ import { OtlpReceiver } from './otlp-receiver.ts'
 export const AGENT = '127.0.0.1:9000'
 export const clock = monotonicClock()
 
-/** The SDK reads `process.env`; a test file is a process of its own. */
+/** The SDK reads `process.env`, so the variables are set there and removed after the test. */
 export async function telemetryBench(
   t: TestContext,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<{
   readonly telemetry: Telemetry
   readonly receiver: OtlpReceiver
-  /** What the user is told; nothing, as long as the collector does its work. */
+  /** The problems reported to the user. Must stay empty while the collector answers with status 200. */
   readonly problems: readonly string[]
 }> {
   const receiver = await OtlpReceiver.start()

@@ -1,4 +1,4 @@
-/** The scheduling policies of a process's threads, each once, lowest first: 0 is ordinary, 3 is SCHED_BATCH. */
+/** The distinct scheduling policies of a process's threads, sorted: 0 is SCHED_OTHER, and 3 is SCHED_BATCH. */
 import { readScheduling, readThreads } from '../../harness/machine/process-info.ts'
 
 export function policiesOf(pid: number): number[] {

@@ -1,4 +1,4 @@
-/** A git repository of a tiny project, whose agent is quick to build and as slow as each commit says. */
+/** A git repository with a tiny agent that builds quickly. Each commit sets the agent's delay or makes it fail. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
@@ -18,7 +18,7 @@ export type TinySettings = {
   readonly contract?: number
   readonly failsToStart?: boolean
   readonly failsToBuild?: boolean
-  /** Fails to start when it was started so many times before, or that often and more. */
+  /** The agent fails to start after exactly `failsAt` earlier starts, or after at least `failsFrom`. */
   readonly failsAt?: number
   readonly failsFrom?: number
 }
@@ -32,7 +32,7 @@ export class TinyRepository {
     this.path = path
   }
 
-  /** In a folder of its own under `base`, on branch main, without a commit. */
+  /** Creates the repository in a folder under `base`, on branch main, with no commits. */
   static async create(base: string): Promise<TinyRepository> {
     const path = join(base, 'tiny repository')
     await mkdir(path)
@@ -44,7 +44,7 @@ export class TinyRepository {
     return repository
   }
 
-  /** One commit after the other, each with an agent like that. */
+  /** Makes one commit for each entry of `history`, and returns the last SHA. */
   commit(...history: readonly TinySettings[]): string {
     for (const settings of history) {
       this.change(settings)
@@ -62,7 +62,7 @@ export class TinyRepository {
     return this.shas.at(-1) ?? ''
   }
 
-  /** Without a commit. */
+  /** Applies the settings to the working tree without committing. */
   change({ failsToBuild = false, ...settings }: TinySettings): void {
     this.write('settings.json', `${JSON.stringify(settings)}\n`)
     if (failsToBuild) this.write('broken.js', 'throw new Error("this does not build")\n')
@@ -104,7 +104,7 @@ export const tinyRecord: Script = ({ program, seed, partner }) => {
   }
 }
 
-/** Runs of half a second that end at once. */
+/** Options for very short runs with no warm-up and no graceful leave period. */
 export function tinyRuns(base: string, some: Partial<BlockRunOptions> = {}): BlockRunOptions {
   return {
     scenario: 'steady',
@@ -125,7 +125,7 @@ export function tinyRuns(base: string, some: Partial<BlockRunOptions> = {}): Blo
   }
 }
 
-/** The same for the command line. */
+/** Similar options as command-line flags. */
 export const TINY_FLAGS = [
   ...['--nodes', '2', '--duration', '500ms', '--warmup', '0', '--no-spans', '--no-bare-rtt'],
   ...['--probe-interval', '10ms', '--probe-timeout', '9ms', '--leave', '0', '--no-explain'],

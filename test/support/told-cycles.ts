@@ -1,4 +1,4 @@
-/** What agents told of their probe cycles and answers, from the captures of a run. */
+/** Reads the probe cycles and answers that agents reported, from a run's traces folder. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type AgentEvent, ATTRIBUTES, SPAN_NAMES } from '../../agent/index.ts'
@@ -11,7 +11,7 @@ export type ToldCycle = {
   readonly sequence: number
   readonly sentNs: number
   readonly ackNs: number
-  /** Only where the transport can tell. */
+  /** Present only if the transport provides kernel timestamps. */
   readonly arrival: { readonly kernelNs: number; readonly awakeNs: number } | undefined
 }
 
@@ -56,7 +56,7 @@ export async function readTold(tracesFolder: string): Promise<Told> {
   return { cycles, answers }
 }
 
-/** The number that a cycle's datagrams carry stands in its span. */
+/** Reads each cycle's sequence number from its probe span, keyed by agent and cycle. */
 async function sequencesIn(path: string): Promise<ReadonlyMap<string, number>> {
   const sequences = new Map<string, number>()
   for (const request of await jsonLines<object>(path)) {

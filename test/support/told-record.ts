@@ -1,4 +1,4 @@
-/** Records of agents that tell everything, as ours do: for tests that are about figures, not about missing ones. */
+/** Narrows a run record to one with all optional metrics present, as the built-in agent reports them. */
 import type { ProbeCounts, RunRecord } from '../../analysis/index.ts'
 
 export type ToldRecord = RunRecord & {
@@ -11,7 +11,7 @@ export type ToldRecord = RunRecord & {
   readonly telemetry: NonNullable<RunRecord['telemetry']>
 }
 
-/** Throws where something is missing. */
+/** Throws if any of these metrics is missing. */
 export function told(record: RunRecord): ToldRecord {
   const { rtt, relayed, lag, probes, falsePositives, messages, telemetry } = record
   const parts = { rtt, relayed, lag, messages, telemetry, ...probes, ...falsePositives }

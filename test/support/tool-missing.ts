@@ -1,9 +1,9 @@
-/** Whether a test that needs a system tool can run here. In CI a tool must be there; what the machine forbids, it forbids. */
+/** Decides whether tests that need a system tool can run. CI requires it installed, but skips if it is not permitted. */
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { TOOLS } from '../../harness/machine/tools/registry.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
 
-/** Why it cannot, and what to do about it; false when it can, or must. */
+/** The reason to skip the test, with the remedy, or false. */
 export async function toolMissing(name: ToolName): Promise<string | false> {
   const available = await TOOLS[name].availability(thisMachine())
   if (available.ok) return false

@@ -1,4 +1,4 @@
-/** Both transports behind one door, so that the same tests hold them to the same behaviour. */
+/** A common interface to both transports, so that the same tests run against each. */
 import type { TestContext } from 'node:test'
 import { monotonicClock } from '../../agent/runtime/clock.ts'
 import { openLinuxTransport } from '../../agent/transport/linux/linux-transport.ts'
@@ -10,7 +10,7 @@ import { RecordingReceiver } from './recording-receiver.ts'
 
 export type Kind = {
   readonly name: 'dgram' | 'ffi'
-  /** Why it cannot be tested here; false when it can, or must. */
+  /** The reason to skip this transport's tests, or false. */
   readonly skip: string | false
   open(host: string, port: number): Promise<Transport>
   /** Lets promises and timers of the test run. */
@@ -43,7 +43,7 @@ export const FFI: Kind = {
 
 export const KINDS: readonly Kind[] = [DGRAM, FFI]
 
-/** A transport that listens on a free port and keeps what it is told, until the end of the test. */
+/** Opens a transport on a free port that records what it receives. It is closed when the test ends. */
 export async function side(t: TestContext, kind: Kind, host = '127.0.0.1'): Promise<Side> {
   const told = new RecordingReceiver(kind.letTestRun)
   const transport = await kind.open(host, 0)
@@ -54,7 +54,7 @@ export async function side(t: TestContext, kind: Kind, host = '127.0.0.1'): Prom
   return { transport, told, address: `${shown}:${transport.port}` }
 }
 
-/** Gives a datagram to the transport; it leaves by the next `flush` at the latest. */
+/** Queues a datagram, which is sent by the next `flush` at the latest. */
 export function give({ transport }: Side, text: string, to: string): void {
   const { buffer, byteOffset, byteLength } = transport.buffer()
   const sizeBytes = Buffer.from(buffer, byteOffset, byteLength).write(text, 'latin1')

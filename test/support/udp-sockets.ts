@@ -1,4 +1,4 @@
-/** Which UDP sockets of this machine which descriptors of which processes are, by /proc. */
+/** Maps the file descriptors of processes to their UDP sockets, using /proc. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 
 /** Local addresses of IPv4 sockets by `pid fd`. */
@@ -8,7 +8,7 @@ export function udpSockets(pids: readonly number[]): ReadonlyMap<string, string>
   for (const line of lines) {
     const [, local = '', , , , , , , , inode = ''] = line.trim().split(/\s+/)
     const [host = '', port = ''] = local.split(':')
-    // In the order of this machine's bytes, which is little-endian wherever the tools run.
+    // The address is in host byte order, which is little-endian on every platform where the tools run.
     const bytes = [...Buffer.from(host, 'hex')].reverse()
     addresses.set(`socket:[${inode}]`, `${bytes.join('.')}:${Number.parseInt(port, 16)}`)
   }

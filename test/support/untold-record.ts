@@ -1,4 +1,4 @@
-/** The record of an implementation that tells who is a member and nothing else. */
+/** Reduces a run record to that of an implementation that reports only membership. */
 import type { ProbeCounts, RunRecord } from '../../analysis/index.ts'
 
 const UNKNOWN: ProbeCounts = {

@@ -1,4 +1,4 @@
-/** Writes view changes down briefly: `says('a', 'b', 'suspect', 3)` is a's new opinion of b at second 3. */
+/** Shorthand for view changes: `says('a', 'b', 'suspect', 3)` means that a marks b as suspect at second 3. */
 import type { ViewChange } from '../../analysis/index.ts'
 
 export function says(

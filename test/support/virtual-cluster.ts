@@ -1,6 +1,6 @@
 /**
- * A cluster on virtual time: real state machines, an imagined network. One seed decides everything,
- * so a failing seed replays. Messages are values here; the wire has tests of its own.
+ * A cluster of real protocol state machines on virtual time, with a simulated network. It is deterministic, so a failing
+ * seed can be replayed. Messages are passed as objects; the wire format has its own tests.
  */
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { SwimOptions } from '../../agent/protocol/core.ts'
@@ -15,20 +15,20 @@ import { seededRandom } from '../../agent/runtime/random.ts'
 export type ClusterOptions = {
   readonly seed: number
   readonly config?: ProtocolConfig
-  /** One way, uniform between these, in milliseconds. */
+  /** The bounds of the uniformly distributed one-way delay, in milliseconds. */
   readonly delayMs?: readonly [number, number]
   /** Share of datagrams lost, 0 … 1. */
   readonly loss?: number
-  /** Datagrams that never arrive. */
+  /** Returns true to drop a datagram. */
   readonly cut?: (from: Address, to: Address, nowMs: number) => boolean
   /**
-   * What meets a TCP ping, in place of `cut`. `rejected`: a firewall refuses TCP; `all-rejected`: and UDP too.
+   * Decides the fate of a TCP ping, overriding `cut`. `rejected`: a firewall refuses TCP; `all-rejected`: and UDP too.
    * `proxied`: a proxy accepts the connection whether or not the member runs.
    */
   readonly tcpPath?: (from: Address, to: Address) => TcpPath
-  /** Is told of every datagram: when it arrives, or that it never does. */
+  /** Called for every datagram, with its arrival time, or null if it is lost. */
   readonly onDatagram?: (sent: Sent, sentMs: number, arrivesMs: number | null) => void
-  /** Makes the state machines, for tests that look over their shoulders. */
+  /** Creates the state machines, for tests that instrument them. */
   readonly newSwim?: (options: SwimOptions) => Swim
 }
 
@@ -44,7 +44,7 @@ type Node = {
   up: boolean
   /** When it will be woken next. */
   wakeMs: number
-  /** What has reached it while it is paused. */
+  /** The inputs queued while the member is paused. */
   held?: Input[] | undefined
 }
 
@@ -69,7 +69,7 @@ export class VirtualCluster {
     this.#random = seededRandom(options.seed, 0)
   }
 
-  /** Starts an agent; a second start of the same address is its next life. */
+  /** Starts an agent. Starting the same address again restarts it with fresh state. */
   start(address: Address, seeds: readonly Address[], metadata?: string): void {
     const life = (this.#nodes.get(address)?.life ?? 0) + 1
     const newSwim = this.#options.newSwim ?? ((options) => new Swim(options))
@@ -85,7 +85,7 @@ export class VirtualCluster {
     this.#feed(address, { kind: 'start' })
   }
 
-  /** Starts `count` agents a little apart, the first as everybody's seed; returns their addresses. */
+  /** Starts `count` agents 5 ms apart, with the first as the seed of all others. Returns their addresses. */
   startMany(count: number): Address[] {
     const addresses = Array.from({ length: count }, (_, index) => `10.0.0.${index + 1}:9000`)
     const [seed = ''] = addresses
@@ -123,7 +123,7 @@ export class VirtualCluster {
     return node.swim
   }
 
-  /** What `at` thinks of `of`. */
+  /** The state of member `of` in the view of member `at`. */
   view(at: Address, of: Address): Status | undefined {
     return this.#member(at, of)?.status
   }
@@ -150,7 +150,7 @@ export class VirtualCluster {
     this.nowMs = untilMs
   }
 
-  /** Lets time pass until `condition` holds, at most `boundMs`; how long it took, or undefined. */
+  /** Advances the clock until `condition` holds. Returns the elapsed time, or undefined after `boundMs`. */
   runUntil(condition: () => boolean, boundMs: number): number | undefined {
     const startedMs = this.nowMs
     while (!condition()) {
@@ -160,7 +160,7 @@ export class VirtualCluster {
     return this.nowMs - startedMs
   }
 
-  /** Whether all that are up see exactly each other alive. */
+  /** Whether every running member sees exactly the running members as alive. */
   converged(): boolean {
     const up = [...this.#nodes].filter(([, node]) => node.up).map(([address]) => address)
     return up.every((at) => {
@@ -271,7 +271,7 @@ export class VirtualCluster {
     step(isClosed ? 'port-closed' : 'refused')
   }
 
-  /** Returns when it arrives; null when nobody is there. */
+  /** Schedules the delivery and returns its time, or null if no agent was ever started at that address. */
   #deliver(to: Address, input: Input): number | null {
     const node = this.#nodes.get(to)
     if (node === undefined) return null

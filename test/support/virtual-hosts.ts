@@ -1,4 +1,4 @@
-/** The hosts of test/hosts/virtual-hosts.sh, for a test file: they are made before its tests and removed after them. */
+/** Creates the hosts of test/hosts/virtual-hosts.sh before a file's tests, and removes them afterwards. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,7 +10,7 @@ import { messageOf } from '../../harness/machine/errors.ts'
 const SCRIPT = fileURLToPath(new URL('../hosts/virtual-hosts.sh', import.meta.url))
 const PACKAGES = 'openssh-server slurm-wlm munge'
 
-/** Or why they cannot be made here. In CI the packages must be there; what the machine forbids, it forbids. */
+/** Returns the hosts, or the reason to skip. CI requires the packages, but skips if namespaces are not permitted. */
 export function makeHosts(): VirtualHosts | string {
   if (process.getuid?.() !== 0) return 'only root can make hosts'
   const isThere = ['sshd', 'slurmctld', 'munged', 'ip'].every(findProgram)
@@ -35,7 +35,7 @@ class VirtualHosts implements Disposable {
     }
   }
 
-  /** The clock of a host is ahead of ours by exactly this. */
+  /** The exact offset of a host's clock from this machine's. */
   aheadNs(name: string): number {
     return Number(name.slice(1)) * 100_000e9
   }
@@ -48,12 +48,12 @@ class VirtualHosts implements Disposable {
     this.#do('mend', name)
   }
 
-  /** What starts a program on `{host}` without ssh and Slurm. */
+  /** A launcher command that starts a program on `{host}` without ssh or Slurm. */
   get launcher(): string {
     return `${SCRIPT} on ${this.#folder} {host}`
   }
 
-  /** Command lines of everything of ours that runs on any of them. */
+  /** The command lines of all swimbench processes on the hosts. */
   get processes(): string[] {
     const place = join(this.#folder, 'cache')
     return readdirSync('/proc')
