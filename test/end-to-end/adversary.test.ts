@@ -1,4 +1,4 @@
-/** Somebody sends junk to every port of a cluster for as long as it is measured. */
+/** Sends invalid datagrams to every port of a test cluster throughout a run. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -21,7 +21,7 @@ const NODES = 3
 const DATAGRAMS_PER_BURST = 20
 const BURST_EVERY_MS = 10
 
-/** Real messages, damaged in every way, and whole ones of somebody who knows the cluster's name and not its key. */
+/** Corrupted messages, and well-formed ones from a sender that knows the cluster's name but not its key. */
 function junk(clusterName: string): Uint8Array[] {
   const key = clusterKeys(clusterName).datagrams
   const encoded = message.map((value) => {
@@ -44,7 +44,7 @@ function junk(clusterName: string): Uint8Array[] {
   return fc.sample(damaged, { seed: SEED, numRuns: 2000 }).filter((bytes) => bytes.length <= 1500)
 }
 
-/** Sends until it is told to stop; returns how many datagrams left. */
+/** Sends datagrams until it is aborted, and returns how many were sent. */
 async function attack(
   ports: readonly number[],
   name: string,
@@ -71,7 +71,7 @@ async function attack(
   return sent
 }
 
-test('junk on every port for a whole run changes nothing but the counts of junk', async () => {
+test('invalid datagrams on every port throughout a run affect only the malformed-message counts', async () => {
   await using base = await temporaryFolder()
   const [basePort = 0] = await takePorts('127.0.0.1', 0, 1)
   const ports = Array.from({ length: NODES }, (_, index) => basePort + index)
@@ -80,7 +80,7 @@ test('junk on every port for a whole run changes nothing but the counts of junk'
     nodes: NODES,
     basePort,
     durationMs: 3000,
-    // Junk must not kill; a busy machine that keeps an agent waiting for half a second may.
+    // A long suspicion timeout, so that a half-second stall of a busy machine is not mistaken for an effect of the junk.
     protocol: { ...protocol, suspicionMs: 2000 },
   })
   const controller = new AbortController()

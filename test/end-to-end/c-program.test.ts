@@ -1,4 +1,4 @@
-/** The bare round trip in C, which the benchmark of the fast path measures against, does what it is taken for. */
+/** Checks the C program that provides the baseline RTT for the fast-path benchmark. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import {
@@ -11,8 +11,8 @@ import {
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-describe('the bare round trip in C', { skip: C_COMPILER_MISSING }, () => {
-  test('makes as many round trips as asked for', async () => {
+describe('the baseline RTT program in C', { skip: C_COMPILER_MISSING }, () => {
+  test('makes the requested number of round trips', async () => {
     await using folder = await temporaryFolder()
     const program = await compileCProgram(folder.path)
     const rttS = await probeInC(program, 1, 20)
@@ -20,17 +20,17 @@ describe('the bare round trip in C', { skip: C_COMPILER_MISSING }, () => {
     assert.ok(rttS.every((seconds) => seconds > 0 && seconds < 1))
   })
 
-  test('counts what it is too late for', async () => {
+  test('counts the wake-ups that it misses', async () => {
     await using folder = await temporaryFolder()
     const program = await compileCProgram(folder.path)
     const skipped = await skippedInC(program, { gapMs: 1, count: 50, isRealtime: false })
     assert.ok(Number.isInteger(skipped) && skipped >= 0)
-    // Nobody wakes up a million times a second.
+    // No process can wake up a million times a second.
     const everything = await skippedInC(program, { gapMs: 0.001, count: 20_000, isRealtime: false })
     assert.ok(everything > 0)
   })
 
-  test('floods an echo, counts its answers, and counts nobody as answering who does not', async () => {
+  test('counts the answers to a flood, and none once the echo server has exited', async () => {
     await using folder = await temporaryFolder()
     const program = await compileCProgram(folder.path)
     const { echo, port } = await startCEcho(program)

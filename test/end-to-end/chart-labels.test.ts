@@ -1,4 +1,4 @@
-/** Texts in charts are drawn by echarts at the width that there is: at none of them may they cover each other or be cut off. */
+/** ECharts lays out labels for the available width. At no width may they overlap or be clipped. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -47,7 +47,7 @@ const DOCUMENTS: Readonly<Record<string, () => Document | Promise<Document>>> = 
   'a capture': () => syscallDocument(sampleCapture()),
 }
 
-describe('the texts in the charts of', { skip: CHROMIUM_MISSING }, () => {
+describe('the chart labels of', { skip: CHROMIUM_MISSING }, () => {
   let browser: Browser
   before(async () => {
     browser = await launchChromium()
@@ -55,7 +55,7 @@ describe('the texts in the charts of', { skip: CHROMIUM_MISSING }, () => {
   after(() => browser?.close())
 
   for (const [what, documentOf] of Object.entries(DOCUMENTS)) {
-    test(`${what} stand apart at every width`, async () => {
+    test(`${what} do not overlap at any width`, async () => {
       await using folder = await temporaryFolder()
       const file = join(folder.path, 'page.html')
       await writeFile(file, renderPage(await documentOf(), readPageAssets()))
@@ -74,7 +74,7 @@ describe('the texts in the charts of', { skip: CHROMIUM_MISSING }, () => {
   }
 })
 
-/** Run in the page. Charts are drawn a moment after their frames have their width. */
+/** Runs in the page. Charts are redrawn shortly after their containers are resized. */
 const isDrawn = `[...document.querySelectorAll('[data-chart]')].every((plot) => {
   const svg = plot.querySelector('svg')
   return svg?.querySelector('text') && Math.abs(svg.clientWidth - plot.clientWidth) <= 1
@@ -95,7 +95,7 @@ const badlyPlaced = `() => {
       for (const other of texts.slice(index + 1)) {
         const across = Math.min(box.right, other.box.right) - Math.max(box.left, other.box.left)
         const down = Math.min(box.bottom, other.box.bottom) - Math.max(box.top, other.box.top)
-        // The boxes of letters have some room above and below.
+        // Text bounding boxes include some padding above and below the glyphs.
         if (across > 1 && down > 3) tell('"' + said + '" covers "' + other.said + '"')
       }
     })

@@ -1,4 +1,4 @@
-/** `swimbench agent`: two of them meet, and one says goodbye. */
+/** `swimbench agent`: two agents form a cluster, and one leaves gracefully. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { cli } from '../support/cli.ts'
@@ -6,7 +6,7 @@ import { cli } from '../support/cli.ts'
 const FREE = ['agent', '--bind', '127.0.0.1:0', '--probe-interval', '100ms', '--suspicion', '1s']
 
 describe('swimbench agent', () => {
-  test('shows who comes and goes, and leaves gracefully on Ctrl-C', async () => {
+  test('prints joins and leaves, and leaves gracefully on Ctrl-C', async () => {
     const address = Promise.withResolvers<string>()
     const sawGoodbye = { stop: false }
     const founder = cli(FREE, {
@@ -43,7 +43,7 @@ describe('swimbench agent', () => {
     assert.ok(events.includes('left'))
   })
 
-  test('ends with an error when nobody lets it in', async () => {
+  test('exits with an error when it cannot join', async () => {
     const args = [...FREE, '--join', '127.0.0.1:1', '--join-timeout', '500ms']
     const { code, stderr } = await cli(args)
     assert.equal(code, 1)

@@ -1,4 +1,4 @@
-/** `swimbench bare-rtt` as a user runs it, and the bare round trip that a run keeps. */
+/** `swimbench bare-rtt` as a user runs it, and the baseline RTT that a run records. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { Distribution } from '../../analysis/index.ts'
@@ -11,14 +11,14 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const SHORT = ['bare-rtt', '--gap', '10ms', '--duration', '500ms']
 
 describe('swimbench bare-rtt', { skip: FFI_MISSING }, () => {
-  test('tells a person', async () => {
+  test('prints a human-readable summary', async () => {
     const { code, stdout, stderr } = await cli([...SHORT, '--full'])
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^Baseline RTT\ntwo processes, no protocol, one round trip every 10 ms$/m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s$/m)
   })
 
-  test('tells a program', async () => {
+  test('prints JSON', async () => {
     const { code, stdout } = await cli([...SHORT, '--json'])
     assert.equal(code, 0)
     const { gapS, rtt, lost } = JSON.parse(stdout) as {
@@ -29,7 +29,7 @@ describe('swimbench bare-rtt', { skip: FFI_MISSING }, () => {
     assert.deepEqual([gapS, rtt.count + lost], [0.01, 50])
   })
 
-  test('ends with 130 on Ctrl-C', async () => {
+  test('exits with 130 on Ctrl-C', async () => {
     const { code, stdout, stderr } = await cli(['bare-rtt', '--duration', '1h'], {
       onOutput: (soFar, kill) => {
         if (/Ctrl-C.*\n$/.test(soFar.stderr)) kill('SIGINT')
@@ -41,14 +41,16 @@ describe('swimbench bare-rtt', { skip: FFI_MISSING }, () => {
   })
 })
 
-test('swimbench bare-rtt says what is missing where it cannot be measured', async () => {
+test('swimbench bare-rtt names the missing requirement when it cannot measure', async () => {
   const { code, stderr } = await cli(SHORT, { environment: { NODE_OPTIONS: OTHER_PLATFORM } })
   assert.equal(code, 1)
   assert.match(stderr, /sunos is not Linux/)
   assert.match(stderr, /Linux 5\.11 or later/)
 })
 
-test('a run keeps the bare round trip before and after it', { skip: FFI_MISSING }, async () => {
+test('a run records the baseline RTT before and after the measurement', {
+  skip: FFI_MISSING,
+}, async () => {
   await using base = await temporaryFolder()
   const { bareRtt, outcome } = await runShort(shortRun(base.path, { bareRtt: true }))
   assert.equal(outcome, 'complete')

@@ -6,7 +6,7 @@ import { cli } from '../support/cli.ts'
 const FAST = ['--probe-interval', '100ms', '--suspicion', '500ms', '--base-port', '0', '-n', '3']
 
 describe('swimbench cluster', () => {
-  test('shows how the others learn of a crash, a new member and a goodbye', async () => {
+  test('shows how members detect a crash, a join and a graceful leave', async () => {
     const stdin = [
       'status',
       'kill 1',
@@ -33,7 +33,7 @@ describe('swimbench cluster', () => {
     assert.match(stdout, /^ {2}swimbench agent --bind 127\.0\.0\.1:0 --join \S+ --key-file \S+$/m)
   })
 
-  test('goes on after a mistake, and a script with one fails', async () => {
+  test('continues after an invalid command, but then exits with a failure', async () => {
     const stdin = 'kil 1\nkill 7\nstatus\nquit\nstatus\n'
     const { code, stdout } = await cli(['cluster', ...FAST], { stdin })
     assert.equal(code, 1)

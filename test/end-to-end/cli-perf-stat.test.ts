@@ -1,4 +1,4 @@
-/** `swimbench perf-stat` as a user runs it, and what `runs` and `report` make of its capture. */
+/** `swimbench perf-stat` as a user runs it, and how `runs` and `report` show its capture. */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { storeSampleRun } from '../support/stored-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 describe('swimbench perf-stat', { skip: await perfMissing() }, () => {
-  test('tells a person, and its capture is listed and shown again', async (t) => {
+  test('prints a summary, and its capture can be listed and shown again', async (t) => {
     await using base = await temporaryFolder()
     const run = await storeSampleRun(base.path)
     const [address = ''] = await startAgent(t).addresses()
@@ -38,7 +38,7 @@ describe('swimbench perf-stat', { skip: await perfMissing() }, () => {
     assert.equal((JSON.parse(asJson.stdout) as CaptureRecord).kind, 'perf-stat')
   })
 
-  test('ends with 130 on Ctrl-C and keeps what it counted', async (t) => {
+  test('exits with 130 on Ctrl-C and keeps the counts so far', async (t) => {
     await using base = await temporaryFolder()
     const agent = startAgent(t)
     await agent.addresses()

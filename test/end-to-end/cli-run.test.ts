@@ -1,4 +1,4 @@
-/** `swimbench run` and the commands that read what it leaves, as a user runs them. */
+/** `swimbench run` and the commands that read its results, as a user runs them. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -30,7 +30,7 @@ function recordIn(text: string): ToldRecord {
 }
 
 describe('swimbench run', { concurrency: 2 }, () => {
-  test('measures, reports to a person, and leaves what the other commands read', async () => {
+  test('measures, prints a report, and stores results that the other commands can read', async () => {
     await using folder = await temporaryFolder()
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]
     const { code, stdout, stderr } = await cli([...args, '--full'])
@@ -54,7 +54,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     }
   })
 
-  test('goes on when nobody reads its progress', async () => {
+  test('continues when its stderr is closed', async () => {
     await using folder = await temporaryFolder()
     const args = ['run', ...PLAIN, '--duration', '1s', '--name', 'unheard', '--out', folder.path]
     const { code } = await cli(args, { isStderrClosed: true })
@@ -82,7 +82,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     assert.ok(sent > 0)
   })
 
-  test('interrupted keeps what was measured and exits with 130', async () => {
+  test('keeps its measurements and exits with 130 when interrupted', async () => {
     await using folder = await temporaryFolder()
     let isTold = false
     const args = ['run', ...PLAIN, '--duration', '1h', '--json', '--out', folder.path]
@@ -117,7 +117,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
     }
   })
 
-  test('says at once that it cannot write where it was told to', async () => {
+  test('fails immediately if the output folder is not writable', async () => {
     await using folder = await temporaryFolder()
     const file = join(folder.path, 'file')
     await writeFile(file, '')

@@ -13,7 +13,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PAGE_BYTES_MIN = 100_000
 
-/** Why there is nothing to test; in CI there must be. */
+/** The reason to skip these tests, or false. CI requires clinic. */
 function clinicMissing(): string | false {
   if (process.env['CI'] !== undefined) return false
   try {
@@ -32,7 +32,7 @@ function processesWith(word: string): string[] {
 
 describe('swimbench clinic', { skip: clinicMissing() }, () => {
   for (const tool of Object.keys(CLINIC_TOOLS)) {
-    test(`${tool} leaves a page, and no process`, async () => {
+    test(`${tool} writes a page and leaves no process running`, async () => {
       await using base = await temporaryFolder()
       const args = ['clinic', tool, '--nodes', '2', '--duration', '1s', '--json']
       const { code, stdout, stderr } = await cli([...args, '--out', base.path])
@@ -50,7 +50,7 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
     })
   }
 
-  test('makes its page also after Ctrl-C', async () => {
+  test('still writes its page after Ctrl-C', async () => {
     await using base = await temporaryFolder()
     const args = ['clinic', 'heapprofiler', '--nodes', '2', '--duration', '10m', '--json']
     const { code, stdout } = await cli([...args, '--out', base.path], {
@@ -65,7 +65,7 @@ describe('swimbench clinic', { skip: clinicMissing() }, () => {
   })
 })
 
-test('swimbench clinic knows no other tools', async () => {
+test('swimbench clinic rejects an unknown tool', async () => {
   const { code, stderr } = await cli(['clinic', 'surgeon'])
   assert.equal(code, 2)
   assert.match(stderr, /doctor, flame, bubbleprof, heapprofiler/)

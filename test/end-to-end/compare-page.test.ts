@@ -7,7 +7,7 @@ import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { recordedCommits } from '../support/recorded-commits.ts'
 
 describe('the report of a comparison in a browser', { skip: CHROMIUM_MISSING }, () => {
-  test('draws its charts, fits a phone, fetches nothing and says nothing', async () => {
+  test('draws its charts, fits a phone, makes no requests and logs nothing', async () => {
     const { folder, compare } = await recordedCommits()
     await using _ = folder
     const path = join(folder.path, 'page.html')

@@ -33,7 +33,7 @@ async function build(folder: string, name: string, ...flags: string[]) {
 }
 
 describe('untimed trials', () => {
-  test('of a C member find what was planted, and are kept', { skip }, async () => {
+  test('find the planted changes in a C member, and are stored', { skip }, async () => {
     await using folder = await temporaryFolder()
     const builds = {
       base: await build(folder.path, 'before'),

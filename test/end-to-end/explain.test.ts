@@ -16,7 +16,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const noMemberlist = await implementationMissing(memberlist)
 
-test('packets of real members say of nearly every accusation that it is the starved one’s fault', {
+test('packet analysis of real members attributes nearly every suspicion to the slow receiver', {
   skip: noMemberlist,
 }, async () => {
   await using base = await temporaryFolder()
@@ -45,7 +45,7 @@ test('packets of real members say of nearly every accusation that it is the star
 const noTcpdump = (await thisMachine().run('tcpdump', ['--version'])) === undefined
 const skip = noTcpdump && process.env['CI'] === undefined && 'tcpdump is not installed'
 
-test('swimbench watch sees who is accused in a cluster that is running', { skip }, async () => {
+test('swimbench watch reports the suspected member of a running cluster', { skip }, async () => {
   await using base = await temporaryFolder()
   const [port = 0] = await takePorts('127.0.0.1', 0, 3)
   const crash = [
@@ -88,7 +88,7 @@ test('swimbench watch sees who is accused in a cluster that is running', { skip 
   assert.match(watched.stdout, /3 members and [1-9]\d* suspicions?/)
 })
 
-test('swimbench watch says soon when nothing can be read', { skip }, async (t) => {
+test('swimbench watch soon reports that it can read nothing', { skip }, async (t) => {
   await using base = await temporaryFolder()
   const [port = 0] = await takePorts('127.0.0.1', 0, 1)
   const socket = createSocket('udp4')

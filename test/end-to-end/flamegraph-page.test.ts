@@ -1,6 +1,6 @@
 /**
- * The flame graph's page in a real browser: functions of a real agent by name, search, zoom, threads,
- * keyboard, both colour schemes, a phone, and 50,000 stacks; nothing is fetched and nothing logged.
+ * The flame graph page in a real browser: a real agent's function names, search, zoom, threads, keyboard use, both
+ * colour schemes, a phone screen and 50,000 stacks. The page must make no requests and log nothing.
  */
 import assert from 'node:assert/strict'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
@@ -42,7 +42,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     await folder?.[Symbol.asyncDispose]()
   })
 
-  /** Opens a page, hands it over, and fails when it said or fetched anything. */
+  /** Opens a page and passes it to the callback. Fails if the page logged a message or made a request. */
   async function open(
     html: string,
     options: BrowserContextOptions,
@@ -109,13 +109,13 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
   const graph = (page: Page) => page.getByRole('application')
   const crumbs = (page: Page) => page.locator('#crumbs button').allTextContents()
   const told = (page: Page) => page.locator('#told').innerText()
-  /** The middle of a box: its row, and its place as a share of the width. */
+  /** The pointer position for a frame, given its row and its horizontal position as a fraction of the width. */
   const at = async (page: Page, row: number, share: number) => {
     const box = await graph(page).boundingBox()
     return { x: (box?.width ?? 0) * share, y: row * 19 + 9 }
   }
 
-  test('zooms with the pointer, and back', async () => {
+  test('zooms in and out with the pointer', async () => {
     await open(pageOf(small), DESKTOP, async (page) => {
       assert.deepEqual(await crumbs(page), ['protocol'])
       await graph(page).hover({ position: await at(page, 2, 0.3) })
@@ -138,7 +138,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('can be walked with the keyboard', async () => {
+  test('can be navigated with the keyboard', async () => {
     await open(pageOf(small), DESKTOP, async (page) => {
       await graph(page).focus()
       const walked: string[] = []
@@ -169,7 +169,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('leaves waiting out until it is asked for', async () => {
+  test('hides waiting time until it is switched on', async () => {
     await open(pageOf(small), DESKTOP, async (page) => {
       assert.match(await told(page), /^protocol total 100 ms/)
       await page.getByLabel('Show waiting').check()
@@ -184,7 +184,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('has threads one by one and together, on and off the CPU', async () => {
+  test('shows threads separately and combined, on and off the CPU', async () => {
     const on = profileFrom({ 'protocol;handle@agent/protocol/swim.ts': 1, 'main;f': 3 })
     const off = profileFrom({ 'main;futex': 2, 'protocol;lock': 5 }, { kind: 'off-cpu' })
     await open(pageOf(on, off), DESKTOP, async (page) => {
@@ -204,7 +204,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('picks out a layer, and sorts and finds functions from its table', async () => {
+  test('highlights a layer, and sorts and searches the function table', async () => {
     await open(pageOf(small), DESKTOP, async (page) => {
       await page.getByRole('button', { name: 'Protocol 60.0 %' }).click()
       assert.match(await page.locator('#matched').innerText(), /^60\.0 %/)
@@ -230,7 +230,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('fits a phone, where a touch tells and zooms', async () => {
+  test('fits a phone, where a tap shows details and zooms', async () => {
     await open(pageOf(small), PHONE, async (page) => {
       assert.equal(await page.evaluate('document.documentElement.scrollWidth - innerWidth'), 0)
       await graph(page).tap({ position: await at(page, 2, 0.8) })
@@ -239,7 +239,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('runs nothing that names of functions hold', async () => {
+  test('does not execute markup in function names', async () => {
     const name = HOSTILE.replaceAll(/[;@]/g, '')
     const profile = profileFrom({ [`${name};${name}@${name}`]: 1 }, { title: name })
     await open(pageOf(profile), DESKTOP, async (page) => {
@@ -251,7 +251,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('draws 50,000 stacks, and finds its way in them', async (t) => {
+  test('draws 50,000 stacks, with working tooltips and search', async (t) => {
     await open(pageOf(manyStacks(50_000)), DESKTOP, async (page) => {
       await graph(page).click({ position: await at(page, 3, 0.5) })
       const took: number[] = []
@@ -269,7 +269,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     })
   })
 
-  test('of two captures shows what grew in red and what shrank in blue', async () => {
+  test('shows growth in red and shrinkage in blue when comparing two captures', async () => {
     const result = diffProfiles(
       profileFrom({ 'main;grows': 200, 'main;shrinks': 700, 'main;stays': 100 }, { title: 'old' }),
       profileFrom({ 'main;grows': 600, 'main;shrinks': 300, 'main;stays': 101 }, { title: 'new' }),
@@ -293,7 +293,7 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
   })
 })
 
-/** What is drawn, as `#rrggbb`. */
+/** The colours in the drawn graph, as `#rrggbb`. */
 async function colorsOf(page: Page): Promise<Set<string>> {
   await page.evaluate('new Promise(requestAnimationFrame)')
   const colors = await page.evaluate<string[]>(`(() => {
@@ -308,14 +308,14 @@ async function colorsOf(page: Page): Promise<Set<string>> {
   return new Set(colors)
 }
 
-/** Every thread of an agent that is probed and probes often, as V8 saw it. */
+/** Records V8's profile of every thread of an agent that probes at a high rate. */
 async function sampledAgent(t: Parameters<typeof startAgent>[0], folder: string): Promise<Profile> {
   const peer = startAgent(t)
   const options = `--cpu-prof --cpu-prof-dir=${folder} --cpu-prof-interval=200`
   const agent = startAgent(t, {
     seeds: await peer.addresses(),
     knobs: { probeIntervalMs: 10, probeTimeoutMs: 5 },
-    // Its warm-up has most of what there is to see.
+    // Enable the agent's warm-up, which exercises most of its code.
     variables: { NODE_OPTIONS: options, SWIMBENCH_COLD: '' },
   })
   await agent.until('stats', ({ counters }) => counters.probesAcked > 150)

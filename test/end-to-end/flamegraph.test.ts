@@ -19,7 +19,7 @@ import {
 } from '../support/profiled-members.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-/** Many datagrams, so that what handles them is surely seen. */
+/** A high probe rate, so that the datagram handlers are certain to be sampled. */
 const SHORT = ['flamegraph', '--duration', '3s', '--nodes', '2', '--probe-interval', '1ms']
 
 const PERF_MISSING = await backendMissing(BACKENDS.perf)
@@ -33,7 +33,7 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
   return parsed.record as ProfileRecord
 }
 
-/** A running member and its seed, neither started for being profiled. */
+/** Starts a member and its seed, without any profiling options. */
 async function startPair(t: TestContext) {
   const seed = startAgent(t)
   const seeds = await seed.addresses()
@@ -45,7 +45,7 @@ async function startPair(t: TestContext) {
 for (const name of ['inspector', 'perf', '0x'] as const) {
   const backend = BACKENDS[name]
   describe(`a flame graph made with ${name}`, { skip: await backendMissing(backend) }, () => {
-    test('of a cluster of ours opens in a browser with the protocol by name', async (t) => {
+    test('of the built-in agent opens in a browser and names the protocol functions', async (t) => {
       await using out = await temporaryFolder()
       const { id, profile, files, target, cost } = await record([
         ...SHORT,
@@ -55,7 +55,7 @@ for (const name of ['inspector', 'perf', '0x'] as const) {
       assert.match(view?.threads[view.shown ?? -1]?.name ?? '', /protocol/)
       for (const file of files) assert.ok(existsSync(join(out.path, 'traces', id, file)), file)
       const kind = view?.kind ?? ''
-      // All that was seen: the record only names those functions that took longest.
+      // Read the full stacks, because the record lists only the most expensive functions.
       const stacks = await readFile(join(out.path, 'traces', id, `${kind}.folded`), 'utf8')
       assert.match(stacks, /agent\/protocol\/[\w-]+\.[jt]s/)
       assert.match(stacks, /agent\/transport\/[\w/-]+\.[jt]s/)
@@ -91,7 +91,7 @@ describe('swimbench flamegraph', () => {
     assert.ok(!files.includes('perf.data'), 'copies of the stack are not kept')
   })
 
-  test('attaches to a member that runs, and leaves it as it was', async (t) => {
+  test('attaches to a running member, and leaves it unchanged', async (t) => {
     await using out = await temporaryFolder()
     const { member, seed, address } = await startPair(t)
     const { target, outcome, profile } = await record([
@@ -110,7 +110,7 @@ describe('swimbench flamegraph', () => {
     )
   })
 
-  test('starts an agent where nobody is bound, and compares two captures of it', async (t) => {
+  test('starts an agent at an unused address, and compares two captures of it', async (t) => {
     await using out = await temporaryFolder()
     const seed = startAgent(t)
     const [join1 = ''] = await seed.addresses()
@@ -131,7 +131,7 @@ describe('swimbench flamegraph', () => {
     assert.deepEqual(readdirSync(to).sort(), ['flamegraph-diff.html', 'flamegraph-diff.md'])
   })
 
-  test('keeps what was seen until Ctrl-C, and ends with 130', async () => {
+  test('keeps the samples taken before Ctrl-C, and exits with 130', async () => {
     await using out = await temporaryFolder()
     const args = ['flamegraph', '--duration', '5m', '--nodes', '2', '--no-control']
     let isSent = false
@@ -152,7 +152,7 @@ describe('swimbench flamegraph', () => {
     ['V8 to see waiting', ['--off-cpu'], /inspector .* off-CPU/],
     ['0x another rate', ['--backend', '0x', '--frequency', '99'], /always samples 1000 times/],
   ] as const) {
-    test(`does not ask ${what}`, async () => {
+    test(`rejects asking ${what}`, async () => {
       await using out = await temporaryFolder()
       const { code, stderr } = await cli(['flamegraph', ...args, '--out', out.path])
       assert.equal(code, 2, stderr)

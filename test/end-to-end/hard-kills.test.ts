@@ -1,6 +1,6 @@
 /**
- * Commands that are killed (SIGKILL) at a random moment, whatever they are doing: nothing that they started is left,
- * and whom they watched goes on. For more of it: `KILLS=100 SEED=7 node --test test/end-to-end/hard-kills.test.ts`.
+ * Kills commands with SIGKILL at random moments. No process that they started may remain, and a process that they were
+ * tracing must keep running. For a longer test: `KILLS=100 SEED=7 node --test test/end-to-end/hard-kills.test.ts`.
  */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
@@ -16,15 +16,15 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const KILLS = Number(process.env['KILLS'] ?? 6)
 const SEED = Number(process.env['SEED'] ?? 1)
-/** On an idle machine every command has begun its work by then, and some are at their end. */
+/** On an idle machine, every command has started its work by this time, and some have finished. */
 const LIFE_MS_MAX = 5000
-/** Two seconds are promised, and as long again for a machine that is busy with other things. */
+/** The guarantee is two seconds. The limit is doubled to allow for a busy machine. */
 const GONE_MS_MAX = 4000
 
 const RUN = ['run', '-n', '3', '--preset', 'local', '--base-port', '0', '--warmup', '200ms']
 const TOOLS = ['strace', 'perf', 'bpftrace'].filter((tool) => findProgram(tool) !== undefined)
 
-/** `watched` is a process of somebody else. */
+/** `watched` is the pid of a process that swimbench did not start. */
 function commands(watched: number): readonly (readonly string[])[] {
   const pid = ['--pid', String(watched), '--duration', '2s']
   return [
@@ -42,7 +42,7 @@ function commands(watched: number): readonly (readonly string[])[] {
   ]
 }
 
-test(`${KILLS} hard kills leave no process behind, and none stopped`, async (t) => {
+test(`${KILLS} hard kills leave no process running or stopped`, async (t) => {
   t.diagnostic(`SEED=${SEED}`)
   const random = seededRandom(SEED, 0)
   await using folder = await temporaryFolder()
@@ -63,7 +63,7 @@ test(`${KILLS} hard kills leave no process behind, and none stopped`, async (t) 
       environment: { [name]: value },
     })
     harness.stdout.resume()
-    // Only the prompt of `cluster` listens: a stopped agent cannot end by itself.
+    // Only `cluster` reads this input. It pauses an agent, which then cannot exit by itself.
     harness.stdin?.write('pause 1\nwait 1h\n')
     await sleep(lifeMs)
     if (harness.signal('SIGKILL')) interrupted += 1

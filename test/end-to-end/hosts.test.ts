@@ -14,7 +14,7 @@ import { makeHosts } from '../support/virtual-hosts.ts'
 
 const NEVER = new AbortController().signal
 const SILENT: RunObserver = { progress() {}, note() {} }
-/** Runners end when their connection does. After 20 s of silence they would end anyway, which must not count. */
+/** Runners must exit when their connection closes. This is below their 20 s idle timeout, which would hide a failure. */
 const GONE_MS_MAX = 15_000
 /** No stall of a busy machine gets a member declared dead, and every cut outlasts the suspicion timeout. */
 const protocol = configFrom('default', {
@@ -40,7 +40,7 @@ describe('on other hosts', { skip }, () => {
     assert.deepEqual(hosts?.processes, [])
   }
 
-  test('swimbench brings itself along, and knows what time it is there', async () => {
+  test('swimbench copies itself to a host, and measures its clock offset', async () => {
     const startMs = performance.now()
     await using reached = await Hosts.open({ by: 'ssh', hosts: names.slice(0, 1) }, 0, NEVER)
     const openingNs = (performance.now() - startMs) * 1e6
@@ -57,7 +57,7 @@ describe('on other hosts', { skip }, () => {
     assert.ok(boundNs > 0 && boundNs < openingNs / 100, `${boundNs} ns`)
   })
 
-  test('a crash is seen by all, spans arrive, and all is told of each host', async () => {
+  test('all survivors detect a crash, spans arrive, and the record lists every host', async () => {
     await using base = await temporaryFolder()
     const run = { nodes: 8, scenario: 'crash', scenarioOptions: { crashes: 1 }, spans: true }
     const record = await recordRun(shortRun(base.path, { ...run, protocol, hosts: bySsh }), SILENT)
@@ -73,7 +73,7 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('members on all of them are in one network, which loses, delays and cuts packets', async () => {
+  test('members on all hosts share one virtual network, with loss, delay and cut links', async () => {
     await using base = await temporaryFolder()
     const run = {
       nodes: 8,
@@ -98,7 +98,7 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('under Slurm, Serf is measured as it is, and tells its round trips', async () => {
+  test('under Slurm, unmodified Serf is measured, including its RTT', async () => {
     await using base = await temporaryFolder()
     const program = { ...(await serf.open('local', () => {})), commit: null }
     const settings = { preset: 'local', protocol: PRESETS.local, program }
@@ -115,7 +115,7 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('one that is cut off for a while counts as cut off, and one that is lost as lost', async () => {
+  test('a temporarily unreachable host is recorded as cut off, and a permanently unreachable one as lost', async () => {
     await using base = await temporaryFolder()
     const cables: Promise<void>[] = []
     const record = await recordRun(
@@ -142,7 +142,7 @@ describe('on other hosts', { skip }, () => {
       ['h3'],
     )
     assert.ok(record.warnings.some(({ code }) => code === 'host-lost'))
-    // Every other member reports those that are cut off, so counting these would give several false positives.
+    // All other members report the cut-off members, so counting those reports would give several false positives.
     assert.ok((record.falsePositives.deaths ?? 0) <= 1, JSON.stringify([record.accusations, cut]))
   })
 
@@ -153,7 +153,7 @@ describe('on other hosts', { skip }, () => {
     const members = ['-n', '4', '--agents-per-process', '2']
     const { code, stdout } = await cli([...args, ...members, '--no-bare-rtt', '--out', base.path], {
       onOutput({ stderr }, kill) {
-        // A second one would end it at once.
+        // Send only one SIGINT, because a second would end the process immediately.
         if (!isInterrupted && stderr.includes('measuring')) kill('SIGINT')
         isInterrupted ||= stderr.includes('measuring')
       },
@@ -163,7 +163,7 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('nothing outlives a harness that is killed', async () => {
+  test('no process outlives a killed harness', async () => {
     await using base = await temporaryFolder()
     const args = ['run', '--hosts', 'ssh:h1,h2', '-n', '4', '--no-bare-rtt', '--out', base.path]
     const { code } = await cli(args, {
@@ -175,7 +175,7 @@ describe('on other hosts', { skip }, () => {
     await nothingRuns()
   })
 
-  test('what is not allowed there is refused before any member starts', async () => {
+  test('a missing privilege on a host is reported before any member starts', async () => {
     const withoutRights = `${hosts?.launcher} setpriv --bounding-set -sys_admin --`
     const args = ['run', '--hosts', 'h1,h2', '--launcher', withoutRights, '--loss', '5%']
     const { code, stderr } = await cli(args)

@@ -1,4 +1,4 @@
-/** Members of others, measured as ours are: one crash of each, and the examples that show how to write one. */
+/** Runs a crash scenario on each third-party implementation, and checks the example member programs. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { appendFile, cp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -20,7 +20,7 @@ import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const NEVER = new AbortController().signal
-/** Where Debian has its source. */
+/** The location of Debian's memberlist source package. */
 const INSTALLED = '/usr/share/gocode/src/github.com/hashicorp/memberlist'
 const EXAMPLES = new URL('../../harness/subjects/examples/', import.meta.url)
 
@@ -36,7 +36,7 @@ const ALONE: MemberOptions = {
 
 for (const implementation of [serf, memberlist]) {
   const skip = await implementationMissing(implementation)
-  test(`a crash among members of ${implementation.name} is seen by all, and nobody else is declared dead`, {
+  test(`all ${implementation.name} members detect a crash, with no false deaths`, {
     skip,
   }, async () => {
     await using base = await temporaryFolder()
@@ -61,23 +61,25 @@ for (const implementation of [serf, memberlist]) {
     assert.match(record.implementation.version ?? '', /^\d+\.\d+/)
     assert.equal(record.world, 'virtual-network')
     assert.ok((record.probes.acked ?? 0) > 0)
-    // What nobody tells and nobody sees is unknown.
+    // Metrics that are neither reported by the members nor visible in packets are null.
     assert.deepEqual([record.lag, record.telemetry, record.probes.skipped], [null, null, null])
   })
 }
 
-describe('the example of a member in', { concurrency: true }, async () => {
+describe('the example member in', { concurrency: true }, async () => {
   const missing = await networkMissing()
   const isWithout = (program: string) =>
     findProgram(program) === undefined && `${program} is not installed`
 
-  test('Python lacks nothing that a run needs', {
+  test('Python provides everything that a run needs', {
     skip: missing || isWithout('python3'),
   }, async () => {
     await assertWhole(fileURLToPath(new URL('member.py', EXAMPLES)))
   })
 
-  test('Go lacks nothing that a run needs', { skip: missing || isWithout('go') }, async () => {
+  test('Go provides everything that a run needs', {
+    skip: missing || isWithout('go'),
+  }, async () => {
     await using base = await temporaryFolder()
     const member = join(base.path, 'member')
     const source = fileURLToPath(new URL('member.go', EXAMPLES))
@@ -93,13 +95,13 @@ describe('the example of a member in', { concurrency: true }, async () => {
 describe('in a checkout of memberlist', async () => {
   const skip = await implementationMissing(memberlist)
 
-  test('each commit is built of its own source, and goes by its own defaults', {
+  test('each commit is built from its own source, and uses its own defaults', {
     skip,
   }, async () => {
     await using base = await temporaryFolder()
     const checkout = join(base.path, 'checkout')
     await cp(INSTALLED, checkout, { recursive: true, dereference: true })
-    // Debian has it there, and nobody else.
+    // Only Debian's package has this folder; an upstream checkout does not.
     await rm(join(checkout, 'vendor'), { recursive: true })
     const config = join(checkout, 'config.go')
     const text = await readFile(config, 'utf8')
@@ -128,7 +130,7 @@ describe('in a checkout of memberlist', async () => {
 describe('a release of memberlist', async () => {
   const skip = await implementationMissing(memberlist)
 
-  test('is fetched and built as Go does it, and one that there is not is told', {
+  test('is fetched and built as a Go module, and an unknown version is reported', {
     skip,
   }, async () => {
     await using base = await temporaryFolder()

@@ -1,4 +1,4 @@
-/** Clicks on the page of a cluster that lives, which changes under the pointer all the time. */
+/** Clicks on the live page of a running cluster, whose content keeps changing under the pointer. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { LivePage } from '../../harness/run/live/live-page.ts'
@@ -9,7 +9,7 @@ const MEMBERS = Array.from({ length: 30 }, (_, number) => `10.0.0.${number + 1}:
 const UPDATE_MS = 1000
 const SCROLLED_PX = 20
 
-/** Everybody doubts the last one. */
+/** A fake cluster in which all members suspect the last one. */
 function source(): LiveSource {
   let looks = 0
   return {
@@ -34,7 +34,7 @@ function source(): LiveSource {
   }
 }
 
-test('a click that spans an update counts, and closing what it opened scrolls nothing', {
+test('a click that spans an update registers, and closing the panel it opened does not scroll', {
   skip: CHROMIUM_MISSING,
 }, async (context) => {
   await using server = await LivePage.open({ command: 'watch', hasHands: false }, assert.fail)

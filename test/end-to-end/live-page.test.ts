@@ -1,4 +1,4 @@
-/** `run --ui`: somebody kills a member of Serf on the page, watches what the others make of it, and keeps it as a scenario. */
+/** `run --ui`: a user kills a Serf member on the live page, watches the detection, and saves the actions as a scenario. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { request } from 'node:http'
@@ -13,7 +13,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = CHROMIUM_MISSING || (await implementationMissing(serf))
 
-/** The status of an answer to somebody with these headers. */
+/** Returns the HTTP status of a request with these headers. */
 function statusFor(address: string, headers: Readonly<Record<string, string>>): Promise<number> {
   return new Promise((resolve, reject) => {
     const asked = request(address, { headers }, (answer) => {
@@ -24,7 +24,7 @@ function statusFor(address: string, headers: Readonly<Record<string, string>>): 
   })
 }
 
-test('a member is killed on the page, which shows the verdict, and then becomes the report', {
+test('the live page kills a member, shows it declared dead, and then turns into the report', {
   skip,
 }, async () => {
   await using base = await temporaryFolder()

@@ -30,7 +30,7 @@ const straceMissing = await toolMissing('strace')
 const silent = { signal: new AbortController().signal, observer: mockContext().observer }
 
 describe('measuring overhead', { concurrency: 2 }, () => {
-  test('runs every arm in every round, and keeps the runs where it was told to', async () => {
+  test('runs every arm in every round, and stores the runs in the given folder', async () => {
     await using folder = await temporaryFolder()
     const arms = ['spans-off', 'context-on-wire']
     const { observer, steps } = mockContext()
@@ -48,7 +48,7 @@ describe('measuring overhead', { concurrency: 2 }, () => {
       for (const { rttP50S } of comparisons) assert.equal(rttP50S.rounds, 2)
     }
     const codes = measured.warnings.map(({ code }) => code)
-    // A busy machine may add one of its own.
+    // A busy machine may cause additional warnings.
     for (const code of ['few-rounds', 'no-p99']) assert.ok(codes.includes(code), codes.join())
     assert.equal(steps.length, 4)
 
@@ -66,7 +66,7 @@ describe('measuring overhead', { concurrency: 2 }, () => {
     }
   })
 
-  test('says in the record which tool was watching', {
+  test('records which tool was attached', {
     skip: straceMissing,
   }, async () => {
     await using folder = await temporaryFolder()

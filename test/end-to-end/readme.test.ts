@@ -12,11 +12,11 @@ const ROOT = new URL('../../', import.meta.url)
 const README = await readFile(new URL('README.md', ROOT), 'utf8')
 
 describe('README', () => {
-  test('shows the output that its first command has', async () => {
+  test('shows the real output of its first command', async () => {
     await using folder = await temporaryFolder()
     const [, shown = ''] = /```text\n([\s\S]*?)```/.exec(README) ?? []
     const [, command = ''] = /npx swimbench (run [^\n#]*\w)/.exec(README) ?? []
-    // Free ports and a folder of its own: the machine that tests may have others running.
+    // Use free ports and a separate folder, because other clusters may be running on this machine.
     const args = [...command.split(' '), '--base-port', '0', '--out', folder.path]
     const { code, stdout, stderr } = await cli(args, { environment: { COLUMNS: '80' } })
     assert.equal(code, 0, stderr)
@@ -41,12 +41,12 @@ describe('README', () => {
 })
 
 /**
- * The report's sections and the labels of its rows, in order, without figures, sentences and warnings, and
- * without what the run is called and when it was.
+ * Reduces a report to its section headings and row labels, in order. Values, sentences, warnings, and the run's name
+ * and time are dropped.
  */
 function shapeOf(report: string): string[] {
   const lines = report.slice(report.indexOf('\n\n')).split('\n')
-  // A heading begins the line; a row is set in by two and has its figures at a distance.
+  // A heading starts in the first column. A row is indented by two spaces, with a gap before its values.
   return lines.flatMap((line) => {
     const [, heading, row] = /^(?:(\S.*)| {2}(\S.*?) {2,}\S.*)$/.exec(line) ?? []
     const label = heading ?? row

@@ -1,6 +1,6 @@
 /**
- * The HTML report in a real browser: charts are drawn, nothing is fetched, nothing is logged, it fits
- * a phone, follows the reader's colour scheme, and works with the keyboard alone.
+ * The HTML report in a real browser: it draws its charts, makes no requests, logs nothing, fits a phone, follows the
+ * reader's colour scheme, and works with the keyboard alone.
  */
 import assert from 'node:assert/strict'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -41,7 +41,7 @@ describe('the HTML report in a browser', { skip }, () => {
     if (folder !== undefined) await rm(folder, { recursive: true, force: true })
   })
 
-  /** Opens a page, hands it over, and fails when it said or fetched anything. */
+  /** Opens a page and passes it to the callback. Fails if the page logged a message or made a request. */
   async function open(
     name: string,
     page: string,
@@ -154,7 +154,7 @@ describe('the HTML report in a browser', { skip }, () => {
     })
   })
 
-  test('shows a value in the chart where the pointer is', async () => {
+  test('shows the value under the pointer in a chart', async () => {
     await open('tooltip', report(crash), DESKTOP, async (page) => {
       const plot = page.locator('[data-chart="rtt-over-time"]')
       await plot.hover()
@@ -180,7 +180,7 @@ describe('the HTML report in a browser', { skip }, () => {
     })
   })
 
-  test('runs nothing that a hostile record holds, not even under the pointer', async () => {
+  test('does not execute markup from a hostile record, even in tooltips', async () => {
     const { probes } = small
     const run = {
       record: told(hostileRecord()),
@@ -221,7 +221,7 @@ describe('the HTML report in a browser', { skip }, () => {
   })
 })
 
-/** How far the page is wider than the window. */
+/** The page's horizontal overflow in pixels. */
 function overflow(page: Page): Promise<number> {
   return page.evaluate<number>('document.documentElement.scrollWidth - innerWidth')
 }

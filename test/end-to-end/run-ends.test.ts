@@ -1,4 +1,4 @@
-/** A run always ends, and what was measured is kept: whenever somebody stops it, and whatever goes missing. */
+/** A run always terminates and keeps its measurements, whenever it is interrupted and even if its files are deleted. */
 import assert from 'node:assert/strict'
 import { randomInt } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -18,7 +18,7 @@ const RUN = [
   '--no-spans',
 ]
 const PLAIN_RUN = [...RUN, '--no-bare-rtt']
-/** After a pause, because npm hands one signal on as two. */
+/** The delay before a second Ctrl-C. Signals in quick succession count as one, because npm delivers each twice. */
 const AGAIN_AFTER_MS = 700
 
 describe('Ctrl-C', { concurrency: 2 }, () => {
@@ -30,7 +30,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
     ['stopping', true],
     ['recording', true],
   ] as const) {
-    test(`while it is ${phase} ends it in order`, async () => {
+    test(`while the run is ${phase} shuts it down cleanly`, async () => {
       await using base = await temporaryFolder()
       let isSent = false
       const run = phase === 'baseline RTT' ? RUN : PLAIN_RUN
@@ -49,7 +49,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
     })
   }
 
-  test('for a second time ends it at once', async () => {
+  test('pressed twice ends the run immediately', async () => {
     await using base = await temporaryFolder()
     let firstAtMs = 0
     const { code } = await cli([...PLAIN_RUN, '--duration', '60s', '--out', base.path], {
@@ -64,7 +64,9 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
   })
 })
 
-test('Ctrl-C amid bad weather leaves no member and no network', { skip: noNetwork }, async () => {
+test('Ctrl-C during fault injection leaves no member and no network behind', {
+  skip: noNetwork,
+}, async () => {
   await using base = await temporaryFolder()
   const seed = String(randomInt(1e9, 4e9))
   const scenario = ['--scenario', 'partition', '--duration', '60s', '--seed', seed]
@@ -77,7 +79,7 @@ test('Ctrl-C amid bad weather leaves no member and no network', { skip: noNetwor
     },
   })
   assert.equal(code, INTERRUPTED_EXIT_CODE, stderr)
-  // The command itself, and the process that was the network.
+  // The command itself, and the virtual switch's process.
   assert.equal(before.length, 2)
   assert.deepEqual(processesWith(seed), [])
   const members = await agentPids(join(base.path, 'traces'), 3)
@@ -87,7 +89,7 @@ test('Ctrl-C amid bad weather leaves no member and no network', { skip: noNetwor
   )
 })
 
-/** Of those that have the word in their command line. */
+/** The pids of processes whose command line contains `word`. */
 function processesWith(word: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     if (!/^\d+$/.test(pid)) return false
@@ -99,7 +101,7 @@ function processesWith(word: string): string[] {
   })
 }
 
-test('a run whose captures are deleted meanwhile has its record, which says what is missing', async () => {
+test('a run whose captures are deleted mid-run still writes its record, which says what is missing', async () => {
   await using base = await temporaryFolder()
   const options = shortRun(base.path, { report: true, spans: true })
   const record = await runShort(options, () => rm(options.tracesDir, { recursive: true }))

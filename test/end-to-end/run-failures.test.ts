@@ -1,4 +1,4 @@
-/** Runs that cannot be, and harnesses that are killed: one clear error, and nothing left behind. */
+/** A run that cannot proceed gives one clear error, and neither it nor a killed harness leaves anything behind. */
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -16,10 +16,10 @@ import { PRIVILEGE_STAYS, WITHOUT_PRIVILEGE } from '../support/realtime.ts'
 import { agentPids, isGone, runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-/** Two seconds are promised, and as long again for a machine that is busy with other things. */
+/** The guarantee is two seconds. The limit is doubled to allow for a busy machine. */
 const GONE_MS_MAX = 4000
 
-test('no agent outlives by two seconds a harness that is killed, not even a stopped one', async () => {
+test('all agents, even stopped ones, exit within two seconds after the harness is killed', async () => {
   await using base = await temporaryFolder()
   const options = shortRun(base.path, { durationMs: 60_000 })
   const script = `
@@ -30,7 +30,7 @@ test('no agent outlives by two seconds a harness that is killed, not even a stop
   await using harness = await startCommand(
     process.execPath,
     ['--input-type=module', '-e', script],
-    // No program of the system helps.
+    // The cleanup must not depend on any system program.
     { environment: { PATH: '/nonexistent' } },
   )
   for await (const phase of harness.lines()) if (phase === 'measuring') break
@@ -46,8 +46,8 @@ test('no agent outlives by two seconds a harness that is killed, not even a stop
   )
 })
 
-describe('a run that cannot be', () => {
-  test('for want of real-time priority is one error that says what to do', {
+describe('a run', () => {
+  test('without the real-time privilege gives one error with a remedy', {
     skip: PRIVILEGE_STAYS,
   }, async () => {
     await using base = await temporaryFolder()
@@ -57,7 +57,7 @@ describe('a run that cannot be', () => {
     assert.match(stderr, /SCHED_FIFO\s+EPERM:\s+run\s+as\s+root/)
   })
 
-  test('for a taken port is one error that names its owner, and leaves nothing', async () => {
+  test('whose port is in use gives one error that names the owner, and leaves nothing behind', async () => {
     await using base = await temporaryFolder()
     const socket = createSocket('udp4')
     socket.bind(0, '127.0.0.1')
@@ -75,13 +75,13 @@ describe('a run that cannot be', () => {
     )
   })
 
-  test('for a folder that is a file is one error, before any agent starts', async () => {
+  test('whose output folder is a file gives one error before any agent starts', async () => {
     await using base = await temporaryFolder()
     await writeFile(join(base.path, 'results'), '')
     await assert.rejects(runShort(shortRun(base.path)), /results\/.* cannot be written: ENOTDIR/)
   })
 
-  test('for a scenario that does not fit, or that there is not', async () => {
+  test('with an unsuitable or unknown scenario is refused', async () => {
     await using base = await temporaryFolder()
     const unfit = shortRun(base.path, { scenario: 'crash', agentsPerProcess: 2 })
     await assert.rejects(runShort(unfit), /needs a process for each agent/)
@@ -94,7 +94,7 @@ describe('a run that cannot be', () => {
     ['while it is measured', 64],
     ['when its report is written', 1200],
   ] as const) {
-    test(`for a disk that is full ${where} still returns its metrics, and no file has its name too early`, async (t) => {
+    test(`whose disk is full ${where} still returns its metrics, and leaves no partial file under a final name`, async (t) => {
       await using base = await temporaryFolder()
       const disk = join(base.path, 'disk')
       await mkdir(disk)
@@ -126,7 +126,7 @@ describe('a run that cannot be', () => {
     })
   }
 
-  test('because an agent does not come up is one error with its reason', async () => {
+  test('whose agent fails to start gives one error with the reason', async () => {
     await using base = await temporaryFolder()
     const protocol = configFrom('default', { probeIntervalMs: 10, probeTimeoutMs: 20 })
     await assert.rejects(runShort(shortRun(base.path, { protocol })), (error) => {

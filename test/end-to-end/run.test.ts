@@ -1,4 +1,4 @@
-/** Whole runs with real agents: what they leave, and that nothing breaks them. */
+/** Complete runs with real agents: the results that they store, and how they handle interruptions and failures. */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
@@ -22,12 +22,12 @@ function assertBalanced(counts: ToldRecord['probes']): void {
   assert.equal(sent, acked + ackedIndirect + timedOut + inFlight)
 }
 
-/** What got no direct ack comes before it. */
+/** The RTT of the slowest directly acked cycle. In `slowest`, cycles without a direct ack come first. */
 function slowestAnswered({ slowest }: RunRecord): number | null | undefined {
   return slowest.find(({ outcome }) => outcome === 'acked')?.answerS
 }
 
-/** What a run that is short, or a machine that is busy, brings about by itself. */
+/** Warnings that a short run or a busy machine can cause. */
 const EXPECTED_DOUBTS = [
   'dirty-tree',
   'no-fonts',
@@ -46,7 +46,7 @@ function doubts(record: RunRecord): string[] {
 }
 
 describe('a steady run', () => {
-  test('leaves a whole record, captures and report, and no process', async (t) => {
+  test('stores a complete record, captures and report, and leaves no process running', async (t) => {
     await using base = await temporaryFolder()
     const { protocol } = shortRun(base.path)
     const options = shortRun(base.path, {
@@ -54,7 +54,7 @@ describe('a steady run', () => {
       nodes: 4,
       report: true,
       spans: true,
-      // Nobody dies of a busy machine that keeps an agent waiting for a moment.
+      // A long suspicion timeout, so that a brief stall of a busy machine causes no false death.
       protocol: { ...protocol, suspicionMs: 2000 },
     })
     let pids: readonly number[] = []
@@ -146,7 +146,7 @@ describe('a steady run', () => {
     })
   })
 
-  test('joins the answering side to the trace when context travels on the wire', async () => {
+  test('links the target’s span into the trace when messages carry trace context', async () => {
     await using base = await temporaryFolder()
     const { protocol } = shortRun(base.path)
     const options = shortRun(base.path, {
@@ -160,14 +160,14 @@ describe('a steady run', () => {
     assert.deepEqual(doubts(record), [])
   })
 
-  test('says that the agents had real-time priority', { skip: REALTIME_MISSING }, async () => {
+  test('records that the agents had real-time priority', { skip: REALTIME_MISSING }, async () => {
     await using base = await temporaryFolder()
     const record = await runShort(shortRun(base.path, { realtime: true }))
     assert.equal(record.measuredUnder.realtime, true)
     assert.deepEqual(doubts(record), [])
   })
 
-  test('can host many agents in few processes, and go without spans', async () => {
+  test('can host many agents in few processes, and run without spans', async () => {
     await using base = await temporaryFolder()
     const options = shortRun(base.path, { nodes: 10, agentsPerProcess: 4 })
     const record = await runShort(options)
@@ -188,7 +188,7 @@ describe('a steady run', () => {
     for (const { spans, traceId } of record.slowest) assert.deepEqual([spans, traceId], [[], null])
   })
 
-  test('reports where the user has said', async () => {
+  test('exports telemetry to the endpoint that the user configured', async () => {
     await using base = await temporaryFolder()
     let lines = 0
     await using elsewhere = await Receiver.start({
@@ -209,7 +209,7 @@ describe('a steady run', () => {
 })
 
 describe('a crash run', () => {
-  test('sees every crash detected by all survivors, and every member return', async () => {
+  test('records full detection of every crash, and every rejoin', async () => {
     await using base = await temporaryFolder()
     const record = await runShort(
       shortRun(base.path, {
@@ -242,7 +242,7 @@ describe('a crash run', () => {
     assert.equal(record.notes.filter((note) => note.startsWith('killed')).length, 3)
   })
 
-  test('takes the same members down again with the same seed', async () => {
+  test('kills the same members when given the same seed', async () => {
     const victims = async () => {
       await using base = await temporaryFolder()
       const options = shortRun(base.path, {
@@ -262,7 +262,7 @@ describe('a crash run', () => {
 })
 
 describe('an interruption', () => {
-  test('ends the agents and keeps what was measured', async () => {
+  test('stops the agents and keeps the measurements', async () => {
     await using base = await temporaryFolder()
     const controller = new AbortController()
     const options = shortRun(base.path, {
@@ -301,8 +301,8 @@ describe('an interruption', () => {
   })
 })
 
-describe('an agent that dies by itself', () => {
-  test('is named in the record, and the run goes on without it', async () => {
+describe('an agent that exits unexpectedly', () => {
+  test('is named in the record, and the run continues without it', async () => {
     await using base = await temporaryFolder()
     const options = shortRun(base.path, { nodes: 4, durationMs: 5000 })
     const record = await runShort(options, ([, pid = 0]) => void process.kill(pid, 'SIGABRT'))
@@ -327,7 +327,7 @@ describe('an agent that dies by itself', () => {
     assertBalanced(record.probes)
   })
 
-  test('ends the run early when it was the last, as failed', async () => {
+  test('ends the run early as failed if it was the last agent', async () => {
     await using base = await temporaryFolder()
     const options = shortRun(base.path, { durationMs: 60_000 })
     const record = await runShort(options, async (pids) => {

@@ -1,4 +1,4 @@
-/** Every scenario on our own agents: it ends in order, with the faults that it is about, and leaves nothing behind. */
+/** Runs every scenario on the built-in agent. Each must finish cleanly, record its faults, and leave nothing behind. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -18,7 +18,7 @@ const SUPPORTED = Object.entries(SCENARIOS).filter(
   ([, { needs = [] }]) => !needs.includes('name') && !needs.includes('advertise'),
 )
 
-/** By then something is being done to somebody. */
+/** By this time, the scenario has injected a fault. */
 const AMID_MS = 400
 
 const SHORT: Readonly<
@@ -44,7 +44,7 @@ const SHORT: Readonly<
   [own]: { options: { deafFor: 1000 }, does: ['cut'] },
 }
 
-describe('a scenario ends in order, with the faults that it is about:', { concurrency: 2 }, () => {
+describe('a scenario finishes cleanly and records its faults:', { concurrency: 2 }, () => {
   for (const name of [...SUPPORTED.map(([builtIn]) => builtIn), own]) {
     const isDisturbing = SCENARIOS[name]?.needs?.includes('network') ?? name === own
     test(name, { skip: isDisturbing && withoutNetwork }, async () => {

@@ -49,7 +49,7 @@ const USAGES: Readonly<Record<string, Usage>> = {
   clinic: { flags: SHORT, args: (planted = '') => ['doctor', planted] },
 }
 
-/** The words that plant secrets in an option. An option that is not listed gets a member's command. */
+/** The arguments that plant secrets in each option. An option that is not listed gets a member's command. */
 function optionWords(name: string, fails: boolean): string[] {
   const mode = fails ? 'fail' : 'succeed'
   if (name === 'build') return ['--build', program(mode), '--start', member]
@@ -58,7 +58,7 @@ function optionWords(name: string, fails: boolean): string[] {
   return name === 'sweep' ? ['--sweep', `start=${planted}`] : [`--${name}`, planted]
 }
 
-/** The text itself, and whatever it holds in gzip, base64 or hexadecimal escapes. */
+/** Returns the text itself, and any content decoded from its gzip, base64 or hexadecimal escapes. */
 function decodings(bytes: Buffer, depth = 3): string[] {
   const text = bytes.toString('latin1')
   if (depth === 0) return [text]

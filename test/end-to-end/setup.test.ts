@@ -1,4 +1,4 @@
-/** `./setup.sh` as somebody runs it whose own Node is older than the one that swimbench brings. */
+/** `./setup.sh` as run by a user whose system Node is older than the one that swimbench installs. */
 import assert from 'node:assert/strict'
 import { existsSync } from 'node:fs'
 import { copyFile, mkdir, readFile, writeFile } from 'node:fs/promises'
@@ -9,7 +9,7 @@ import { runCommand } from '../../harness/machine/command.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SETUP = fileURLToPath(new URL('../../setup.sh', import.meta.url))
-/** What it would otherwise install. */
+/** The tools that setup.sh installs if they are missing. */
 const TOOLS = ['strace', 'perf', 'bpftrace']
 /** A machine with systemd that lacks five test programs. */
 const WORKSTATION = `
@@ -19,7 +19,7 @@ id() { echo 0; }
 `
 const APT_GET = '#!/bin/sh\necho "$@" >>apt.log\n'
 
-/** A project that wants a Node that nobody has, and whose build says that it was there. */
+/** Creates a project that requires a nonexistent Node version, and whose build leaves a marker. */
 async function project(folder: string, dependencies: Readonly<Record<string, string>> = {}) {
   const at = (...names: string[]) => join(folder, ...names)
   const bin = { swimbench: './dist/harness/cli/main.js' }
@@ -62,7 +62,7 @@ describe('setup.sh', () => {
   })
   afterEach(() => folder[Symbol.asyncDispose]())
 
-  test('is quiet about packages that want a newer Node than npm runs on', async () => {
+  test('does not warn about packages that require a newer Node than npm runs on', async () => {
     const { setup } = await project(folder.path)
     const { stdout, stderr, exit } = await setup()
     assert.equal(exit.code, 0, stderr)
@@ -97,7 +97,7 @@ describe('setup.sh', () => {
     assert.deepEqual(await installs(), ['tcsh', 'tcsh', 'tcpdump'])
   })
 
-  test('shows what npm could not do', async () => {
+  test('shows npm errors', async () => {
     const { setup } = await project(folder.path, { missing: '1.0.0' })
     const { stderr, exit } = await setup()
     assert.equal(exit.code, 1)

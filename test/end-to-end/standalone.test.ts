@@ -1,4 +1,4 @@
-/** The program as one file, on a host that has a shell, tar and gzip, and nothing else. */
+/** Runs the single-file build on a host that has only a shell, tar and gzip. */
 import assert from 'node:assert/strict'
 import { copyFileSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { copyFile } from 'node:fs/promises'
@@ -12,7 +12,7 @@ const MAKE = fileURLToPath(new URL('../../harness/cli/standalone.sh', import.met
 const CAPTURE = fileURLToPath(new URL('../fixtures/flapping/packets.pcapng.gz', import.meta.url))
 const PROGRAMS = ['sh', 'tar', 'gzip', 'tail', 'mkdir', 'mv', 'rm']
 
-/** Copies a program and the libraries that it loads to where they are here. */
+/** Copies a program and its shared libraries, keeping their paths. */
 async function bring(root: string, path: string): Promise<void> {
   const { stdout } = await runCommand('ldd', [path])
   const libraries = [...stdout.matchAll(/(\/\S+) \(0x/g)].map(([, library = '']) => library)
@@ -22,7 +22,7 @@ async function bring(root: string, path: string): Promise<void> {
   }
 }
 
-test('one file is the whole program on a host without Node', {
+test('the single-file build runs on a host without Node', {
   skip: process.getuid?.() !== 0 && 'only root can change its root',
 }, async () => {
   await using folder = await temporaryFolder()
@@ -38,7 +38,7 @@ test('one file is the whole program on a host without Node', {
   await bring(root, process.execPath)
   await copyFile(CAPTURE, join(root, basename(CAPTURE)))
 
-  // The user has neither a name there nor a home.
+  // The user has no passwd entry and no home folder on that host.
   const nobody = ['-u', 'HOME', '-u', 'SHELL']
   const own = ['unshare', '--fork', '--pid', `--mount-proc=${join(root, 'proc')}`, 'chroot', root]
   const explain = ['/swimbench', 'explain', `/${basename(CAPTURE)}`]

@@ -46,7 +46,7 @@ async function adapterIn(folder: string, script: string) {
   return { path, survivors: () => [...processesWith(`MARK=${mark}`).values()] }
 }
 
-/** `pids`: the processes that the command takes for members, if it names any. */
+/** `pids`: the processes that the command identifies as members, if it names any. */
 type Outcome = { readonly problems: readonly string[]; readonly pids?: readonly number[] }
 
 const COMMANDS: Record<string, (adapter: string, folder: string) => Promise<Outcome>> = {
@@ -163,7 +163,7 @@ async function outputIn(tracesDir: string): Promise<string> {
   return await readFile(join(tracesDir, id, 'events.jsonl'), 'utf8')
 }
 
-/** Makes a capture with a tool that sees nothing. The member with this index crashes when the tool attaches, or before. */
+/** Makes a capture with a no-op tool. The member with this index crashes when the tool attaches, or before. */
 async function captureWithExit(folder: string, index: number, isEarly = false) {
   const script = `sh -c 'echo $$ > "$FOLDER/pid-$INDEX"; exec "$@"' sh "$@"; [ $? = 0 ] || { ${PANIC}; }`
   const { path: subject } = await adapterIn(folder, script)

@@ -1,6 +1,6 @@
 /**
- * What strace really writes, of programs of several kinds and with many options: every line is known,
- * and the calls are as many as strace counted, and as a count by other means finds.
+ * Parses real strace output for several kinds of programs and many options. Every line must be recognized, and the call
+ * counts must match both strace's own summary and an independent count.
  */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
@@ -14,7 +14,7 @@ import { accounted, type ParsedCapture, parseStrace } from '../support/parse-str
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { toolMissing } from '../support/tool-missing.ts'
 
-/** Forks, execs, pipes, signals that stop, go on, interrupt and kill; says nothing itself on stderr. */
+/** A script with forks, execs, pipes, and signals that stop, continue, interrupt and kill. It writes nothing to stderr. */
 const SHELL = [
   'sh',
   '-c',
@@ -59,7 +59,7 @@ describe('strace', { skip: straceGone, concurrency: 1 }, () => {
     '-Z -f -tt',
     '-f -e inject=getppid:error=EIO:delay_exit=50 -T',
   ]) {
-    test(`${options}: every line of a shell and its children is known`, async (context) => {
+    test(`${options}: every line for a shell and its children is recognized`, async (context) => {
       await using folder = await temporaryFolder()
       const path = join(folder.path, 'trace.txt')
       const end = await strace([...options.split(' '), '-o', path], SHELL)
@@ -71,7 +71,7 @@ describe('strace', { skip: straceGone, concurrency: 1 }, () => {
       holdAccount(parseStrace(text))
     })
 
-    test(`${options}: so is every line on stderr`, async (context) => {
+    test(`${options}: every line is also recognized when written to stderr`, async (context) => {
       const { stderr } = await strace(options.split(' '), SHELL)
       if (/^\S*strace: (?:invalid|unrecognized)/.test(stderr)) {
         context.skip(`this strace cannot: ${stderr.trim()}`)
@@ -81,7 +81,7 @@ describe('strace', { skip: straceGone, concurrency: 1 }, () => {
     })
   }
 
-  test('of Node with threads agrees with strace, and with a count by other means', async () => {
+  test('call counts for multithreaded Node match strace’s summary and an independent count', async () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'trace.txt')
     const program = THREADS.replace('PROGRAM', () => JSON.stringify(THREADS))
@@ -107,7 +107,7 @@ describe('strace', { skip: straceGone, concurrency: 1 }, () => {
     }
   })
 
-  test('of a thread for each file: all are read, and none loses a call', async () => {
+  test('with one file per thread, all files are read and no call is lost', async () => {
     await using folder = await temporaryFolder()
     const path = join(folder.path, 'trace.txt')
     await strace(['-ff', '-ttt', '-T', '-o', path], SHELL)
@@ -139,7 +139,7 @@ describe('strace', { skip: straceGone, concurrency: 1 }, () => {
       const [traced = 0] = /^\d+/.exec(await readFile(path, 'latin1')) ?? []
       process.kill(victim === 'strace' ? (child.pid ?? 0) : Number(traced), 'SIGKILL')
       await exit
-      // Without its tracer it would go on for ever.
+      // The traced program would otherwise run forever once its tracer is gone.
       if (victim === 'strace') process.kill(Number(traced), 'SIGKILL')
       holdAccount(parseStrace(await readFile(path)))
     })

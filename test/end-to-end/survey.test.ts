@@ -12,8 +12,8 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 const withoutSerf = await implementationMissing(serf)
 const SHORT = ['--nodes', '3', '--duration', '1s', '--warmup', '100ms', '--no-bare-rtt']
 
-describe('a survey', () => {
-  test('of Serf and our own agents goes on where it was interrupted', {
+describe('a sweep', () => {
+  test('of Serf and the built-in agent resumes where it was interrupted', {
     skip: withoutSerf,
   }, async () => {
     await using base = await temporaryFolder()

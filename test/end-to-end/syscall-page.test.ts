@@ -10,7 +10,7 @@ import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { sampleCapture } from '../support/sample-capture.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-test('the page of a capture draws its picture, fits a phone and sorts its calls', {
+test('the page of a capture draws its chart, fits a phone and sorts its calls', {
   skip: CHROMIUM_MISSING,
 }, async () => {
   await using folder = await temporaryFolder()

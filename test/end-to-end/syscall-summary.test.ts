@@ -1,4 +1,4 @@
-/** A real process under a real strace: what the summary says against what is known, and against a plain count. */
+/** Traces a real process with strace, and checks the summary against its known behavior and an independent count. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'

@@ -1,6 +1,6 @@
 /**
- * `trace-syscalls` against real agents in a real cluster: what each tool sees of a member, what being
- * watched does to it, and that nobody stays stopped, traced or running who should not.
+ * `trace-syscalls` on real agents in a real cluster: what each tool captures, how tracing affects the member, and that
+ * no process is left stopped, traced or running by mistake.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
@@ -47,7 +47,7 @@ function options(base: string, some: Partial<TraceOptions>): TraceOptions {
   }
 }
 
-/** Three agents that probe ten times a second, and who of them was ever declared dead. */
+/** Starts three agents that probe ten times a second, and tracks which are ever declared dead. */
 async function startCluster(): Promise<{
   readonly cluster: ProcessCluster
   readonly dead: string[]
@@ -88,7 +88,7 @@ function assertFree(pid: number): void {
 
 describe('each tool', { concurrency: true }, () => {
   for (const tool of TOOL_NAMES) {
-    test(`${tool}: a member is watched for ten seconds, and stays one`, {
+    test(`${tool}: a member is traced for ten seconds and stays in the cluster`, {
       skip: missing.get(tool) ?? false,
     }, async (context) => {
       await using base = await temporaryFolder()
@@ -106,7 +106,7 @@ describe('each tool', { concurrency: true }, () => {
       assert.deepEqual(stored.record, JSON.parse(JSON.stringify(record)))
       const again = await analyzeFiles([join(folders.traces, TOOLS[tool].captureName)])
       assert.deepEqual(again.report.bySyscall, record.syscalls.bySyscall)
-      // What strace does to a member is told; the others do nothing.
+      // strace can slow a member enough to get it declared dead, which must cause a warning. The other tools must not.
       if (tool !== 'strace') assert.deepEqual(dead, [])
       else if (dead.includes(address)) {
         assert.ok(record.warnings.some(({ code }) => code === 'member-doubted'))
@@ -144,10 +144,10 @@ function holdCalls(
     all,
   )
   assert.equal(lines.calls, calls)
-  // strace has the wall clock, which somebody may set back meanwhile.
+  // strace uses the wall clock, which may be set back during the capture.
   if (tool !== 'strace') assert.equal(syscalls.inOrder, true)
   if (tool === 'perf') {
-    // It shows no bytes, and says nothing of what it does not know.
+    // perf captures no payloads, so the summary must make no claims about the protocol.
     assert.equal(protocol, null)
     assert.ok(warnings.some(({ code }) => code === 'no-datagrams'))
     return
@@ -165,12 +165,12 @@ function holdCalls(
 }
 
 describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
-  test('of an agent that was started for it knows what it told, and what watching cost', async () => {
+  test('of an agent started for it includes the agent’s own reports and the tracing overhead', async () => {
     await using base = await temporaryFolder()
     const { cluster } = await startCluster()
     await using _ = cluster
     const [seed = ''] = cluster.addresses
-    // Where an agent of the cluster was that has left.
+    // Reuse the address of a member that is killed first.
     const gone = cluster.addresses[2] ?? ''
     const [, , pid = 0] = cluster.pids
     await cluster.kill(gone)
@@ -192,7 +192,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     assert.ok(syscalls.threads.some(({ name }) => name === 'protocol'))
   })
 
-  test('of a process that ends meanwhile goes as far as it does', async () => {
+  test('of a process that exits mid-capture covers the time until its exit', async () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting
@@ -214,7 +214,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     assert.ok(record.warnings.every(({ code }) => code !== 'capture-incomplete'))
   })
 
-  test('of another protocol is not taken for one of ours', async () => {
+  test('of another protocol is not mistaken for the built-in agent’s', async () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting
@@ -226,7 +226,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     assert.ok(record.syscalls.sent.datagrams > 0)
   })
 
-  test('that is interrupted is analysed, and lets go', async () => {
+  test('that is interrupted is still analysed, and the tracer detaches', async () => {
     await using base = await temporaryFolder()
     const { process: chatting, chat } = await startChatting()
     await using _ = chatting
@@ -251,7 +251,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await chat()
   })
 
-  test('stands beside another, and can be analysed again', async () => {
+  test('can be compared with another, and analysed again', async () => {
     await using base = await temporaryFolder()
     const { process: chatting } = await startChatting()
     await using _ = chatting

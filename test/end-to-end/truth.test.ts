@@ -35,9 +35,9 @@ const BOUNDS: Readonly<Record<Watching, Bounds>> = {
 }
 /** The kernel stamps datagrams with another clock, which the agent converts. */
 const STAMP_NS = 10_000
-/** Of the cycles while the tool watched; a capture may lose a line at its borders. */
+/** The fraction of traced cycles that must be matched. A capture may lose a line at its start or end. */
 const MATCHED_SHARE_MIN = 0.9
-/** A wall clock that was set by more than this tells nothing about a moment in between. */
+/** If the wall clock is stepped by more than this, its timestamps cannot be converted reliably. */
 const STEP_NS_MAX = 100_000
 const LOOK_EVERY_MS = 100
 const LOOK_ERROR_NS_MAX = 10_000
@@ -46,7 +46,7 @@ type Observed = {
   readonly told: Told
   readonly calls: CallIndex
   readonly transport: string | null
-  /** By how much the wall clock was set while the tool watched. */
+  /** The size of any wall clock step during the capture. */
   readonly stepNs: number
 }
 
@@ -54,14 +54,14 @@ for (const tool of ['bpftrace', 'strace'] as const) {
   const toolGone = (await toolMissing(tool)) || clockMissing(tool)
   for (const transport of TRANSPORTS) {
     if (transport === 'auto') continue
-    test(`${transport}: no ping leaves earlier and no ack arrives later than the agent says, sees ${tool}`, {
+    test(`${transport}: ${tool} confirms that no ping leaves earlier and no ack arrives later than the agent reports`, {
       skip: toolGone || transportMissing(transport),
     }, async (context) => {
       const observed = await observe(tool, transport)
       assert.equal(observed.transport, transport)
       const isSet = observed.stepNs > STEP_NS_MAX
       const reason = `somebody set the wall clock by ${observed.stepNs} ns meanwhile`
-      // strace and the kernel's stamps have that clock, bpftrace does not.
+      // strace and the kernel's timestamps use the wall clock; bpftrace does not.
       if (isSet && tool === 'strace') return context.skip(reason)
       holdCycles(observed, BOUNDS[tool], context)
       if (isSet) context.diagnostic(`${reason}: the kernel's stamps were not looked at`)
@@ -70,7 +70,7 @@ for (const tool of ['bpftrace', 'strace'] as const) {
   }
 }
 
-/** A run of three agents while the tool watches; slow enough that nobody is suspected under it. */
+/** Runs three agents under the tool, with timeouts long enough that tracing causes no suspicion. */
 async function observe(tool: Watching, transport: TransportChoice): Promise<Observed> {
   await using base = await temporaryFolder()
   const options = shortRun(base.path, {
@@ -88,7 +88,7 @@ async function observe(tool: Watching, transport: TransportChoice): Promise<Obse
   })
   const before = realtimeAheadNs()
   const aheads = [before.ns]
-  // It may be set and set back.
+  // Poll the clock offset, because the wall clock may be stepped and then stepped back.
   const looking = setInterval(() => {
     const { ns, errorNs } = realtimeAheadNs(1)
     if (errorNs < LOOK_ERROR_NS_MAX) aheads.push(ns)
@@ -121,7 +121,7 @@ async function observe(tool: Watching, transport: TransportChoice): Promise<Obse
   return { told, calls: new CallIndex(calls), transport: record.implementation.transport, stepNs }
 }
 
-/** Every cycle that the tool saw whole, against the calls that sent its ping and received its ack. */
+/** Checks every fully captured cycle against the calls that sent its ping and received its ack. */
 function holdCycles({ told, calls }: Observed, bounds: Bounds, context: TestContext): void {
   const inSight = told.cycles.filter(
     ({ sentNs, ackNs }) => calls.fromNs < sentNs && ackNs < calls.toNs,
@@ -145,7 +145,7 @@ function holdCycles({ told, calls }: Observed, bounds: Bounds, context: TestCont
   holdGaps('from the receive call to the clock', receiveGapsNs, bounds, context)
 }
 
-/** The kernel's stamps, as the agents converted them, lie between the calls of both ends. */
+/** Checks that the kernel's timestamps, as converted by the agents, lie between the sender's and receiver's calls. */
 function holdStamps({ told, calls }: Observed, bounds: Bounds, context: TestContext): void {
   const slackNs = bounds.clockNs + STAMP_NS
   let held = 0
@@ -197,14 +197,14 @@ function inOrder(timesNs: readonly number[], slackNs: number, what: string): voi
   }
 }
 
-/** Before 0.19 it reads a clock that goes on while a machine is suspended. */
+/** Before version 0.19, bpftrace reads a clock that keeps running while the machine is suspended. */
 function clockMissing(tool: Watching): string | false {
   return tool === 'bpftrace' && wasSuspended()
     ? 'this machine was suspended since it booted; bpftrace may count that, agents do not'
     : false
 }
 
-/** The fast path is for Linux; everywhere else there is nothing to hold. */
+/** The fast path exists only on Linux, so its tests are skipped elsewhere. */
 function transportMissing(transport: TransportChoice): string | false {
   if (transport !== 'ffi') return false
   const loaded = loadLibc()
