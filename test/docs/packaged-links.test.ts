@@ -1,3 +1,4 @@
+/** Checks that the documentation in the npm package links only to files that the package contains. */
 import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -1,3 +1,4 @@
+/** Checks with real processes that the conformance cases pass a correct member and catch planted bugs. */
 import assert from 'node:assert/strict'
 import { after, describe, it } from 'node:test'
 import { configFrom } from '../../agent/protocol/presets.ts'

@@ -1,3 +1,4 @@
+/** The untimed trials with which `compare` explains a difference between two builds. */
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'

@@ -149,8 +149,12 @@ describe('swimbench flamegraph', () => {
 
   for (const [what, args, message] of [
     ['0x to attach', ['--backend', '0x', '--pid', String(process.pid)], /0x cannot attach/],
-    ['V8 to see waiting', ['--off-cpu'], /inspector .* off-CPU/],
-    ['0x another rate', ['--backend', '0x', '--frequency', '99'], /always samples 1000 times/],
+    ['the V8 inspector for off-CPU time', ['--off-cpu'], /inspector .* off-CPU/],
+    [
+      '0x for another sampling rate',
+      ['--backend', '0x', '--frequency', '99'],
+      /always samples 1000 times/,
+    ],
   ] as const) {
     test(`rejects asking ${what}`, async () => {
       await using out = await temporaryFolder()

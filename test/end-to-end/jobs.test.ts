@@ -1,3 +1,4 @@
+/** `--jobs` with real clusters: the metrics that it rules out, and resuming parallel experiments. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+/** Misconfigures one member of a real cluster, and checks the recorded fault and the recovery. */
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'

@@ -12,37 +12,37 @@ export type KnownInput = {
 export const FINDINGS: readonly KnownInput[] = [
   {
     name: 'strace',
-    what: 'a time of day after more hours than there will ever be',
+    what: 'a time of day whose hours overflow',
     input: `${'9'.repeat(400)}:40:46.222025 close(3) = 0\n`,
   },
   {
     name: 'strace',
-    what: 'a gap of more seconds than there will ever be',
+    what: 'a relative time that overflows',
     input: `(+ ${'9'.repeat(400)}.222025) close(3) = 0\n`,
   },
   {
     name: 'strace',
-    what: 'a call that took longer than there will ever be time',
+    what: 'a call duration that overflows',
     input: `close(3) = 0 <${'9'.repeat(400)}.000012>\n`,
   },
   {
     name: 'strace',
-    what: 'one that took as many seconds as a number holds, and more nanoseconds',
+    what: 'a call duration that overflows only in nanoseconds',
     input: `close(3) = 0 <${'9'.repeat(302)}.000012>\n`,
   },
   {
     name: 'bpftrace',
-    what: 'one long line that is nothing',
+    what: 'one long unrecognized line',
     input: { head: '', units: ['W9'], tail: '\n' },
   },
   {
     name: 'strace',
-    what: 'a socket with many arrows and no end',
+    what: 'an unterminated socket description with many arrows',
     input: { head: 'write(5<UDP:[', units: ['->'], tail: '>, "x", 1) = 1\n' },
   },
   {
     name: 'strace',
-    what: 'datagrams with brackets that nothing closes',
+    what: 'datagrams with unclosed brackets',
     input: {
       head: 'sendmmsg(5, [',
       units: ['{msg_hdr={msg_name=<"x"}, '],
@@ -51,12 +51,12 @@ export const FINDINGS: readonly KnownInput[] = [
   },
   {
     name: 'strace',
-    what: 'torn lines that are full of slashes',
+    what: 'truncated lines full of slashes',
     input: { head: '', units: [`read(${'/'.repeat(1000)}\n`], tail: '' },
   },
   {
     name: 'strace',
-    what: 'calls that go on in threads nobody knows',
+    what: 'calls that resume in unknown threads',
     input: {
       head: '',
       units: ['77 read(3, <unfinished ...>\n', '<... write resumed>) = 0\n'],
@@ -66,12 +66,12 @@ export const FINDINGS: readonly KnownInput[] = [
   },
   {
     name: 'perf-trace',
-    what: 'a duration of nothing but blanks',
+    what: 'a duration of only spaces',
     input: { head: '1.5 (', units: [' '], tail: 'x' },
   },
   {
     name: 'probe-table',
-    what: 'a quote that nothing closes',
+    what: 'an unclosed quote',
     input: { head: 'x"\n', units: ['a,b,1.0,1.0,0.1,acked\n'], tail: '' },
   },
   {
@@ -81,63 +81,63 @@ export const FINDINGS: readonly KnownInput[] = [
   },
   {
     name: 'samples',
-    what: 'lists in lists in lists',
+    what: 'deeply nested arrays',
     input: `[${'['.repeat(20_000)}${']'.repeat(20_000)}]`,
   },
   {
     name: 'swim-rs',
-    what: 'round trips that are never closed',
+    what: 'unterminated RTT values',
     input: { head: '', units: ['Received ACK seq=1 from a (RTT: '], tail: '' },
   },
   {
     name: 'swim-rs',
-    what: 'statistics in statistics',
+    what: 'repeated RTT statistics on one line',
     input: { head: '', units: ['RTT: min='], tail: '' },
   },
   {
     name: 'perf-script',
-    what: 'a function of very many pieces',
+    what: 'a function name with very many suffixes',
     input: { head: 'a 1 1.0: 5 cpu-clock: \n\t12 f', units: ['.cold'], tail: 'x (/bin/a)\n' },
   },
   {
     name: 'perf-stat',
-    what: 'a thread with a number that no kernel gives',
+    what: 'an impossibly large thread id',
     input: 'a-55555555555555550,1,,instructions,1,100.00,,',
   },
   {
     name: 'prof-log',
-    what: 'a state that every object has',
+    what: 'a VM state named __proto__',
     input: '{"code":[],"ticks":[{"tm":1,"vm":"__proto__","s":[]}]}',
   },
   {
     name: 'prof-log',
-    what: 'functions that are lists in lists in lists',
+    what: 'a stack of deeply nested arrays',
     input: `{"code":[],"ticks":[{"tm":1,"s":${'['.repeat(20_000)}${']'.repeat(20_000)}}]}`,
   },
   {
     name: 'cpu-profile',
-    what: 'half a hit',
+    what: 'a fractional hit count',
     input: '{"nodes":[{"id":1,"hitCount":1.5}]}',
   },
   {
     name: 'probe-table',
-    what: 'a time that is finer than any in a table',
+    what: 'a time with more decimals than the table writes',
     input: 'a,b,1.0,18.1489143895,0.1,acked',
   },
   {
     name: 'view-table',
-    what: 'a time that no clock reaches',
+    what: 'an impossibly large time',
     input: '1111111111111111111111,a,b,alive,1,joined,',
   },
   {
     name: 'perf-script',
-    what: 'a period that is no number any more',
+    what: 'a sample period that overflows',
     input: `a 1 1.0: ${'9'.repeat(400)} cpu-clock: `,
   },
-  { name: 'view-table', what: 'a zero below zero', input: '-0,a,b,alive,1,joined,' },
+  { name: 'view-table', what: 'negative zero', input: '-0,a,b,alive,1,joined,' },
   {
     name: 'bpftrace',
-    what: 'a datagram smaller than none',
+    what: 'a negative datagram size',
     input: `@even_data[12, 13, 299, 1000, 2000, 2, 30, 1, -11400${', 0'.repeat(8)}]: 1`,
   },
 ]

@@ -1,3 +1,4 @@
+/** Tests the patches that the build applies to bundled dependencies. */
 import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

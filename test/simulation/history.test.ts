@@ -31,14 +31,14 @@ function counted(holds: (seed: number) => boolean): number {
 }
 
 const WILD = {
-  'a wild value': { 20: 5 },
-  'a wild value that is too good': { 20: 0.3 },
-  'two wild values in a row': { 20: 5, 21: 3 },
-  'a wild first value': { 0: 5 },
-  'two wild first values': { 0: 3, 1: 5 },
-  'a wild last value': { 59: 5 },
-  'two wild last values': { 58: 5, 59: 3 },
-  'wild values here and there': { 3: 2, 17: 4, 31: 0.5, 32: 5, 50: 8 },
+  'an outlier': { 20: 5 },
+  'a low outlier': { 20: 0.3 },
+  'two consecutive outliers': { 20: 5, 21: 3 },
+  'an outlier at the start': { 0: 5 },
+  'two outliers at the start': { 0: 3, 1: 5 },
+  'an outlier at the end': { 59: 5 },
+  'two outliers at the end': { 58: 5, 59: 3 },
+  'scattered outliers': { 3: 2, 17: 4, 31: 0.5, 32: 5, 50: 8 },
 }
 
 describe(`of ${HISTORIES} histories of ${COMMITS} commits with a spread of 3 %`, () => {
@@ -52,10 +52,10 @@ describe(`of ${HISTORIES} histories of ${COMMITS} commits with a spread of 3 %`,
   const stepped = (index: number) => (index < 30 ? 1 : 1.1)
 
   for (const [what, wild] of Object.entries({
-    'no wild value': {},
-    'a wild value four commits before it': { 26: 5 },
-    'two wild values right before it': { 28: 5, 29: 4 },
-    'a wild value right after it': { 31: 5 },
+    'no outlier': {},
+    'an outlier four commits before the step': { 26: 5 },
+    'two outliers right before the step': { 28: 5, 29: 4 },
+    'an outlier right after the step': { 31: 5 },
   })) {
     test(`with ${what}, 95 locate a 10 % step within two non-outlier commits, and 90 report no other step`, () => {
       const found = (seed: number) => seriesOf(seed, stepped, wild).steps.map(({ to }) => to)

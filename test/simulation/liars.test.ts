@@ -80,9 +80,9 @@ function assertWholeSoon(scene: OwnScene, preset: PresetName = 'default'): void 
   assert.equal(isHealed(), true)
 }
 
-describe('after a member falsely claims that', () => {
+describe('after a member sends false messages', () => {
   for (const [what, lie] of Object.entries(LIES)) {
-    test(`${what}, the cluster soon converges again`, () => {
+    test(`(${what}), the cluster soon converges again`, () => {
       for (const preset of ['default', 'lan', 'swim'] as const) {
         for (let seed = 1; seed <= 2; seed++) {
           const scene = sceneOf(seed, preset)

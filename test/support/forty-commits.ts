@@ -1,3 +1,4 @@
+/** Creates a repository of forty commits with stored runs and one slowdown, for tests of `history`. */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { makeRepository, slower, storeRuns } from './stored-history.ts'

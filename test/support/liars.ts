@@ -32,12 +32,12 @@ const ACCUSATIONS: readonly Status[] = ['suspect', 'dead', 'left']
 
 export const LIES = {
   /** A member cannot refute this by incrementing its incarnation. */
-  'somebody is gone, with the last incarnation': (scene) => {
+  'one member failed, at the maximum incarnation': (scene) => {
     const accused = oneOf(scene, scene.members)
     const status = oneOf(scene, scene.accusations ?? ACCUSATIONS)
     tellAll(scene, [{ member: accused, status, incarnation: INCARNATION_MAX, by: scene.liar }])
   },
-  'everybody is gone, with an incarnation that is believed': (scene) => {
+  'all members failed, at plausible incarnations': (scene) => {
     const status = oneOf(scene, scene.accusations ?? ACCUSATIONS)
     const step = Math.floor(100 * scene.random())
     const updates = scene.members.map((member): MemberUpdate => {
@@ -46,17 +46,17 @@ export const LIES = {
     })
     tellAll(scene, updates)
   },
-  'everybody is alive, far ahead, and calls itself something else': (scene) => {
+  'all members alive, with high incarnations and false metadata': (scene) => {
     const incarnation = Math.floor(INCARNATION_MAX * scene.random())
     tellAll(
       scene,
       scene.members.map((member) => ({ member, status: 'alive', incarnation, metadata: 'lie' })),
     )
   },
-  'there are thousands more': (scene) => {
+  'thousands of invented members, by gossip': (scene) => {
     say(scene, oneOf(scene, scene.members), { kind: 'gossip', updates: strangers(scene, 5900) })
   },
-  'there are thousands more, over a stream': (scene) => {
+  'thousands of invented members, by state sync': (scene) => {
     const { cluster, liar, isInside } = scene
     const heard = decodeState(encodeState(strangers(scene, 6000), liar))
     // Without the key, a stream is closed before anything is read (`stream-exchange.ts`).
@@ -64,20 +64,20 @@ export const LIES = {
     const to = oneOf(scene, scene.members)
     cluster.tell(to, { kind: 'exchange-request', stream: -1, ...heard.value })
   },
-  'nobody asks': (scene) => {
+  'pings from invented addresses': (scene) => {
     for (const { member } of strangers(scene, 100)) {
       const ping = { kind: 'ping', sequence: 1, updates: [] } as const
       say(scene, oneOf(scene, scene.members), ping, member)
     }
   },
-  'somebody who does not exist is to be pinged': (scene) => {
+  'ping requests for an invented member': (scene) => {
     const [update] = strangers(scene, 1)
     if (update === undefined) return
     const request = { kind: 'ping-req', sequence: 1, target: update.member } as const
     const to = oneOf(scene, scene.members)
     for (let time = 0; time < 100; time++) say(scene, to, { ...request, updates: [update] })
   },
-  'what was said before': (scene) => {
+  'replays of earlier messages': (scene) => {
     const { sent } = scene.cluster
     if (sent.length === 0) return
     for (let time = 0; time < 50; time++) {

@@ -1,3 +1,4 @@
+/** A fixture for tests of `compare` that use stored runs instead of measuring. */
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { cliInProcess, type InProcessOptions } from './cli-in-process.ts'

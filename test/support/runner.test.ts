@@ -1,3 +1,4 @@
+/** Tests the test runner: its suites, its ordering of files and its summary. */
 import assert from 'node:assert/strict'
 import { globSync } from 'node:fs'
 import { test } from 'node:test'

@@ -1,6 +1,6 @@
 /**
- * Whole runs with real agents, kept short: a protocol some times faster than the default, and neither a report nor
- * spans unless a test looks at them, because either takes as long as most of these runs.
+ * Short runs with real agents. The protocol is several times faster than the default. The report and spans are off
+ * unless a test asks for them, because each takes as long as most of these runs.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
@@ -47,7 +47,7 @@ export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptio
   }
 }
 
-/** Runs, and does `meanwhile` once, when the measured part has begun. */
+/** Performs the run, and calls `meanwhile` once when the measurement starts. */
 export async function runShort(
   options: RunOptions,
   meanwhile: (pids: readonly number[]) => void | Promise<void> = () => {},
@@ -66,7 +66,7 @@ export async function runShort(
   return { ...told(record), notes }
 }
 
-/** Of the agents of the only run whose captures are in `tracesDir`, once they have said something. */
+/** Waits until the agents of the only run in `tracesDir` have printed an event, and returns their pids. */
 export async function agentPids(tracesDir: string, agents = 1): Promise<number[]> {
   const deadline = performance.now() + PATIENCE_MS
   for (;;) {
@@ -80,7 +80,7 @@ export async function agentPids(tracesDir: string, agents = 1): Promise<number[]
   }
 }
 
-/** Whether there is no such process any more; one that only waits to be buried is gone too. */
+/** Whether the process has exited. A zombie counts as exited. */
 export function isGone(pid: number): boolean {
   if (!existsSync(`/proc/${pid}/stat`)) return true
   return /\) [ZX] /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))

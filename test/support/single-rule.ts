@@ -1,3 +1,4 @@
+/** Applies one diagnosis rule in isolation to synthetic observations of a five-member cluster. */
 import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
 import { memberFailuresOf } from '../../analysis/diagnosis/locate/member-failures.ts'
 import type { Cause } from '../../analysis/diagnosis/model/finding.ts'

@@ -1,3 +1,4 @@
+/** Synthetic observations of a 30-member cluster in three zones, for tests of incident grouping. */
 import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
 import {
   type ExplainResult,

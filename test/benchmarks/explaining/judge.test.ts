@@ -1,3 +1,4 @@
+/** Tests the scoring and the run planning of the diagnosis accuracy benchmark. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { type Answer, judge } from './judge.ts'

@@ -1,3 +1,4 @@
+/** Tests how the advice benchmark turns the text of a fix into actions. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { consul } from '../../../analysis/diagnosis/products/consul.ts'
