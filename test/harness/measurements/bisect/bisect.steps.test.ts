@@ -1,9 +1,10 @@
-/** The first step of a bisection, on the mock executor. */
+/** Single steps of a bisection, on the mock executor. */
 import assert from 'node:assert/strict'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { bisectRequestFrom } from '../../../../harness/library/bisect.ts'
+import { UserError } from '../../../../harness/machine/errors.ts'
 import { bisect, blockDifferences } from '../../../../harness/measurements/bisect/bisect.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { mockContext, type Script, withExits, withRtt } from '../../../support/mock-executor.ts'
@@ -18,7 +19,7 @@ before(async () => {
   folder = await temporaryFolder()
   process.env['XDG_CACHE_HOME'] = join(folder.path, 'cache')
   mkdirSync(join(folder.path, 'repository'))
-  shas = makeRepository(join(folder.path, 'repository'), 2).shas
+  shas = makeRepository(join(folder.path, 'repository'), 3).shas
 })
 after(async () => {
   if (cacheBefore === undefined) delete process.env['XDG_CACHE_HOME']
@@ -68,6 +69,15 @@ test('a sized bisection stores its sizes, and keeps them and its seed when it is
   const refuseRuns = () => assert.fail('a finished bisection measures nothing')
   const resumed = await bisected(refuseRuns, { blocks: 2, resumeFrom: first.id, seed: undefined })
   assert.deepEqual([resumed.seed, resumed.options, resumed.steps], [1, first.options, first.steps])
+})
+
+test('an error of GOOD in a later step ends the search, and does not skip the commit', async () => {
+  let warmUps = 0
+  const script: Script = (options) => {
+    if (options.name === 'warm-up-base' && ++warmUps === 2) throw new UserError('no port')
+    return twiceAsSlow(options)
+  }
+  await assert.rejects(bisected(script, { blocks: 2, sizing: undefined, bad: shas[2] }), /no port/)
 })
 
 test('a metric must have been measured in more than half of the blocks', () => {
