@@ -6,7 +6,7 @@ import { describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-const SOURCES = ['inspect/clinic/find-clinic.ts', 'machine/npm-package.ts', 'machine/errors.ts']
+const SOURCES = ['inspect/clinic', 'machine', '../analysis/readers/logs', '../analysis/formatting']
 const SCRIPT = `
   const { findClinic } = await import('./harness/inspect/clinic/find-clinic.ts')
   try {
@@ -18,7 +18,7 @@ const SCRIPT = `
 /** Looks for clinic from a copy of swimbench that has none installed beside it. */
 async function found(base: string, project: string): Promise<string> {
   const harness = new URL('../../../../harness/', import.meta.url)
-  for (const name of SOURCES) await cp(new URL(name, harness), join(base, 'harness', name))
+  for (const name of SOURCES) await cp(new URL(name, harness), join(base, 'harness', name), { recursive: true })
   await writeFile(join(base, 'package.json'), '{"type":"module"}')
   const args = ['--input-type=module', '-e', SCRIPT, project]
   return (await promisify(execFile)(process.execPath, args, { cwd: base })).stdout.trim()
