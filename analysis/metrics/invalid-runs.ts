@@ -23,7 +23,7 @@ export const INVALID_ADVICE: Readonly<Record<keyof InvalidRuns, string>> = {
 /** Undefined for a valid run. `acceptsShortage` is for a run whose CPU shortage the other side shared. */
 export function runProblem(record: RunRecord, acceptsShortage = false): RunProblem | undefined {
   const { outcome, warnings, config } = record
-  const exits = exitsOf(record)
+  const exits = exitsOf(record).filter(({ isOnStop }) => !isOnStop)
   if (exits.length > 0) {
     const lines = lastLinesOf(exits).slice(0, 3).join(' / ')
     const message = `${describeExits(exits, config.nodes)}${lines && `: ${lines}`}`

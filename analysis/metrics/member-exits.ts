@@ -14,7 +14,7 @@ export function exitsOf({ exits, perAgent, hosts, faults }: Run): MemberExit[] {
   const misconfigured = faults.flatMap(({ kind, to }) => (kind.startsWith('wrong-') && to) || [])
   const excused = new Set([...lost, ...misconfigured])
   // Older and recovered records have only each member's outcome.
-  const all =
+  const all: readonly MemberExit[] =
     exits ??
     perAgent
       .filter(({ outcome }) => outcome === 'died')
@@ -39,11 +39,12 @@ export function isInjected({ member, goneAtS }: Detection, faults: Run['faults']
 export function describeExits(exits: readonly MemberExit[], nodes: number, owner?: string): string {
   const count = new Set(exits.flatMap(({ members }) => members)).size
   const causes = new Set(exits.flatMap(causeOf))
-  const afterS = exits[0]?.afterS ?? null
+  const isOnStop = exits.every((exit) => exit.isOnStop)
+  const afterS = isOnStop ? null : (exits[0]?.afterS ?? null)
   return [
     `${count} of ${plural(Math.max(count, nodes), 'member')}`,
     ...(owner === undefined ? [] : [`of ${owner}`]),
-    'exited',
+    isOnStop ? 'crashed when told to stop' : 'exited',
     ...(causes.size === 0 ? [] : [`(${[...causes].join(', ')})`]),
     ...(afterS === null ? [] : [`after ${formatDurationShort(Number(afterS.toPrecision(2)))}`]),
   ].join(' ')

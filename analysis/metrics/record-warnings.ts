@@ -143,7 +143,7 @@ function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Warning[] {
     const how =
       exit === null
         ? ''
-        : ` at ${formatNumber(exit.atS)} s with ${exit.signal ?? `code ${exit.code}`}`
+        : ` ${exit.atS < 0 ? 'before the measurement' : `at ${formatNumber(exit.atS)} s`} with ${exit.signal ?? `code ${exit.code}`}`
     return when(
       true,
       'agent-died',

@@ -11,11 +11,19 @@ export function failureOf(record: RunRecord): RunFailure | undefined {
   const notFormed = warning(NOT_FORMED)
   const exits = exitsOf(record)
   const common = { run: record.id, nodes: record.config.nodes, exits, isAtStart: !!notFormed }
-  if (exits.length > 0) return { name: 'exit', ...common, advice: notFormed?.advice ?? null }
-  if (record.outcome === 'interrupted') return undefined
+  const exit = { name: 'exit', ...common, advice: notFormed?.advice ?? null } as const
+  if (exits.some(({ isOnStop }) => !isOnStop)) return exit
+  if (record.outcome === 'interrupted') return exits.length > 0 ? exit : undefined
   const partial = hasNotConverged(record) ? (warning('partial-views') ?? NOT_CONVERGED) : undefined
-  const cause = notFormed ?? partial ?? warning(MEMBERS_STALLED) ?? lostConvergence(record)
-  return cause && { name: 'convergence', ...common, detail: cause.message, advice: cause.advice }
+  const causes = {
+    'did not start': notFormed,
+    'failed to converge': partial,
+    hung: warning(MEMBERS_STALLED),
+    'fell apart': lostConvergence(record),
+  }
+  const [symptom, cause] = Object.entries(causes).find(([, found]) => found) ?? []
+  if (cause === undefined) return exits.length > 0 ? exit : undefined
+  return { name: 'convergence', ...common, symptom, detail: cause.message, advice: cause.advice }
 }
 
 const NOT_CONVERGED = { message: 'the members did not all see each other', advice: null }
@@ -31,6 +39,25 @@ function lostConvergence({
   if (faults.length > 0 || !falsePositives.deaths || least >= config.nodes) return undefined
   const message = `healthy members were declared dead, and at the end a member saw only ${least} of ${config.nodes} alive`
   return { message, advice: null }
+}
+
+/** A run of a subject that gives none of these metrics, although another version of it does. */
+export function unmeasuredFailure(
+  { id, config }: RunRecord,
+  metrics: readonly string[],
+): RunFailure {
+  return {
+    name: 'convergence',
+    run: id,
+    nodes: config.nodes,
+    exits: [],
+    isAtStart: false,
+    symptom: `had no ${metrics.join(' or ')}`,
+    detail: metrics.some((metric) => metric.startsWith('detection.'))
+      ? 'the other side detected its crashes in the same time'
+      : 'the other side was measured with the same settings',
+    advice: null,
+  }
 }
 
 /** `outcomes` has one entry per run. Interrupted runs without a failure are no evidence, so callers leave them out. */
@@ -59,10 +86,11 @@ export function outcomesOf(records: readonly RunRecord[]): (RunFailure | null)[]
 }
 
 /** `3 of 4 members of the candidate exited (code 2) after 1.2 s`, or `the candidate failed to converge: …`. */
-export function describeFailure({ name, exits, nodes, detail }: RunFailure, owner: string): string {
-  return name === 'exit'
-    ? describeExits(exits, nodes, owner)
-    : `${owner} failed to converge: ${detail}`
+export function describeFailure(
+  { name, exits, nodes, symptom, detail }: RunFailure,
+  owner: string,
+): string {
+  return name === 'exit' ? describeExits(exits, nodes, owner) : `${owner} ${symptom}: ${detail}`
 }
 
 /** The example with its frequency. Empty if no run failed. `isBrief` leaves out who saw whom. */
@@ -72,8 +100,8 @@ export function describeFailures(count: FailureCount, owner: string, isBrief = f
   const share = (some: number): string =>
     runs === 1 ? 'its only run' : some === runs ? `all ${runs} runs` : `${some} of ${runs} runs`
   if (exited === 0)
-    return `${owner} failed to converge in ${share(failed)}${isBrief ? '' : ` (${example.detail})`}`
-  const others = failed > exited ? `, and ${failed - exited} more did not converge` : ''
+    return `${owner} ${example.symptom} in ${share(failed)}${isBrief ? '' : ` (${example.detail})`}`
+  const others = failed > exited ? `, and ${failed - exited} more failed otherwise` : ''
   return `${describeFailure(example, owner)}; ${share(exited)} had an exit${others}`
 }
 

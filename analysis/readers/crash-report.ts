@@ -1,4 +1,5 @@
 /** Picks the lines that say why a program ended. A stack trace is often long, and its last lines say the least. */
+import type { MemberExit } from '../records/member-exit.ts'
 import { quotable } from './logs/redact.ts'
 
 const LINES_MAX = 5
@@ -14,6 +15,21 @@ const REPORT_LINE =
 const OTHER_LINES_MAX = 20
 /** The carets under a source line mean nothing once the indentation is gone. */
 const NO_TEXT = /^[\s^~]*$/
+
+const CRASH_SIGNALS: readonly string[] = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
+/** Go and Rust end a panic with an exit code. A traceback is no evidence, because Python prints one for Ctrl-C. */
+const PANIC = /^(?:panic|fatal error): |\bpanicked at /
+
+/** Whether a process that was told to end crashed instead. Programs exit with all kinds of codes when they are stopped. */
+export function isCrash({
+  code,
+  signal,
+  lastLines,
+}: Pick<MemberExit, 'code' | 'signal' | 'lastLines'>): boolean {
+  return (
+    CRASH_SIGNALS.includes(signal ?? '') || ((code ?? 0) !== 0 && PANIC.test(lastLines[0] ?? ''))
+  )
+}
 
 export function lastLinesIn(output: string): string[] {
   const lines = output.split(/\r?\n/).filter((line) => !NO_TEXT.test(line))

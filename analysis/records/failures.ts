@@ -10,7 +10,8 @@ export const runFailure = z
     run: z.string(),
     nodes: z.number(),
     exits: z.array(memberExit).readonly(),
-    /** What was observed, for a `convergence` failure. */
+    /** For a `convergence` failure: a predicate such as `hung`, and what was observed. */
+    symptom: z.string().optional(),
     detail: z.string().optional(),
     /** The cluster broke before its measurement could begin. */
     isAtStart: z.boolean(),

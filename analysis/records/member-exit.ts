@@ -1,4 +1,4 @@
-/** The exit of a member's process that neither a scenario nor the harness ordered. */
+/** The exit of a member's process that neither a scenario nor the harness ordered, or that was a crash. */
 import { z } from 'zod'
 
 export const memberExit = z.object({
@@ -10,6 +10,8 @@ export const memberExit = z.object({
   afterS: z.number().nullable(),
   /** The start of its crash report, or else the end of its output. Secrets are masked. */
   lastLines: z.array(z.string()),
+  /** It had been told to leave or stop, and crashed instead. Its run keeps its timings. */
+  isOnStop: z.literal(true).exactOptional(),
 })
 
 export type MemberExit = z.infer<typeof memberExit>

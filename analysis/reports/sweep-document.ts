@@ -211,7 +211,7 @@ function withFailures(
     point.failures ? { name: pointName(point), count: point.failures } : [],
   )
   if (failing.length === 0) return verdict
-  const texts = failing.map(({ name, count }) => describeFailures(count, name))
+  const texts = failing.map(({ name, count }) => describeFailures(count, `“${name}”`))
   const text = [...texts, ...(verdict ? [verdict.text] : [])].join('. ')
   return { tone: 'bad', text, quote: quoteOf(failing.map(({ count }) => count)) }
 }

@@ -27,7 +27,7 @@ import { removeFolder } from '../machine/files/write.ts'
 import { readJson, writeStored } from '../records/store/json-files.ts'
 import { CHECK_FILE } from '../records/store/recorded-folders.ts'
 import { newId } from '../records/store/run-id.ts'
-import { abandonRun, listRuns } from '../records/store/store.ts'
+import { abandonRun, listRuns, runFolders } from '../records/store/store.ts'
 import { writePage } from '../records/write-report.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { fingerprintOf } from '../subjects/fingerprint.ts'
@@ -75,7 +75,8 @@ export async function performCheck(plan: CheckPlan, context: Context): Promise<W
   )
   const folders = { resultsDir: folder, tracesDir: traces }
   await runCases({ ...plan, ...folders }, finished, save, context).catch(async (error: unknown) => {
-    if (before === undefined && finished.size === 0) await removeFolder(folder)
+    // The error of a program that does not start points to its record.
+    if (before === undefined && (await runFolders(folder)).length === 0) await removeFolder(folder)
     await abandonRun({ id, results: folder, traces }).catch(() => {})
     throw error
   })
@@ -141,8 +142,8 @@ async function runCases(
     reuses: true,
     // A cluster that does not form or converge is a finding of the check, not an invalid run.
     problemOf(attempt, { label }, hasAnyFormed) {
-      hasAnyStarted ||= hasAnyFormed || attempt.record !== undefined
-      if (!hasAnyStarted) throw attempt.error
+      hasAnyStarted ||= hasAnyFormed || (attempt.record?.perAgent.length ?? 0) > 0
+      if (!hasAnyStarted && attempt.error) throw attempt.error
       const { reason, observed: message } = judge(attempt, label, check)
       if (reason === 'cpu-shortage') return { kind: 'cpuShortage', message }
       return reason === 'interrupted' || !attempt.record ? { kind: 'failed', message } : undefined

@@ -1,7 +1,7 @@
 /**
  * The one place that masks credentials in commands. `rememberSecrets` learns them from each command that the user
- * gives. Stored commands then pass through `maskCommand`, and errors, terminal output and the output of the commands
- * themselves through `maskSecrets`, which also finds a secret that is repeated without its option.
+ * gives. Stored commands then pass through `maskCommand`, errors and terminal output through `maskSecrets`, and the
+ * output of the commands through `maskOutput`. The last two also find a secret that is repeated without its option.
  */
 import { secretsIn } from '../../analysis/readers/logs/redact.ts'
 
@@ -21,6 +21,7 @@ const SECRET_OPTION = new RegExp(
 
 /** Shorter values are masked only next to their option, because elsewhere they could be ordinary text. */
 const SECRET_CHARS_MIN = 6
+const PLAIN_WORD = /^[a-z]{1,12}$/
 
 /** The masked form of each command that had credentials. */
 const knownCommands = new Map<string, string>()
@@ -45,9 +46,26 @@ export function maskCommand(text: string): string {
   return maskForms(maskKnownCommands(text))
 }
 
-/** Masks remembered secrets in any text, and changes nothing else. */
-export function maskSecrets(text: string): string {
+/** Masks remembered secrets in what another program printed, and changes nothing else. */
+export function maskOutput(text: string): string {
   return replaced(maskKnownCommands(text), knownSecrets)
+}
+
+/**
+ * Masks remembered secrets in swimbench's own text. One that is a plain word, such as `regression`, is masked only after
+ * the name of a secret, so that it cannot corrupt a result.
+ */
+export function maskSecrets(text: string): string {
+  return knownSecrets.reduce(
+    (masked, secret) =>
+      PLAIN_WORD.test(secret)
+        ? masked.replace(
+            new RegExp(`(${SECRET_NAME}[=: '",]+|://[^\\s/]*:)${secret}`, 'gi'),
+            `$1${MASK}`,
+          )
+        : masked.replaceAll(secret, MASK),
+    maskKnownCommands(text),
+  )
 }
 
 /** `JSON.stringify` with remembered secrets masked in strings. Masking the finished text could break a number. */
@@ -116,5 +134,5 @@ const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g
  * credentials in them. Byte counts and datagrams are kept, except for remembered secrets.
  */
 export function maskStraceLine(line: string): string {
-  return STREAM_DATA.test(line) ? line.replace(QUOTED, '""...') : maskSecrets(line)
+  return STREAM_DATA.test(line) ? line.replace(QUOTED, '""...') : maskOutput(line)
 }

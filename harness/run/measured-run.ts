@@ -342,9 +342,9 @@ export class MeasuredRun {
   }
 
   #ended(process: MeasuredProcess, note: (text: string) => void): void {
+    const exit = process.unexpectedExit ?? process.crashOnStop
+    if (exit !== undefined) this.measurement.exits.push(exit)
     if (process.condition !== 'died') return
-    const { unexpectedExit } = process
-    if (unexpectedExit !== undefined) this.measurement.exits.push(unexpectedExit)
     for (const member of process.addresses) {
       const startedAtNs = process.exit?.atNs ?? 0
       this.#faults.add({ kind: 'died', from: null, to: [member], amount: null, startedAtNs })

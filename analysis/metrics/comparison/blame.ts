@@ -75,7 +75,9 @@ export function withFailures(
   if (counts === undefined || counts.base.failed + counts.candidate.failed === 0) return comparison
   const { base, candidate } = counts
   const isUndecided = comparison.verdict === 'inconclusive' && lacksRuns
-  const failsAlways = [base, candidate].some(({ runs, failed }) => failed === runs)
+  const failsAlways = [base, candidate].some(
+    ({ runs, failed, example }) => failed === runs && !example?.exits[0]?.isOnStop,
+  )
   const side = blamedSide(counts)
   const areBothBroken = isUndecided && base.failed > 0 && candidate.failed > 0
   const failures = { ...counts, blamed: side ?? (areBothBroken ? ('both' as const) : null) }

@@ -5,22 +5,19 @@ export type Rhythm = {
   readonly lastNs: number
   /** The longest time between two occurrences. */
   readonly gapNs: number
-  /** The longest time that one batch covered. A member may report its probes in batches. */
-  readonly batchGapNs: number
 }
 
-export const NO_RHYTHM: Rhythm = { count: 0, lastNs: 0, gapNs: 0, batchGapNs: 0 }
+export const NO_RHYTHM: Rhythm = { count: 0, lastNs: 0, gapNs: 0 }
 
 /** Occurrences this close together are one burst, and count once. */
 const BURST_NS = 5e6
 
 export function withBatch(rhythm: Rhythm, timesNs: readonly number[]): Rhythm {
   let { count, lastNs, gapNs } = rhythm
-  const fromNs = count === 0 ? (timesNs[0] ?? 0) : lastNs
   for (const atNs of timesNs) {
     if (count > 0 && atNs - lastNs < BURST_NS) continue
     if (count++ > 0) gapNs = Math.max(gapNs, atNs - lastNs)
     lastNs = atNs
   }
-  return { count, lastNs, gapNs, batchGapNs: Math.max(rhythm.batchGapNs, lastNs - fromNs) }
+  return { count, lastNs, gapNs }
 }

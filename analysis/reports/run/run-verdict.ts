@@ -65,12 +65,17 @@ export function verdictOf(record: RunRecord): Verdict {
   }
 
   const care = [...recovery.care]
+  if (record.traffic?.packetsPerMemberPerSecond === 0 && bad.length === 0)
+    care.push('no member sent a packet during the measurement')
   if (hasMisconfiguration(record.faults)) care.push('a misconfiguration was injected')
   if (record.warnings.some(({ code }) => code === MEMBERS_UNREACHED)) {
-    care.push('pauses, crashes, CPU and memory figures may have missed the gossiping process')
+    care.push('pauses, crashes, CPU and memory metrics may have missed the gossiping process')
   } else if (!reported.membership) {
     care.push('failure detection is unknown: the implementation reported no member states')
-  } else if (!reported.failures && record.faults.some(({ kind }) => kind !== 'join')) {
+  } else if (
+    !reported.failures &&
+    record.faults.some(({ kind }) => kind !== 'join' && kind !== 'died')
+  ) {
     care.push(
       'no member was ever reported as suspect or dead: check that the implementation reports these states',
     )

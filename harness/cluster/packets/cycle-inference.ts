@@ -43,11 +43,6 @@ export class CycleInference {
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
   }
 
-  /** A snapshot of when each host sent messages. */
-  get rhythms(): TransferLog['rhythms'] {
-    return new Map(this.#log.rhythms)
-  }
-
   /** Leaves the time until now out of `coverage`. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs

@@ -2,11 +2,15 @@
  * Observes a running cluster from outside. It passes on the events that packets show, takes probe cycles from the best
  * source that yields any, and exports those cycles as traces.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
+import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
+import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { isBetterSource, type RttSource } from '../../../analysis/records/round-trip.ts'
 import { monotonicEpochNs, nowNs } from '../../machine/now-ns.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
+import { hostOf } from '../../subjects/identity.ts'
 import type { HeardEvent, HeardProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
@@ -33,8 +37,10 @@ const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
 const COVERAGE_MIN = 0.5
 
 export class LiveObserver {
-  /** When each host had sent packets at the last `catchUp`. Undefined if the members' probes are known. */
-  sendRhythms: CycleInference['rhythms'] | undefined
+  /** When each host had sent packets at the last `catchUp`. Undefined if no packet was seen. */
+  sendRhythms: ReadonlyMap<string, Rhythm> | undefined
+  readonly #rhythms = new Map<string, Rhythm>()
+  readonly #ip = new IpReader()
   readonly #options: LiveObserverOptions
   readonly #observer: RunObserver | undefined
   readonly #epochNs = monotonicEpochNs()
@@ -108,12 +114,14 @@ export class LiveObserver {
   }
 
   see(packet: SeenPacket): void {
+    this.#countMessage(packet)
     this.#pass(this.#observer?.take(packet))
     if (this.#inference?.add(packet)) this.#infer(packet.sentNs)
   }
 
   /** Resolves once everything up to now has been reported. */
   async catchUp(): Promise<void> {
+    if (this.#rhythms.size > 0) this.sendRhythms = new Map(this.#rhythms)
     if (!this.readsPackets) return
     const atNs = nowNs()
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
@@ -121,12 +129,19 @@ export class LiveObserver {
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     this.#hasCaughtUp = true
-    this.sendRhythms = this.#inference?.rhythms
     this.#infer(atNs)
   }
 
   forget(member: string): void {
     this.#observer?.forget(member)
+  }
+
+  /** The kernel of a hung member still sends ICMP errors and empty TCP segments, so those do not count. */
+  #countMessage({ bytes, sentNs }: SeenPacket): void {
+    const packet = this.#ip.read(bytes, sentNs / 1e9)
+    if (typeof packet === 'string' || packet.icmp !== undefined || packet.length === 0) return
+    const host = hostOf(packet.from)
+    this.#rhythms.set(host, withBatch(this.#rhythms.get(host) ?? NO_RHYTHM, [sentNs]))
   }
 
   #pass(events: readonly HeardEvent[] = []): void {
@@ -151,7 +166,6 @@ export class LiveObserver {
     if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
     if (isBetterSource(source, this.#source)) this.#source = source
     this.#inference = undefined
-    this.sendRhythms = undefined
     return source === this.#source
   }
 

@@ -1,5 +1,4 @@
 /** Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. No payload is kept. */
-import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { Packet } from '../../../analysis/readers/packets/packet.ts'
@@ -24,8 +23,6 @@ const LOST_MAX = 16
 const PUSH = 8
 
 export class TransferLog {
-  /** When each host sent a message. */
-  readonly rhythms = new Map<string, Rhythm>()
   readonly #ip = new IpReader()
   readonly #flows = new RecentMap<string, Flow>(FLOWS_MAX)
   #transfers: Record<Packet['protocol'], Transfer[]> = { udp: [], tcp: [] }
@@ -45,8 +42,6 @@ export class TransferLog {
     if (typeof packet === 'string' || packet.icmp !== undefined) return
     const [from, to] = [hostOf(packet.from), hostOf(packet.to)]
     const transfer = { from, to, sentNs, arrivesNs, bytes: packet.length }
-    if (packet.length > 0)
-      this.rhythms.set(from, withBatch(this.rhythms.get(from) ?? NO_RHYTHM, [sentNs]))
     if (packet.protocol === 'udp') this.#transfers.udp.push(transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)
   }

@@ -4,7 +4,7 @@
  */
 
 import type { AgentCommand, AgentEvent, MemberLine } from '../../../agent/contract.ts'
-import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
+import { isCrash, lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { type Exit, endWithin } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -170,8 +170,18 @@ export class LaunchedProcess {
 
   /** Undefined unless the process has ended without being told to. */
   get unexpectedExit(): MemberExit | undefined {
+    return this.#condition === 'died' ? this.#describeExit() : undefined
+  }
+
+  /** Undefined unless the process was told to leave or stop, and crashed instead. */
+  get crashOnStop(): MemberExit | undefined {
+    const exit = this.#condition === 'stopped' && this.exit?.code !== 0 && this.#describeExit()
+    return exit && isCrash(exit) ? { ...exit, isOnStop: true } : undefined
+  }
+
+  #describeExit(): MemberExit | undefined {
     const { exit, adapterFailure } = this
-    if (this.#condition !== 'died' || exit === undefined) return undefined
+    if (exit === undefined) return undefined
     const fatal = this.#lastError?.fatal ? this.#redact(this.#lastError.message) : undefined
     return {
       members: [...this.addresses],
@@ -394,5 +404,5 @@ export class LaunchedProcess {
 
 function describeExit(exit: Exit | undefined): string {
   if (exit === undefined) return 'still running'
-  return exit.signal === undefined ? `exit code ${exit.code}` : `killed by ${exit.signal}`
+  return exit.signal === undefined ? `exit code ${exit.code}` : `signal ${exit.signal}`
 }

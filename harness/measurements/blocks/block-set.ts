@@ -3,9 +3,15 @@
 import { join } from 'node:path'
 import { z } from 'zod'
 import type { FailureCounts } from '../../../analysis/metrics/comparison/blame.ts'
+import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { runValues } from '../../../analysis/metrics/comparison/run-values.ts'
 import { countInvalid, runProblem } from '../../../analysis/metrics/invalid-runs.ts'
-import { countFailures, outcomesOf } from '../../../analysis/metrics/run-failures.ts'
+import {
+  countFailures,
+  failureOf,
+  outcomesOf,
+  unmeasuredFailure,
+} from '../../../analysis/metrics/run-failures.ts'
 import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { type FailureCount, runFailure } from '../../../analysis/records/failures.ts'
@@ -163,13 +169,17 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   const invalidRuns = countInvalid(
     runs.map(({ record }) => (used.has(record.id) ? undefined : runProblem(record))),
   )
-  const failuresOf = (side: SideName): FailureCount =>
-    countFailures([
-      ...outcomesOf(runs.flatMap(({ id, record }) => (id.split('-')[2] === side ? record : []))),
-      ...(set.warmUps ?? [])
-        .filter((one) => one.side === side && !one.isConflict)
-        .map(({ failure }) => failure),
+  const primary = primaryMetrics(set, blocks)
+  const failuresOf = (side: SideName): FailureCount => {
+    const records = runs.flatMap(({ id, record }) => (id.split('-')[2] === side ? record : []))
+    const unmeasured = unmeasuredRuns(blocks, side, primary)
+    const warmUps = (set.warmUps ?? []).filter((one) => one.side === side && !one.isConflict)
+    return countFailures([
+      ...outcomesOf(records.filter((record) => !unmeasured.includes(record))),
+      ...unmeasured.map((record) => failureOf(record) ?? unmeasuredFailure(record, primary)),
+      ...warmUps.map(({ failure }) => failure),
     ])
+  }
   return {
     id,
     folder,
@@ -187,6 +197,35 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     warmUps: set.warmUps,
     outcome: hasEnded ? 'complete' : 'interrupted',
   }
+}
+
+export function primaryMetrics(
+  { criteria }: Pick<BlockSet, 'criteria'>,
+  blocks: readonly MeasuredBlock[],
+): readonly string[] {
+  const hasCrashes = blocks.some((block) => SIDES.some((side) => block[side]?.detection.length))
+  return criteria?.primary ?? usualMetrics(hasCrashes)
+}
+
+export function hasAnyMetric(run: RunRecord | undefined, ids: readonly string[]): boolean {
+  return METRICS.some(({ id, of }) => ids.includes(id) && run && (of(run) ?? null) !== null)
+}
+
+/**
+ * The runs of a side that never has a primary metric, in the blocks where the other side has one. Such a commit no
+ * longer answers probes or detects crashes. Different implementations may simply report different things.
+ */
+function unmeasuredRuns(
+  blocks: readonly MeasuredBlock[],
+  side: SideName,
+  primary: readonly string[],
+): RunRecord[] {
+  if (blocks.some((block) => hasAnyMetric(block[side], primary))) return []
+  return blocks.flatMap(({ base, candidate }) => {
+    const [own, other] = side === 'base' ? [base, candidate] : [candidate, base]
+    const isSame = own?.implementation.name === other?.implementation.name
+    return own && isSame && hasAnyMetric(other, primary) ? own : []
+  })
 }
 
 /** The newest finished measurement of two commits that `isAlike` accepts. */

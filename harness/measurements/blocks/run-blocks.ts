@@ -145,7 +145,7 @@ class BlockRunner {
 
   #warnOfMissingRtt(block: MeasuredBlock): void {
     if (!isComplete(block)) return
-    const hasNoRtt = SIDES.map((side) => block[side]).some(
+    const hasNoRtt = SIDES.map((side) => block[side]).every(
       (record) => record?.rtt === null && !record.parallel && record.detection.length === 0,
     )
     if (hasNoRtt && !this.#hasSeenBlock)

@@ -7,14 +7,15 @@ import {
 } from '../../../analysis/metrics/comparison/blame.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import {
   type BlockSet,
+  hasAnyMetric,
   isComplete,
   type MeasuredBlock,
+  primaryMetrics,
   runsOf,
   SIDES,
   type SideName,
@@ -78,10 +79,8 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   if (sequential === undefined) return undefined
   const complete = blocks.filter(isComplete)
   const records = complete.flatMap((block) => SIDES.flatMap((side) => block[side] ?? []))
-  const hasCrashes = records.some(({ detection }) => detection.length > 0)
-  const primary = criteria?.primary ?? usualMetrics(hasCrashes)
-  const has = (run: RunRecord | undefined): boolean =>
-    METRICS.some(({ id, of }) => primary.includes(id) && run && (of(run) ?? null) !== null)
+  const primary = primaryMetrics(set, complete)
+  const has = (run: RunRecord | undefined): boolean => hasAnyMetric(run, primary)
   const isMeasured = complete.some(({ base, candidate }) => has(base) && has(candidate))
   // RTTs that are inferred from packets can be missing from a single run.
   const patience = records.some(has) ? ONE_SIDED_BLOCKS_MAX : 1

@@ -4,7 +4,7 @@ import { delimiter, dirname, join } from 'node:path'
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { ExperimentObserver } from '../../experiment/progress.ts'
 import { startCommand } from '../../machine/command.ts'
-import { maskSecrets } from '../../machine/credentials.ts'
+import { maskOutput } from '../../machine/credentials.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { onAbort } from '../../machine/wait.ts'
@@ -165,6 +165,6 @@ export class BuildSteps {
   }
 
   #write(text: string): void {
-    this.log = (this.log + maskSecrets(text)).slice(-LOG_CHARS_MAX)
+    this.log = (this.log + maskOutput(text)).slice(-LOG_CHARS_MAX)
   }
 }

@@ -15,7 +15,7 @@ export type MeasuredProcess = Pick<
   LaunchedProcess,
   'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
 > &
-  Partial<Pick<LaunchedProcess, 'unexpectedExit'>>
+  Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop'>>
 
 export class AgentLife {
   readonly agent: string

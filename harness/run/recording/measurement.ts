@@ -46,7 +46,7 @@ export class Measurement {
   readonly views: ViewLog
   readonly timeline: TimelineLog = new TimelineLog(this)
   readonly accusers: AccuserLog
-  /** When each host sent packets. Set only if the members' probes are not known. */
+  /** When each host sent packets. Undefined if packets were not observed. */
   sendRhythms: ReadonlyMap<string, Rhythm> | undefined
   beganAtNs: number | undefined
   endedAtNs: number | undefined

@@ -19,28 +19,29 @@ const COUNT_MIN = { probes: 5, packets: 20 }
 /** Only for runs without faults, in which nothing excuses a member from probing. */
 export function stallWarnings(record: RunRecord, measurement: Measurement): Warning[] {
   const { faults, outcome, world, config, implementation } = record
-  const { endedAtNs, lives, sendRhythms } = measurement
+  const { endedAtNs, lives, sendRhythms, cycles } = measurement
   if (faults.length > 0 || outcome !== 'complete' || world === 'simulated' || !endedAtNs) return []
   const intervalS = Number(implementation.settings['probeIntervalS'] ?? 0)
-  const activity = sendRhythms === undefined ? 'probes' : 'packets'
-
-  const symptomOf = (life: AgentLife): string | undefined => {
-    const hasReported = life.newest !== undefined && life.newest.timeNs >= endedAtNs
-    if (
-      life.newest !== undefined &&
-      !hasReported &&
-      life.ready?.implementation?.name === 'swimbench'
-    )
-      return 'did not answer the request for its final report'
-    const rhythm: Rhythm | undefined = sendRhythms
-      ? sendRhythms.get(hostOf(life.agent))
-      : life.probeRhythm
-    if (rhythm === undefined || rhythm.count < COUNT_MIN[activity]) return undefined
-    // Without a final report, the last batch of probes may be missing.
-    const gapS = Math.max(intervalS, (hasReported ? rhythm.gapNs : rhythm.batchGapNs) / 1e9)
+  /** The final silence of a rhythm, if it is too long to be one of its gaps. */
+  const silenceOf = (rhythm: Rhythm | undefined, countMin: number): string | undefined => {
+    if (rhythm === undefined || rhythm.count < countMin) return undefined
     const silenceS = (endedAtNs - rhythm.lastNs) / 1e9
-    if (silenceS <= Math.max(SILENCE_S_MIN, GAPS * gapS)) return undefined
-    return `sent no ${activity} in the last ${formatDurationShort(Number(silenceS.toPrecision(2)))}`
+    const limitS = Math.max(SILENCE_S_MIN, GAPS * Math.max(intervalS, rhythm.gapNs / 1e9))
+    return silenceS > limitS ? formatDurationShort(Number(silenceS.toPrecision(2))) : undefined
+  }
+
+  const symptomOf = ({ agent, newest, ready, probeRhythm }: AgentLife): string | undefined => {
+    const hasReported = newest !== undefined && newest.timeNs >= endedAtNs
+    if (newest !== undefined && !hasReported && ready?.implementation?.name === 'swimbench')
+      return 'did not answer the request for its final report'
+    const packets = sendRhythms?.get(hostOf(agent))
+    const withoutPackets = silenceOf(packets, COUNT_MIN.packets)
+    if (withoutPackets) return `sent no packets in the last ${withoutPackets}`
+    // A member may report its probes in batches, so missing reports need other evidence.
+    const isQuiet = packets !== undefined && endedAtNs - packets.lastNs > SILENCE_S_MIN * 1e9
+    const isCertain = hasReported || isQuiet || cycles.source === 'decoder'
+    const withoutProbes = isCertain ? silenceOf(probeRhythm, COUNT_MIN.probes) : undefined
+    return withoutProbes && `sent no probes in the last ${withoutProbes}`
   }
   const symptoms = lives.flatMap((life) => {
     const symptom = symptomOf(life)

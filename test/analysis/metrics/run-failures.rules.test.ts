@@ -88,9 +88,9 @@ test('a description has the frequency of each kind of failure', () => {
     ),
     [
       '',
-      'X failed to converge in its only run (members-stalled)',
+      'X hung in its only run (members-stalled)',
       `${exited}; all 2 runs had an exit`,
-      `${exited}; 1 of 4 runs had an exit, and 2 more did not converge`,
+      `${exited}; 1 of 4 runs had an exit, and 2 more failed otherwise`,
     ],
   )
   assert.match(describeFailures(countFailures([STALL, null]), 'X', true), /in 1 of 2 runs$/)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
+import { isCrash, lastLinesIn } from '../../../analysis/readers/crash-report.ts'
 
 const LOG = ['listening', 'joined 10.0.0.2', 'joined 10.0.0.3']
 const frames = (count, frame) => Array.from({ length: count }, () => frame).flat()
@@ -57,4 +57,25 @@ test('secrets and control characters are removed', () => {
   const [line] = lastLinesIn('panic: bad config token=s3cr3tV4lue99\u0007 here')
   assert.equal(line, 'panic: bad config token=[redacted] here')
   assert.deepEqual(lastLinesIn('\n \n'), [])
+})
+
+test('a process that was told to stop crashed only if it panicked or got a fatal signal', () => {
+  const crashed = (code, signal, ...lastLines) => isCrash({ code, signal, lastLines })
+  assert.deepEqual(
+    [
+      crashed(null, 'SIGABRT'),
+      crashed(2, null, 'panic: closed channel'),
+      crashed(101, null, "thread 'main' panicked at a.rs:1:1:"),
+    ],
+    [true, true, true],
+  )
+  assert.deepEqual(
+    [
+      crashed(null, 'SIGKILL'),
+      crashed(143, null),
+      crashed(1, null, 'KeyboardInterrupt'),
+      crashed(0, null, 'panic: recovered'),
+    ],
+    [false, false, false, false],
+  )
 })

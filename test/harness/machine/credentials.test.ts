@@ -6,6 +6,7 @@ import { test } from 'node:test'
 import {
   maskCommand,
   maskedJson,
+  maskOutput,
   maskSecrets,
   maskStraceLine,
   rememberSecrets,
@@ -66,4 +67,11 @@ test('a strace capture loses its TCP payloads and keeps its datagrams', async ()
   await writeFile(path, capture('"POST /?key=k HTTP/1.1\\r\\nx: \\"k\\""'))
   await rewriteLines(path, maskStraceLine)
   assert.equal(await readFile(path, 'utf8'), capture('""...'))
+})
+
+test('a secret that is a plain word is masked after its option and in foreign output, but not in results', () => {
+  rememberSecrets('./member --secret marmalade')
+  assert.equal(maskedJson({ verdict: 'marmalade' }), '{"verdict":"marmalade"}')
+  assert.equal(maskSecrets("other --secret 'marmalade'"), "other --secret '***'")
+  assert.equal(maskOutput('the key is marmalade'), 'the key is ***')
 })

@@ -84,7 +84,7 @@ test('the error of a process with several agents names the agent that failed', a
   )
   await told.promise
   await agent.kill()
-  assert.equal(agent.describeEnd(), 'killed by SIGKILL: 127.0.0.1:1: nobody answered')
+  assert.equal(agent.describeEnd(), 'signal SIGKILL: 127.0.0.1:1: nobody answered')
 })
 
 test('an agent that never becomes ready is an error at the deadline', async () => {

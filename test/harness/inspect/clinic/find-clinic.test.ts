@@ -18,7 +18,8 @@ const SCRIPT = `
 /** Looks for clinic from a copy of swimbench that has none installed beside it. */
 async function found(base: string, project: string): Promise<string> {
   const harness = new URL('../../../../harness/', import.meta.url)
-  for (const name of SOURCES) await cp(new URL(name, harness), join(base, 'harness', name), { recursive: true })
+  for (const name of SOURCES)
+    await cp(new URL(name, harness), join(base, 'harness', name), { recursive: true })
   await writeFile(join(base, 'package.json'), '{"type":"module"}')
   const args = ['--input-type=module', '-e', SCRIPT, project]
   return (await promisify(execFile)(process.execPath, args, { cwd: base })).stdout.trim()

@@ -184,6 +184,29 @@ test('a side with a member that never probes is named, and gets no check mark', 
   assert.ok(result.warnings.some(({ message }) => message.startsWith("in 6 of the candidate's")))
 })
 
+test('a candidate that never has the primary metric is a regression', async () => {
+  await using out = await temporaryFolder()
+  const { result } = await compare(out.path, (side) => side === 'candidate' && { rtt: null })
+  assert.deepEqual([result.verdict, result.changes[0].name], ['regression', 'convergence'])
+  assert.equal(result.failures.candidate.example.symptom, 'had no rtt.p50')
+})
+
+test('a crash when told to stop is held against a side, whose runs keep their timings', async () => {
+  const exits = withExits(4).exits.map((exit) => ({ ...exit, isOnStop: true }))
+  for (const [sides, verdict, tone] of [
+    [/candidate/, 'regression', 'bad'],
+    [/./, 'equivalent', 'attention'],
+  ]) {
+    await using out = await temporaryFolder()
+    const { result, document } = await compare(out.path, (side) => sides.test(side) && { exits }, {
+      blocks: 6,
+    })
+    assert.deepEqual([result.verdict, document.verdict.tone], [verdict, tone])
+    assert.ok(result.metrics[0].candidate.runs > 0)
+    assert.match(document.verdict.text, /of the candidate crashed when told to stop \(code 2\)/)
+  }
+})
+
 test('recorded runs with exits enter no timing, and blame their side', async () => {
   await using out = await temporaryFolder()
   const { page } = await compare(out.path, (side) => side === 'candidate' && withExits(1))

@@ -108,7 +108,8 @@ test('stops after one block if no primary metric is measured', async () => {
     ['inconclusive', 'unmeasurable', 1],
   )
   assert.match(verdictSentences(result)[0], /^The first block .*--primary/)
-  const silent = subject(same, ({ name }) => (name.includes('candidate') ? { rtt: null } : {}))
+  const other = { rtt: null, implementation: { ...SAMPLE.implementation, name: 'other' } }
+  const silent = subject(same, ({ name }) => (name.includes('candidate') ? other : {}))
   assert.match((await compare(out.path, silent, {}, FIXED)).result.reason, /only the candidate/)
 })
 

@@ -38,7 +38,8 @@ function hangs(events, { record = {}, packetsS } = {}): boolean {
 }
 
 test('a member hung if its final silence is far beyond its rhythm', () => {
-  const until = (stepS: number, untilS: number) => hangs(batched(every(stepS, untilS), 1))
+  const until = (stepS: number, untilS: number) =>
+    hangs([...batched(every(stepS, untilS), 1), stats(A, 10.1, {})])
   assert.deepEqual([until(0.05, 10), until(0.05, 8.7), until(0.05, 8.3)], [false, false, true])
   assert.deepEqual([until(0.5, 6), until(0.5, 5), until(0.05, 0.2)], [false, true, false])
 })
@@ -48,8 +49,14 @@ test('a last batch that was never reported is no hang, unless the member gave it
   assert.deepEqual([hangs(events), hangs([...events, stats(A, 10.1, {})])], [false, true])
 })
 
+test('missing probe reports are a hang only if the packets have stopped too', () => {
+  const events = batched(every(0.3, 3), 1)
+  const sends = (untilS: number) => hangs(events, { packetsS: every(0.3, untilS) })
+  assert.deepEqual([sends(10), sends(3)], [false, true])
+})
+
 test('faults, an early end and a long probe interval excuse a silence', () => {
-  const events = batched(every(0.05, 2), 1)
+  const events = [...batched(every(0.05, 2), 1), stats(A, 10.1, {})]
   const implementation = { ...SAMPLE.implementation, settings: { probeIntervalS: 1 } }
   assert.equal(hangs(events), true)
   for (const record of [
