@@ -16,7 +16,7 @@ import type { RunValues } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { type FailureCount, runFailure } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { hasSameScenarios } from '../../experiment/storage.ts'
+import { hasSameScenarios, readAttempt } from '../../experiment/storage.ts'
 import { readPlan } from '../../records/store/json-files.ts'
 import {
   BLOCKS_FILE,
@@ -24,7 +24,7 @@ import {
   holding,
   recordedFolders,
 } from '../../records/store/recorded-folders.ts'
-import { listRuns, resolveRun } from '../../records/store/store.ts'
+import { resolveRun, runFolders } from '../../records/store/store.ts'
 import type { Revision } from '../building/revision.ts'
 import { upgradedOptions } from './block-run-options.ts'
 
@@ -146,14 +146,13 @@ export async function storedPlan(name: string, resultsDir: string): Promise<Stor
 
 /** Earlier releases accepted invalid runs into blocks. Those are left out here. */
 export async function readBlocks({ folder, set }: StoredBlocks): Promise<MeasuredBlocks> {
-  const { runs } = await listRuns(folder)
+  const runs = await attemptsIn({ folder, set })
   const usable = async (
     name: string | null,
     acceptsShortage = false,
   ): Promise<RunRecord | undefined> => {
     if (name === null) return undefined
-    const { record } =
-      runs.find(({ id }) => id === name) ?? (await resolveRun(join(folder, name), folder))
+    const record = runs.get(name) ?? (await resolveRun(join(folder, name), folder)).record
     return runProblem(record, acceptsShortage) === undefined ? record : undefined
   }
   const blocks: MeasuredBlock[] = []
@@ -167,11 +166,11 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
   const hasEnded = abandoned !== undefined || stopped !== undefined || blocks.length >= planned
   const used = new Set(blocks.flatMap((block) => SIDES.map((side) => block[side]?.id)))
   const invalidRuns = countInvalid(
-    runs.map(({ record }) => (used.has(record.id) ? undefined : runProblem(record))),
+    [...runs.values()].map((record) => (used.has(record.id) ? undefined : runProblem(record))),
   )
   const primary = primaryMetrics(set, blocks)
   const failuresOf = (side: SideName): FailureCount => {
-    const records = runs.flatMap(({ id, record }) => (id.split('-')[2] === side ? record : []))
+    const records = [...runs].flatMap(([id, record]) => (id.split('-')[2] === side ? record : []))
     const unmeasured = unmeasuredRuns(blocks, side, primary)
     const warmUps = (set.warmUps ?? []).filter((one) => one.side === side && !one.isConflict)
     return countFailures([
@@ -197,6 +196,20 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     warmUps: set.warmUps,
     outcome: hasEnded ? 'complete' : 'interrupted',
   }
+}
+
+/** A measurement is judged after every block, so each record is read only once. */
+const knownAttempts = new WeakMap<BlockSet, Map<string, RunRecord>>()
+
+/** Every readable attempt, by its folder name and in that order. */
+async function attemptsIn({ folder, set }: StoredBlocks): Promise<Map<string, RunRecord>> {
+  const attempts = new Map<string, RunRecord>()
+  for (const name of await runFolders(folder)) {
+    const record = knownAttempts.get(set)?.get(name) ?? (await readAttempt(folder, name))
+    if (record !== undefined) attempts.set(name, record)
+  }
+  knownAttempts.set(set, attempts)
+  return attempts
 }
 
 export function primaryMetrics(
