@@ -47,7 +47,7 @@ export async function awaitFormation(
   let atNs: number | undefined
   const isDecided = (): boolean => {
     // Saved at once, because the next update in the same line may undo it.
-    atNs ??= cluster.convergedAtNs
+    atNs ??= cluster.views.agreedSinceNs
     return atNs !== undefined || cluster.brokenBy !== undefined
   }
   await cluster.until(isDecided, deadlineMs, AbortSignal.any([signal, networkLost]))

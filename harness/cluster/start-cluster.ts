@@ -9,6 +9,7 @@ import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { reserveDefaultPorts } from '../machine/ports.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
+import { NEVER } from '../machine/wait.ts'
 import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
 import {
   awaitFormation,
@@ -79,8 +80,6 @@ export interface StartedCluster extends AsyncDisposable {
   /** The unexpected exits so far, earliest first. */
   exits(): MemberExit[]
 }
-
-const NEVER = new AbortController().signal
 
 /** Throws if it is interrupted before all members listen, or if not even one process could be launched. */
 export async function startCluster(

@@ -7,6 +7,7 @@ import { findPackageJSON } from 'node:module'
 import * as os from 'node:os'
 import type { Environment } from '../../analysis/records/environment.ts'
 import { runCommand } from './command.ts'
+import { readText } from './process-info.ts'
 
 const TIMEOUT_MS = 3000
 
@@ -78,9 +79,5 @@ async function outputOf(file: string, args: readonly string[]): Promise<string |
 }
 
 function readLine(path: string): string | null {
-  try {
-    return readFileSync(path, 'utf8').trim()
-  } catch {
-    return null
-  }
+  return readText(path).trim() || null
 }

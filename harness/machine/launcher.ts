@@ -2,9 +2,13 @@
  * Finds the `npx` (`npm exec`, `npm run`) that started this process and is now only waiting for it. To qualify, a process
  * must be the parent or grandparent, belong to the same user, run Node, and have npm's command line.
  */
-import { readlinkSync } from 'node:fs'
-import { basename } from 'node:path'
-import { isRunning, type ProcessInfo, readCommandLine, readProcess } from './process-info.ts'
+import {
+  executableOf,
+  isRunning,
+  type ProcessInfo,
+  readCommandLine,
+  readProcess,
+} from './process-info.ts'
 
 /** Between npm and the program there may be a shell. */
 const GENERATIONS = 2
@@ -52,9 +56,5 @@ export function isNpmStarting(args: readonly string[]): boolean {
 }
 
 function runsNode(pid: number): boolean {
-  try {
-    return /^node(?:js)?(?: \(deleted\))?$/.test(basename(readlinkSync(`/proc/${pid}/exe`)))
-  } catch {
-    return false
-  }
+  return /^node(?:js)?(?: \(deleted\))?$/.test(executableOf(pid) ?? '')
 }

@@ -1,5 +1,6 @@
 /** Reads process details from /proc. A process may exit at any moment, in which case the result is empty. */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { basename } from 'node:path'
 
 export type ProcessInfo = {
   /** The process id, even if the lookup was by the id of one of its threads. */
@@ -120,5 +121,14 @@ export function readText(path: string): string {
     return readFileSync(path, 'utf8')
   } catch {
     return ''
+  }
+}
+
+/** Undefined when the process is gone or belongs to another user. */
+export function executableOf(pid: number): string | undefined {
+  try {
+    return basename(readlinkSync(`/proc/${pid}/exe`))
+  } catch {
+    return undefined
   }
 }

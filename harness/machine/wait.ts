@@ -18,3 +18,6 @@ export function onAbort(signal: AbortSignal | undefined, listener: () => unknown
   if (signal?.aborted) listener()
   return { [Symbol.dispose]: () => signal?.removeEventListener('abort', listener) }
 }
+
+/** For waits that must not be interrupted. */
+export const NEVER: AbortSignal = new AbortController().signal

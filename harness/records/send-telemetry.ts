@@ -12,6 +12,7 @@ import { requestSender } from '../../agent/telemetry/otlp/request-sender.ts'
 import { plural } from '../../analysis/formatting/format.ts'
 import { systemCode, UserError } from '../machine/errors.ts'
 import { linesIn } from '../machine/files/read.ts'
+import { jsonObject } from '../machine/json-object.ts'
 
 const STORED = {
   traces: { file: 'spans.jsonl', field: 'resourceSpans', item: 'span' },
@@ -124,10 +125,6 @@ async function* storedRequests(
 }
 
 function parseRequest(line: string, field: string): object | undefined {
-  try {
-    const request = JSON.parse(line)
-    return Array.isArray(request?.[field]) ? request : undefined
-  } catch {
-    return undefined
-  }
+  const request = jsonObject(line)
+  return Array.isArray(request?.[field]) ? request : undefined
 }

@@ -5,20 +5,12 @@ import { readdir, readFile } from 'node:fs/promises'
 import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
-import type { MemberOptions, MemberProgram } from './implementation.ts'
+import type { MemberProgram } from './implementation.ts'
+import { sampleCommand } from './sample-command.ts'
 
 /** A short hash by file name, and the program's version under `version`. */
 export type Fingerprint = Readonly<Record<string, string>>
 
-const SAMPLE: MemberOptions = {
-  addresses: ['10.77.0.2:9000'],
-  join: ['10.77.0.1:9000'],
-  clusterName: 'sample',
-  seed: 0,
-  protocol: configFrom('default'),
-  spans: false,
-  transport: 'auto',
-}
 const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|sh|pl|lua|exs?|go|java)$/
 /** Members write these, so they change while the program does not. */
 const OUTPUT = /\.(?:log|out|err|pid|lock|jsonl)$/
@@ -27,7 +19,7 @@ const FILES_MAX = 500
 
 /** Covers the executable, the files on its command line, and the scripts and executables that those name. */
 export async function fingerprintOf(program: MemberProgram): Promise<Fingerprint> {
-  const { file, args, cwd = '.' } = program.start(SAMPLE)
+  const { file, args, cwd = '.' } = sampleCommand(program, configFrom('default'))
   const named = [
     ...args.flatMap((word) => [word, ...word.split(/[=:\s]/)]),
     ...(program.files ?? []),

@@ -75,7 +75,7 @@ async function startCluster(): Promise<{
       ended() {},
     },
   )
-  await cluster.until(() => cluster.convergedAtNs !== undefined, 20_000, signal)
+  await cluster.until(() => cluster.views.agreedSinceNs !== undefined, 20_000, signal)
   return { cluster, dead }
 }
 

@@ -6,16 +6,16 @@ import { findPackageJSON } from 'node:module'
 import { dirname } from 'node:path'
 import type { RunningCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { ForwardedConnections } from './forwarding.ts'
 import { HostClock } from './host-clock.ts'
-import {
-  type HostNotification,
-  type HostServices,
-  type Introduction,
-  messageIn,
-  type Reply,
-  type ServiceName,
+import type {
+  HostNotification,
+  HostServices,
+  Introduction,
+  Reply,
+  ServiceName,
 } from './messages.ts'
 
 /** These take some tens of milliseconds in total. The fastest one gives the initial clock offset. */
@@ -165,7 +165,7 @@ export class Host implements AsyncDisposable {
   async #listen(lines: AsyncGenerator<string>): Promise<void> {
     for await (const line of lines) {
       this.#noteMessage()
-      const message = messageIn<Reply | HostNotification>(line)
+      const message = jsonObject<Reply | HostNotification>(line)
       if (message !== undefined) await this.#take(message)
     }
     await this.#command.exited

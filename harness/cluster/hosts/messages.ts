@@ -86,14 +86,3 @@ export type HostNotification =
 
 /** The runner's first line. It includes the protocol version. */
 export const GREETING = 'swimbench host 1'
-
-/** Undefined if the line is not valid JSON, as when the stream was cut off in the middle of it. */
-export function messageIn<Message extends Call | Reply | HostNotification>(
-  line: string,
-): Message | undefined {
-  try {
-    return JSON.parse(line) as Message
-  } catch {
-    return undefined
-  }
-}

@@ -4,8 +4,9 @@
  */
 import { createInterface } from 'node:readline'
 import { messageOf, UserError } from '../../machine/errors.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 import { HostServiceHandler } from './host-services.ts'
-import { type Call, GREETING, messageIn } from './messages.ts'
+import { type Call, GREETING } from './messages.ts'
 import { Outbox } from './outbox.ts'
 
 /** The harness asks for the time twice a second, however busy it is. */
@@ -23,7 +24,7 @@ const calls = createInterface({ input: process.stdin, terminal: false })
 calls.on('close', end)
 process.stdin.on('data', () => silence.refresh())
 calls.on('line', (line) => {
-  const call = messageIn<Call>(line)
+  const call = jsonObject<Call>(line)
   if (call === undefined) end()
   else void answer(call)
 })

@@ -37,8 +37,6 @@ export interface Cluster extends AsyncDisposable {
   readonly lives: readonly MemberLife[]
   /** Each member's view of every other. */
   readonly views: MemberViews
-  /** Since when all running members see each other alive; undefined while they do not. */
-  readonly convergedAtNs: number | undefined
   /** The processes that are running and ready. Empty if the members are not processes. */
   readonly pids: readonly number[]
 

@@ -114,11 +114,6 @@ export class ProcessCluster implements Cluster {
     return this.slots.filter(isRunning).map((slot) => slot.address)
   }
 
-  /** Since when all running agents see each other alive; undefined while they do not. */
-  get convergedAtNs(): number | undefined {
-    return this.views.agreedSinceNs
-  }
-
   /** The pids of the processes that are running and ready. */
   get pids(): readonly number[] {
     return this.#runningProcesses()

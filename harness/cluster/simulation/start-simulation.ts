@@ -1,25 +1,18 @@
 /** Starts a cluster on virtual time. Its members know each other from the start, so it needs no formation. */
-import type { MemberLine } from '../../../agent/contract.ts'
 import type { Cluster } from '../members/cluster.ts'
-import type { HeardEvent } from '../members/member-rows.ts'
 import { SimulatedCluster, type SimulationOptions } from './agent/simulated-cluster.ts'
 import { SimulatorCluster, type SimulatorOptions } from './library/simulator-cluster.ts'
-import type { SimulatedProcess } from './simulated-process.ts'
-
-type Observer = {
-  event(process: SimulatedProcess, event: HeardEvent): void
-  report(process: SimulatedProcess, line: MemberLine): void
-}
+import type { SimulationObserver } from './simulated-process.ts'
 
 /** With a `simulator` it runs a library's own code, and otherwise our agent's protocol. */
 export async function startSimulation(
   options: SimulationOptions & Omit<SimulatorOptions, 'simulator'> & Partial<SimulatorOptions>,
-  observer: Observer,
+  observer: SimulationObserver,
 ): Promise<Cluster> {
   const { simulator } = options
   if (simulator !== undefined) return SimulatorCluster.start({ ...options, simulator }, observer)
   return new SimulatedCluster(options, (process, event) => {
-    if (event.event === 'member') observer.report(process, event)
+    if (event.event === 'member') observer.report?.(process, event)
     observer.event(process, event)
   })
 }

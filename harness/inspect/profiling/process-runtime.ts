@@ -1,20 +1,9 @@
 /** The language runtime of a process, which decides how it is profiled. */
-import { readlinkSync } from 'node:fs'
-import { basename } from 'node:path'
-import { readText } from '../../machine/process-info.ts'
+import { executableOf, readText } from '../../machine/process-info.ts'
 import { ElfFile } from './symbols/elf-file.ts'
 import { isGoBinary } from './symbols/go-table.ts'
 
 const EXECUTABLE = /^(?:node|nodejs)(?:-?\d[\w.]*)?(?: \(deleted\))?$/
-
-/** Undefined when the process is gone or belongs to another user. */
-export function executableOf(pid: number): string | undefined {
-  try {
-    return basename(readlinkSync(`/proc/${pid}/exe`))
-  } catch {
-    return undefined
-  }
-}
 
 export function isNode(pid: number): boolean {
   if (!EXECUTABLE.test(executableOf(pid) ?? '')) return false

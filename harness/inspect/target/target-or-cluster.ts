@@ -11,6 +11,7 @@ import { readCommandLine } from '../../machine/process-info.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
+import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
 import { findByAddress } from './find-process.ts'
@@ -177,16 +178,7 @@ export function busySettings(
 }
 
 function requireNode({ program, protocol }: Subject, tool: string): void {
-  const { file } = program.start({
-    addresses: ['10.77.0.1:9000'],
-    join: [],
-    clusterName: '',
-    seed: 0,
-    protocol,
-    spans: false,
-    transport: 'auto',
-  })
-  if (isNodeCommand(file)) return
+  if (isNodeCommand(sampleCommand(program, protocol).file)) return
   refuse(
     `${tool} profiles Node.js only, and ${program.name} is not started with node`,
     'Use swimbench flamegraph with its default backend.',

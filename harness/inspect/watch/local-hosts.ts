@@ -1,11 +1,12 @@
 /** Decides which members are on this host: at one of its addresses, or in a container or pod that it routes for. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { BlockList, isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type { Side } from '../../../agent/telemetry/watch-metrics.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import { refuse } from '../../machine/option.ts'
+import { readText } from '../../machine/process-info.ts'
 
 export type Subnet = { readonly address: string; readonly prefix: number }
 type Route = Subnet & { readonly device: string; readonly hasGateway: boolean }
@@ -30,7 +31,8 @@ export class LocalHosts {
     const own = Object.values(networkInterfaces()).flatMap((all = []) =>
       all.map(({ address }) => address),
     )
-    const behind = subnets.length > 0 ? subnets : podSubnets(textOf('/proc/net/route'), leavesHost)
+    const behind =
+      subnets.length > 0 ? subnets : podSubnets(readText('/proc/net/route'), leavesHost)
     return new LocalHosts(own, behind)
   }
 
@@ -91,7 +93,7 @@ function leavesHost(device: string): boolean {
   const folder = `/sys/class/net/${device}`
   try {
     const isEthernet = readFileSync(`${folder}/type`, 'utf8').trim() === '1'
-    if (!isEthernet || /DEVTYPE=(?:vxlan|geneve)/.test(textOf(`${folder}/uevent`))) return true
+    if (!isEthernet || /DEVTYPE=(?:vxlan|geneve)/.test(readText(`${folder}/uevent`))) return true
     return readdirSync(folder).some(
       (name) =>
         name === 'device' || (name.startsWith('lower_') && leavesHost(name.slice('lower_'.length))),
@@ -100,10 +102,6 @@ function leavesHost(device: string): boolean {
     // The device of a pod that has just ended.
     return false
   }
-}
-
-function textOf(path: string): string {
-  return existsSync(path) ? readFileSync(path, 'utf8') : ''
 }
 
 function familyOf(host: string): 'ipv4' | 'ipv6' {

@@ -2,13 +2,13 @@
  * The life cycle of a tracing tool's process. It is started, awaited until it has attached, and finally interrupted so
  * that it can flush its data. The traced processes keep running, whatever happens to the tool.
  */
-import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type RunningCommand, startCommand } from '../command.ts'
 import { messageOf, UserError } from '../errors.ts'
 import { isRegular } from '../files/read.ts'
 import { rewriteLines } from '../files/rewrite-lines.ts'
 import { refuseFullDisk } from '../files/writable.ts'
+import { readText } from '../process-info.ts'
 import type { Attachment, AttachOptions } from './tool.ts'
 
 /** bpftrace first compiles its program, which takes seconds on a busy machine. */
@@ -164,11 +164,7 @@ function errorSummary({ stderrTail, exit }: RunningCommand): string {
 
 /** The kernel's letter for the state of a process; `X` when there is no such process. */
 function stateOf(pid: number): string {
-  try {
-    return /^State:\s+(\w)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 'X'
-  } catch {
-    return 'X'
-  }
+  return /^State:\s+(\w)/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? 'X'
 }
 
 function resume(pid: number): void {

@@ -2,10 +2,10 @@
  * bpftrace as a tracer: records when each system call began and ended, and the datagrams that it carried. The kernel
  * takes the timestamps without stopping the process, so they are close to those of an untraced process.
  */
-import { readFileSync } from 'node:fs'
 import { runCommand } from '../command.ts'
 import { installCommand } from '../doctor/tools.ts'
 import { openDescriptors } from '../open-descriptors.ts'
+import { readText } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
 import { namesOfCalls } from './syscall-names.ts'
@@ -58,7 +58,7 @@ export const bpftrace: Tool = {
         environment: MAP_CAPACITY,
         install: INSTALL,
         // bpftrace prints nothing before all of its probes are attached.
-        isWatching: () => readText(capturePath)?.includes(CAPTURE_MARK) ?? false,
+        isWatching: () => readText(capturePath).includes(CAPTURE_MARK),
         suggestion: 'Run swimbench doctor to check its requirements.',
         detachMs: PRINTING_MS_MAX,
       },
@@ -76,12 +76,4 @@ function clockOf(version: string): 'monotonic' | 'boot' {
 
 function versionIn(text: string): number[] {
   return (/\d+(?:\.\d+)+/.exec(text)?.[0] ?? '0').split('.').map(Number)
-}
-
-function readText(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return undefined
-  }
 }

@@ -2,11 +2,12 @@
  * perf as a profiler: it samples the stacks of any process, and can record every context switch. The kernel writes both
  * into a buffer that perf reads, so the process is not stopped.
  */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { type RunningCommand, startCommand } from '../command.ts'
 import type { Machine } from '../doctor/finding.ts'
 import { installCommand } from '../doctor/tools.ts'
+import { readText } from '../process-info.ts'
 import { attachCommand } from './attached-command.ts'
 import type { Attachment, AttachOptions, Availability } from './tool.ts'
 
@@ -168,16 +169,11 @@ function paranoia(machine: Machine): number {
  * takes tenths of a second. It enables the events just before it starts polling them.
  */
 export function isRecording(pid: number): boolean {
-  try {
-    if (!hasEvents(pid)) return false
-    const waitsIn = readFileSync(`/proc/${pid}/wchan`, 'utf8')
-    // wchan is 0 for a running process, and always 0 if this user may not read it. It then suffices that perf sleeps.
-    const isWaiting = () => / S /.test(readFileSync(`/proc/${pid}/stat`, 'utf8'))
-    return waitsIn.includes('poll') || (waitsIn === '0' && isWaiting())
-  } catch {
-    // perf is gone.
-    return false
-  }
+  if (!hasEvents(pid)) return false
+  const waitsIn = readText(`/proc/${pid}/wchan`)
+  // wchan is 0 for a running process, and always 0 if this user may not read it. It then suffices that perf sleeps.
+  const isWaiting = () => / S /.test(readText(`/proc/${pid}/stat`))
+  return waitsIn.includes('poll') || (waitsIn === '0' && isWaiting())
 }
 
 /** Whether perf has opened its events. `perf stat` counts from then on. */

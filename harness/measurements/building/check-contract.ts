@@ -4,6 +4,7 @@ import { CONTRACT_VERSION } from '../../../agent/contract.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, messageOf } from '../../machine/errors.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 import { takePorts } from '../../machine/ports.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import { UnmeasurableError } from './build-checkout.ts'
@@ -60,10 +61,6 @@ export async function checkContract(
 
 /** The contract version in a `ready` line, even if the rest of the line is invalid. */
 function versionIn(line: string): number | undefined {
-  try {
-    const { event, contract } = Object(JSON.parse(line)) as Record<string, unknown>
-    return event === 'ready' && typeof contract === 'number' ? contract : undefined
-  } catch {
-    return undefined
-  }
+  const { event, contract } = jsonObject(line) ?? {}
+  return event === 'ready' && typeof contract === 'number' ? contract : undefined
 }

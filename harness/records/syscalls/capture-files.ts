@@ -3,11 +3,12 @@
  * FILE then stands for all of them, and the suffix is the thread id.
  */
 
-import { readdirSync, type Stats, statSync } from 'node:fs'
+import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
+import { namesIn } from '../../machine/process-info.ts'
 
 /** Standard input. */
 const STDIN = '-'
@@ -53,15 +54,11 @@ function filesAt(path: string): CaptureFile[] {
 export function perThreadFiles(path: string): string[] {
   const folder = dirname(path)
   const name = basename(path)
-  try {
-    return readdirSync(folder)
-      .filter((entry) => entry.startsWith(`${name}.`) && tidOf(entry) !== undefined)
-      .filter((entry) => stem(entry) === name)
-      .sort((a, b) => (tidOf(a) ?? 0) - (tidOf(b) ?? 0))
-      .map((entry) => join(folder, entry))
-  } catch {
-    return []
-  }
+  return namesIn(folder)
+    .filter((entry) => entry.startsWith(`${name}.`) && tidOf(entry) !== undefined)
+    .filter((entry) => stem(entry) === name)
+    .sort((a, b) => (tidOf(a) ?? 0) - (tidOf(b) ?? 0))
+    .map((entry) => join(folder, entry))
 }
 
 const NUMBERED = /^(?<stem>.*)\.(?<tid>[1-9]\d{0,6})(?:\.gz)?$/

@@ -9,6 +9,7 @@ import type { SummaryOptions } from '../../../analysis/metrics/syscalls/summariz
 import { parseAgentLine } from '../../cluster/members/parse-agent-line.ts'
 import { plainAttributes, spansOf } from '../../cluster/telemetry/otlp.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 
 export class ReportedRtts {
   readonly #rttNs = new Map<string, number>()
@@ -59,7 +60,7 @@ async function eachLine(path: string, take: (line: string) => void): Promise<voi
 function takeSpans(rtts: ReportedRtts, line: string): void {
   // Most lines have no probe span, and are skipped without being parsed.
   if (!line.includes(ATTRIBUTES.sequence)) return
-  for (const span of spansOf(parsed(line)) ?? []) {
+  for (const span of spansOf(jsonObject(line) ?? {}) ?? []) {
     if (span.name !== SPAN_NAMES.probe) continue
     const attributes = plainAttributes(span.attributes)
     const agent = attributes[ATTRIBUTES.agent]
@@ -75,16 +76,7 @@ function takeSpans(rtts: ReportedRtts, line: string): void {
 
 function takeEvent(rtts: ReportedRtts, line: string): void {
   if (!line.includes('"arrivals"')) return
-  const captured = parsed(line) as { readonly line?: unknown }
+  const captured = jsonObject<{ readonly line?: unknown }>(line) ?? {}
   const event = parseAgentLine(JSON.stringify(captured.line ?? null))
   if (event.ok) rtts.take(event.event)
-}
-
-function parsed(line: string): object {
-  try {
-    const value: unknown = JSON.parse(line)
-    return typeof value === 'object' && value !== null ? value : {}
-  } catch {
-    return {}
-  }
 }

@@ -11,6 +11,7 @@ import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { HeardEvent } from '../../cluster/members/member-rows.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'
+import { jsonObject } from '../../machine/json-object.ts'
 import { isRunning } from '../../machine/process-info.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { JOURNAL_FILE, RUN_FILE, recordedFolders } from '../../records/store/recorded-folders.ts'
@@ -223,7 +224,7 @@ function faultsUntil(faults: readonly Fault[], endS: number): Fault[] {
 
 async function readHeader(path: string): Promise<JournalHeader> {
   for await (const line of linesIn(path)) {
-    const header = parsed<JournalHeader>(line)
+    const header = jsonObject<JournalHeader>(line)
     if (header?.schemaVersion === JOURNAL_VERSION) return header
     break
   }
@@ -234,21 +235,11 @@ async function readHeader(path: string): Promise<JournalHeader> {
 async function* entriesOf(path: string): AsyncGenerator<JournalEntry> {
   const pending: JournalEntry[] = []
   for await (const line of linesIn(path)) {
-    const entry = parsed<JournalEntry | JournalHeader>(line)
+    const entry = jsonObject<JournalEntry | JournalHeader>(line)
     if (entry === undefined) return
     if ('schemaVersion' in entry) continue
     if ('limitBytes' in entry) yield entry
     else pending.push(entry)
     if ('checkpointNs' in entry) yield* pending.splice(0)
-  }
-}
-
-/** Undefined for a line that was cut off. */
-function parsed<T extends object>(line: string): T | undefined {
-  try {
-    const value = JSON.parse(line)
-    return value instanceof Object ? (value as T) : undefined
-  } catch {
-    return undefined
   }
 }

@@ -191,7 +191,7 @@ function logFaults(
 
 /** If no member noticed the fault that has just ended, the cluster is still converged and no event will say so. */
 function logIfConverged({ cluster, faults }: Context): void {
-  if (cluster.convergedAtNs !== undefined) faults.agreed(cluster.nowNs())
+  if (cluster.views.agreedSinceNs !== undefined) faults.agreed(cluster.nowNs())
 }
 
 function startOperations(context: Context): Pick<Stage, 'join' | 'move' | 'replace'> {
@@ -250,7 +250,7 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
   return {
     agreed: (timeoutMs) =>
       expect(
-        () => cluster.convergedAtNs !== undefined,
+        () => cluster.views.agreedSinceNs !== undefined,
         'not all members saw each other alive',
         'Later measurements come from a cluster that had not converged.',
         timeoutMs,

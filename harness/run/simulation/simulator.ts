@@ -7,6 +7,7 @@ import { MemoryBudget } from '../../cluster/simulation/library/memory.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { isHostProcess } from '../../machine/host-process.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { newRunId } from '../../records/store/run-id.ts'
 import type { RunObserver, RunOptions } from '../run-options.ts'
 import { isScenarioObject } from '../scenarios/find-scenario.ts'
@@ -50,9 +51,8 @@ export class Simulator implements AsyncDisposable {
     const { signal, program, ...options } = requested
     const worker = this.#start()
     const post = (request: SimulationRequest): void => worker.postMessage(request)
-    const end = (): void => post('end')
-    if (observer !== undefined) signal.addEventListener('abort', end)
     post({ ...options, commit: program.commit, isWatched: observer !== undefined })
+    using _abort = observer && onAbort(signal, () => post('end'))
     try {
       const answers = on(worker, 'message', { close: ['exit'], ...(!observer && { signal }) })
       for await (const [answer] of answers as AsyncIterable<[SimulationAnswer]>) {
@@ -62,8 +62,6 @@ export class Simulator implements AsyncDisposable {
       throw new Error('the simulation thread has exited')
     } catch (error) {
       throw signal.aborted ? interrupted('interrupted before the run was finished', error) : error
-    } finally {
-      signal.removeEventListener('abort', end)
     }
   }
 

@@ -60,7 +60,7 @@ export async function flood({ program, rounds, durationS, seed }: FloodPlan): Pr
       ended() {},
     },
   )
-  const haveMet = () => cluster.convergedAtNs !== undefined
+  const haveMet = () => cluster.views.agreedSinceNs !== undefined
   if (!(await cluster.until(haveMet, MEETING_MS, signal))) throw new Error('the cluster never met')
   const { echo, port: echoPort } = await startCEcho(program)
   await using _ = echo

@@ -10,6 +10,7 @@ import { Roster } from '../../../../agent/protocol/roster.ts'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
 import { expectShortLives } from '../../../machine/collect-garbage.ts'
 import { refuse } from '../../../machine/option.ts'
+import { NEVER } from '../../../machine/wait.ts'
 import type { Conditions } from '../../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../../network/virtual-network.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
@@ -47,7 +48,6 @@ const SHORTCUT_MS_MAX = 10
 /** How far a member may run ahead of the others. Interruptions are handled between such steps. */
 const AHEAD_MS_MAX = 10_000
 const WAKE: Input = { kind: 'wake' }
-const NEVER = new AbortController().signal
 
 export class SimulatedCluster implements Cluster {
   readonly views = new MemberViews()
@@ -98,10 +98,6 @@ export class SimulatedCluster implements Cluster {
     return [...this.#members].filter(([, one]) => one.isRunning).map(([address]) => address)
   }
 
-  get convergedAtNs(): number | undefined {
-    return this.views.agreedSinceNs
-  }
-
   viewOf(member: string): readonly PeerView[] {
     return this.views.peersOf(this.#member(member).address)
   }
@@ -146,16 +142,12 @@ export class SimulatedCluster implements Cluster {
     return requestedAtNs
   }
 
-  restart(member: string): Promise<void> {
-    return this.#restart(member)
-  }
-
   replace(member: string, seeds?: readonly string[]): Promise<void> {
     this.#names.renew(member)
-    return this.#restart(member, seeds)
+    return this.restart(member, undefined, seeds)
   }
 
-  async #restart(member: string, seeds?: readonly string[]): Promise<void> {
+  async restart(member: string, _overrides?: unknown, seeds?: readonly string[]): Promise<void> {
     if (this.#member(member).isRunning) refuse(`${member} is already running`)
     await this.#time.wait(START_MS, NEVER)
     this.#start(member, undefined, seeds)

@@ -8,6 +8,7 @@ import { refuse } from '../../../machine/option.ts'
 import type { Conditions } from '../../../network/conditions/conditions.ts'
 import type { OwnSetting, OwnSettings, Setting } from '../../../subjects/adapter.ts'
 import { findImplementation, KNOWN, type SubjectSpec } from '../../../subjects/registry.ts'
+import { sampleCommand } from '../../../subjects/sample-command.ts'
 import { SETTING_FLAGS } from '../../../subjects/settings.ts'
 import type { LibrarySimulator } from '../../../subjects/simulator.ts'
 import { openSubject, type Subject, type SubjectRequest } from '../../../subjects/subject.ts'
@@ -55,15 +56,6 @@ class NotSimulatedError extends UserError {
   override readonly name: string = 'NotSimulatedError'
 }
 
-/** A simulator's command line is the same for all members. */
-const NO_MEMBER = {
-  addresses: ['10.77.0.1:9000'],
-  join: [],
-  clusterName: '',
-  seed: 0,
-  spans: false,
-  transport: 'auto',
-} as const
 const COUNT_MAX = 1_000_000
 const SWITCH_WORDS: Readonly<Record<string, boolean>> = {
   true: true,
@@ -88,7 +80,8 @@ export async function openSimulated(
   refuseOversized(simulated.simulator, nodes)
   const subject = await openSubject(simulated.implementation, request)
   const { preset, program } = subject
-  const { file, args } = program.start({ ...NO_MEMBER, protocol: subject.protocol })
+  // A simulator's command line is the same for all members.
+  const { file, args } = sampleCommand(program, subject.protocol)
   const command = [file, ...args]
   const settings = settingsOf({ ...subject, preset: preset ?? 'lan' })
   await using process = await SimulatorProcess.start(name, command)

@@ -11,10 +11,9 @@ import type { MemberOverrides, MemberProgram } from '../../../subjects/implement
 import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
 import { Incarnations } from '../../members/incarnations.ts'
 import { MemberNames } from '../../members/member-names.ts'
-import type { HeardEvent } from '../../members/member-rows.ts'
 import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
-import { SimulatedProcess } from '../simulated-process.ts'
+import { SimulatedProcess, type SimulationObserver } from '../simulated-process.ts'
 import { IdentityViews } from './identity-views.ts'
 import { refuseUnmodelled, type SimulatorLaunch, valuesOf } from './simulated-subject.ts'
 import { SimulatorClock } from './simulator-clock.ts'
@@ -28,11 +27,6 @@ export type SimulatorOptions = {
   /** No faster than real time. */
   readonly isPaced?: boolean
   readonly signal: AbortSignal
-}
-
-type Observer = {
-  event(process: SimulatedProcess, event: HeardEvent): void
-  report?(process: SimulatedProcess, line: MemberLine): void
 }
 
 const count = z.number().int().nonnegative()
@@ -49,7 +43,7 @@ export class SimulatorCluster implements Cluster {
   readonly lives: MemberLife[] = []
   readonly pids: readonly number[] = []
   readonly #options: SimulatorOptions
-  readonly #observer: Observer
+  readonly #observer: SimulationObserver
   readonly #simulator: SimulatorProcess
   readonly #clock: SimulatorClock
   /** The latest process at each address, in the order of the first start. */
@@ -61,14 +55,21 @@ export class SimulatorCluster implements Cluster {
   #isFormed = false
   #faults = 0
 
-  private constructor(options: SimulatorOptions, observer: Observer, simulator: SimulatorProcess) {
+  private constructor(
+    options: SimulatorOptions,
+    observer: SimulationObserver,
+    simulator: SimulatorProcess,
+  ) {
     this.#options = options
     this.#observer = observer
     this.#simulator = simulator
     this.#clock = new SimulatorClock(simulator, options.nodes, options.isPaced === true)
   }
 
-  static async start(options: SimulatorOptions, observer: Observer): Promise<SimulatorCluster> {
+  static async start(
+    options: SimulatorOptions,
+    observer: SimulationObserver,
+  ): Promise<SimulatorCluster> {
     const { simulator, nodes, seed, signal } = options
     const { name, command, settings, own } = simulator
     const process = await SimulatorProcess.start(name, command, (event) => cluster.#take(event))
@@ -95,10 +96,6 @@ export class SimulatorCluster implements Cluster {
 
   get running(): readonly string[] {
     return this.addresses.filter((member) => this.#process(member).exit === undefined)
-  }
-
-  get convergedAtNs(): number | undefined {
-    return this.views.agreedSinceNs
   }
 
   get overridable(): Cluster['overridable'] {

@@ -4,7 +4,8 @@
  */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { UserError } from '../../../machine/errors.ts'
-import { executableOf, isNode } from '../process-runtime.ts'
+import { executableOf } from '../../../machine/process-info.ts'
+import { isNode } from '../process-runtime.ts'
 
 export type NodeProcess = {
   /** The port of its inspector, according to its command line and NODE_OPTIONS. */

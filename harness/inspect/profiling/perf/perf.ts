@@ -2,13 +2,14 @@
  * perf as a profiler: native code, JIT-compiled code and the kernel of any process in one stack, on the CPU and
  * off it. JIT-compiled functions have names only if the process writes a perf map.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
+import { executableOf, readText } from '../../../machine/process-info.ts'
 import {
   attachPerfRecord,
   perfAvailability,
@@ -22,7 +23,7 @@ import { type Attachment, requireAvailable } from '../../../machine/tools/tool.t
 import type { Target } from '../../target/target.ts'
 import type { Backend, Profiled, RawData } from '../backend.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
-import { executableOf, type Runtime, runtimeOf } from '../process-runtime.ts'
+import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
 import { cutStacksWarning, strippedWarning } from './cut-stacks.ts'
 import { mapStackPages } from './map-stacks.ts'
@@ -131,7 +132,7 @@ async function stop(
   const asked = await Promise.allSettled(
     jvms.map((pid) => askJvm(pid, 'jcmd', ['Compiler.perfmap'])),
   )
-  const map = readMap(target.pid)
+  const map = readText(mapOf(target.pid)) || undefined
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
   const findBinary = (object: string) => `${root}${object}`
@@ -209,12 +210,4 @@ function namesWarning(
 
 function mapOf(pid: number): string {
   return `/tmp/perf-${pid}.map`
-}
-
-function readMap(pid: number): string | undefined {
-  try {
-    return readFileSync(mapOf(pid), 'utf8')
-  } catch {
-    return undefined
-  }
 }

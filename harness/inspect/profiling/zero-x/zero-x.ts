@@ -4,13 +4,14 @@
  * main thread (`--one-thread`). The profile therefore shows protocol and telemetry code together.
  * To check: leave `--one-thread` out below; `swimbench flamegraph --backend 0x` then shows no protocol.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { parseProfLog } from '../../../../analysis/readers/profiles/prof-log.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
+import { namesIn, readText } from '../../../machine/process-info.ts'
 import { readTicksPerSecond } from '../../../machine/process-sampler.ts'
 import type { StartedMember } from '../../target/started-member.ts'
 import type { Backend, Profiled } from '../backend.ts'
@@ -97,7 +98,7 @@ async function finish(
 ): Promise<Profiled> {
   await agent.process.stop(RENDER_MS_MAX)
   const own = join(folder, OUTPUT)
-  const log = names(own).find((name) => name.endsWith('-v8.log.json'))
+  const log = namesIn(own).find((name) => name.endsWith('-v8.log.json'))
   if (log === undefined) {
     const output = agent.process.stderrTail.trim().split('\n').slice(-3).join('; ')
     throw new UserError(`0x recorded no samples: ${output}`, {
@@ -113,17 +114,9 @@ async function finish(
     locate: sourceLocator(),
   })
   // The log itself is kept. The intermediate files of 0x are larger, and no longer needed.
-  const intermediate = names(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
+  const intermediate = namesIn(own).filter((name) => /\.(?:json|preprocess-ready)$/.test(name))
   await removeLeftovers(intermediate.map((name) => join(own, name)))
   return { profiles: [profile], raw: [], warnings: [ONE_THREAD] }
-}
-
-function names(folder: string): string[] {
-  try {
-    return readdirSync(folder)
-  } catch {
-    return []
-  }
 }
 
 function versionOf0x(): string | undefined {
@@ -138,7 +131,7 @@ function versionOf0x(): string | undefined {
 /** The agent, which is the first process that 0x starts. */
 function childOf(pid: number): number {
   try {
-    const [child] = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ')
+    const [child] = readText(`/proc/${pid}/task/${pid}/children`).trim().split(' ')
     if (child !== undefined && child !== '') return Number(child)
     throw new Error('it has no child process')
   } catch (error) {
@@ -148,12 +141,8 @@ function childOf(pid: number): number {
 
 /** How long a process has been running; NaN when it is gone. */
 function ageS(pid: number, ticksPerSecond: number): number {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-    const uptimeS = Number(readFileSync('/proc/uptime', 'utf8').split(' ', 1)[0])
-    return uptimeS - Number(fields[19]) / ticksPerSecond
-  } catch {
-    return Number.NaN
-  }
+  const stat = readText(`/proc/${pid}/stat`)
+  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
+  const uptimeS = Number(readText('/proc/uptime').split(' ', 1)[0])
+  return uptimeS - Number(fields[19]) / ticksPerSecond
 }

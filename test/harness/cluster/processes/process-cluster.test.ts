@@ -41,14 +41,14 @@ function isGone(pid: number): boolean {
 }
 
 function converge(cluster: ProcessCluster): Promise<boolean> {
-  return cluster.until(() => cluster.convergedAtNs !== undefined, PATIENCE_MS, never)
+  return cluster.until(() => cluster.views.agreedSinceNs !== undefined, PATIENCE_MS, never)
 }
 
 describe('a cluster', () => {
   test('converges, loses a member, gets it back, and grows', async () => {
     await using cluster = await ProcessCluster.start(options(), NOBODY)
     assert.equal(await converge(cluster), true)
-    assert.ok((cluster.convergedAtNs ?? 0) > cluster.startedAtNs)
+    assert.ok((cluster.views.agreedSinceNs ?? 0) > cluster.startedAtNs)
     assert.equal(cluster.views.membersAlive, 3)
     const [first = '', victim = '', third = ''] = cluster.addresses
 

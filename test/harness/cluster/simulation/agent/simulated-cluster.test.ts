@@ -10,7 +10,7 @@ const MINUTE_MS = 60_000
 async function start(heard: (event: HeardEvent) => void = () => {}, nodes = 5) {
   const options = { nodes, protocol: configFrom('default'), seed: 3 }
   const cluster = new SimulatedCluster(options, (_, event) => heard(event))
-  assert.ok(await cluster.until(() => cluster.convergedAtNs !== undefined, MINUTE_MS, never))
+  assert.ok(await cluster.until(() => cluster.views.agreedSinceNs !== undefined, MINUTE_MS, never))
   return cluster
 }
 
@@ -24,7 +24,9 @@ describe('a simulated cluster', () => {
     assert.equal(cluster.running.length, 4)
     assert.ok(await cluster.until(() => cluster.views.isGoneForAll(victim), MINUTE_MS, never))
     await cluster.restart(victim)
-    assert.ok(await cluster.until(() => cluster.convergedAtNs !== undefined, MINUTE_MS, never))
+    assert.ok(
+      await cluster.until(() => cluster.views.agreedSinceNs !== undefined, MINUTE_MS, never),
+    )
     await cluster.wait(60 * MINUTE_MS, never)
     assert.ok(cluster.nowNs() > 3600e9)
   })
@@ -63,7 +65,9 @@ describe('a simulated cluster', () => {
     assert.deepEqual(await cluster.report(0, never), [paused])
     assert.ok(await cluster.until(() => cluster.views.isGoneForAll(paused), MINUTE_MS, never))
     cluster.resume(paused)
-    assert.ok(await cluster.until(() => cluster.convergedAtNs !== undefined, MINUTE_MS, never))
+    assert.ok(
+      await cluster.until(() => cluster.views.agreedSinceNs !== undefined, MINUTE_MS, never),
+    )
   })
 
   test('reports a graceful leave as left', async () => {
