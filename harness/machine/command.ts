@@ -116,21 +116,17 @@ export async function runCommand(
     cutShort = true
     void running.stop(500)
   }
-  const timer = setTimeout(cut, options.timeoutMs ?? 60_000)
-  try {
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of running.stdout as AsyncIterable<Buffer>) {
-      bytes += chunk.length
-      if (bytes <= outputBytesMax) chunks.push(chunk)
-      else if (!cutShort) cut()
-    }
-    const exit = await running.exited
-    const stdout = Buffer.concat(chunks).toString('utf8')
-    return { stdout, stderr: await running.lastWords(), exit, cutShort }
-  } finally {
-    clearTimeout(timer)
+  using _timer = setTimeout(cut, options.timeoutMs ?? 60_000)
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of running.stdout as AsyncIterable<Buffer>) {
+    bytes += chunk.length
+    if (bytes <= outputBytesMax) chunks.push(chunk)
+    else if (!cutShort) cut()
   }
+  const exit = await running.exited
+  const stdout = Buffer.concat(chunks).toString('utf8')
+  return { stdout, stderr: await running.lastWords(), exit, cutShort }
 }
 
 /** A running process that we have started. */

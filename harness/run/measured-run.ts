@@ -19,6 +19,7 @@ import type { CostSampler } from '../machine/process-sampler.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { NETWORK_CALLS } from '../machine/tools/call-filter.ts'
 import { TOOLS } from '../machine/tools/registry.ts'
+import { NEVER } from '../machine/wait.ts'
 import type { NetworkUsage } from '../network/messages.ts'
 import { LiveView } from './live/live-view.ts'
 import { visit } from './live/visit.ts'
@@ -63,9 +64,6 @@ type MembersObserver = Omit<ClusterObserver, 'event' | 'report'> & {
   readonly event: EventListener
   report(process: MeasuredProcess, line: MemberLine): void
 }
-
-/** Counters are read even after an interruption, so that the measurements so far can be kept. */
-const NEVER = new AbortController().signal
 
 export class MeasuredRun {
   readonly measurement: Measurement
@@ -336,7 +334,7 @@ export class MeasuredRun {
     measurement.freeze()
   }
 
-  /** Asks all members for their counters, and warns of those that do not answer. */
+  /** Asks all members for their counters, and warns of those that do not answer. An interruption does not skip it. */
   async #readCounters(cluster: Cluster, when: 'began' | 'ended'): Promise<void> {
     this.warnings.push(...silentAgents(await cluster.report(REPORT_MS_MAX, NEVER), when))
   }

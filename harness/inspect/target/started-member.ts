@@ -63,13 +63,12 @@ export class StartedMember implements AsyncDisposable {
         if (event.event === 'stats' && event.timeNs >= askedAtNs) answer.resolve(event)
       },
     })
-    const timer = setTimeout(() => answer.resolve(undefined), REPORT_MS_MAX)
+    using _timer = setTimeout(() => answer.resolve(undefined), REPORT_MS_MAX)
     void this.process.finished.then(() => answer.resolve(undefined))
     this.process.send({ command: 'report' })
     try {
       return await answer.promise
     } finally {
-      clearTimeout(timer)
       forget()
     }
   }

@@ -23,7 +23,7 @@ export function stepRunner(target: BuildTarget, cwd: string): RunStep {
       void step.stop()
     }
     const onSignal = () => stop(interrupted(`${subject} was interrupted`))
-    const timer = setTimeout(() => {
+    using _timer = setTimeout(() => {
       const message = `${subject} did not finish in ${STEP_MINUTES_MAX} minutes`
       stop(new BuildError('other', message, toolchain.registryAdvice))
     }, STEP_MINUTES_MAX * 60_000)
@@ -35,7 +35,6 @@ export function stepRunner(target: BuildTarget, cwd: string): RunStep {
       const killed = exit.signal === undefined ? '' : `${program} was killed by ${exit.signal}`
       throw await stepFailure(target, [stdout, await step.lastWords(), killed].join('\n'), machine)
     } finally {
-      clearTimeout(timer)
       for (const signal of SIGNALS) process.off(signal, onSignal)
     }
   }

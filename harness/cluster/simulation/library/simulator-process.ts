@@ -1,8 +1,10 @@
 /** A running simulator: sends commands, matches replies to them in order, and passes events on. */
+
 import { z } from 'zod'
 import type { AgentEvent } from '../../../../agent/contract.ts'
 import { type RunningCommand, startCommand } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
+import { jsonObject } from '../../../machine/json-object.ts'
 import { parseAgentLine } from '../../members/parse-agent-line.ts'
 
 export type Command = { readonly command: string } & Readonly<Record<string, unknown>>
@@ -76,7 +78,7 @@ export class SimulatorProcess implements AsyncDisposable {
         onEvent(parsed.event)
         continue
       }
-      const reply = jsonOf(line)
+      const reply = jsonObject(line)
       const problem = failed.safeParse(reply).data?.error.trim()
       if (problem !== undefined) throw this.#error(`failed: ${problem}`)
       if (reply !== undefined) this.#pending.shift()?.resolve(reply)
@@ -95,13 +97,5 @@ export class SimulatorProcess implements AsyncDisposable {
     suggestion = 'Check the settings, and whether the same fails with swimbench run.',
   ): UserError {
     return new UserError(`the ${this.#name} simulator ${what}`, { suggestion })
-  }
-}
-
-function jsonOf(line: string): unknown {
-  try {
-    return JSON.parse(line)
-  } catch {
-    return undefined
   }
 }

@@ -105,7 +105,7 @@ export class InspectorClient {
     const id = ++this.#lastId
     const answer: Answer = Promise.withResolvers()
     const key = `${sessionId} ${id}`
-    const timer = setTimeout(() => {
+    using _timer = setTimeout(() => {
       answer.reject(new UserError(`the process did not answer ${method}`, { suggestion: BUSY }))
     }, ANSWER_MS_MAX)
     this.#answers.set(key, answer)
@@ -115,7 +115,6 @@ export class InspectorClient {
     try {
       return await answer.promise
     } finally {
-      clearTimeout(timer)
       this.#answers.delete(key)
     }
   }

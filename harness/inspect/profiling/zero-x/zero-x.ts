@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
 import { parseProfLog } from '../../../../analysis/readers/profiles/prof-log.ts'
 import type { Warning } from '../../../../analysis/records/run-record.ts'
-import { messageOf, UserError } from '../../../machine/errors.ts'
+import { UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
 import { namesIn, readText } from '../../../machine/process-info.ts'
 import { readTicksPerSecond } from '../../../machine/process-sampler.ts'
@@ -130,13 +130,9 @@ function versionOf0x(): string | undefined {
 
 /** The agent, which is the first process that 0x starts. */
 function childOf(pid: number): number {
-  try {
-    const [child] = readText(`/proc/${pid}/task/${pid}/children`).trim().split(' ')
-    if (child !== undefined && child !== '') return Number(child)
-    throw new Error('it has no child process')
-  } catch (error) {
-    throw new UserError(`0x did not start the agent: ${messageOf(error)}`, { cause: error })
-  }
+  const [child] = readText(`/proc/${pid}/task/${pid}/children`).trim().split(' ')
+  if (child) return Number(child)
+  throw new UserError('0x did not start the agent: it has no child process')
 }
 
 /** How long a process has been running; NaN when it is gone. */
