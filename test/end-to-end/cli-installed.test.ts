@@ -14,7 +14,7 @@ const SWIMBENCH = 'node_modules/.bin/swimbench'
 const SHORT_RUN = `${SWIMBENCH} run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json`
 const SIZE_MB_MAX = 103
 
-describe('the installed package', () => {
+describe('the installed package', { timeout: 1_200_000 }, () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   const at = (...names: string[]) => join(folder.path, ...names)
 

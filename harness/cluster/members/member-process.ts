@@ -62,6 +62,9 @@ class LocalProcess implements MemberProcess {
 
   async *lines(): AsyncGenerator<OutputLine, void> {
     for await (const text of this.#command.lines()) yield { text, atNs: nowNs() }
+    // The exit can be noticed before the last of stderr has been read.
+    await this.#command.exited
+    await this.#command.lastWords()
   }
 
   write(text: string): void {

@@ -94,7 +94,7 @@ test('a description has the frequency of each kind of failure', () => {
     ],
   )
   assert.match(describeFailures(countFailures([STALL, null]), 'X', true), /in 1 of 2 runs$/)
-  assert.equal(describeFailure(STALL as never, 'X'), 'X failed to converge: members-stalled')
+  assert.equal(describeFailure(STALL as never, 'X'), 'X hung: members-stalled')
 })
 
 test('a subject never starts only if every run failed, and did so at the start', () => {

@@ -1,5 +1,7 @@
 /** Measures the CPU use and RTTs of a process over a short window. */
+
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { configFrom } from '../../../../agent/index.ts'
@@ -12,12 +14,17 @@ import { startAgent } from '../../../support/agent-child.ts'
 
 const NOBODY = { address: undefined }
 
-test('a busy process uses a core, and an exited one has no CPU reading', async () => {
+test('a busy process has the CPU use that the kernel counted, and an exited one has no CPU reading', async () => {
   await using spinning = await startCommand(process.execPath, ['-e', 'for (;;);'])
   using moment = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
-  await sleep(500)
+  // On a busy machine the process gets only part of a core, so the kernel's own count is the reference.
+  const usedS = () =>
+    Number(readFileSync(`/proc/${spinning.pid}/schedstat`, 'utf8').split(' ')[0]) / 1e9
+  const beforeS = usedS()
+  while (usedS() - beforeS < 0.4) await sleep(20)
   const { cpuCores = 0, rttS, durationS } = await moment.end()
-  assert.ok(cpuCores > 0.1 && cpuCores < 1.5, `${cpuCores}`)
+  const share = (cpuCores * durationS) / (usedS() - beforeS)
+  assert.ok(share > 0.5 && share < 1.5 && cpuCores < 1.5, `${cpuCores} cores, ${share}`)
   assert.equal(rttS, undefined)
   await spinning.stop()
   using later = await UsageWindow.begin({ ...NOBODY, pid: spinning.pid })
