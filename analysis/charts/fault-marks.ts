@@ -1,5 +1,5 @@
 /** Marks injected faults behind a chart: a line at the start of each, and shading for its duration. */
-import { filterText, whomText } from '../formatting/fault-text.ts'
+import { affectedMembersText, filterText } from '../formatting/fault-text.ts'
 import type { TimeRange } from '../metrics/latency/time-buckets.ts'
 import type { Fault } from '../records/fault.ts'
 import { round } from './axes.ts'
@@ -27,7 +27,7 @@ export function faultMarks(
   const lines: Json[] = faults.map((fault) => ({
     xAxis: round(fault.startedAtS),
     label: { show: hasRoom(fault.startedAtS) },
-    name: `${fault.kind} ${whomText(fault, short)} ${filterText(fault)}`.trimEnd(),
+    name: `${fault.kind} ${affectedMembersText(fault, short)} ${filterText(fault)}`.trimEnd(),
   }))
   const spans: Json[] = faults.map(({ startedAtS, endedAtS }) => [
     { xAxis: round(Math.max(fromS, startedAtS)) },

@@ -3,7 +3,7 @@
 import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
 import type { History, HistoryPoint, HistorySeries } from '../metrics/history/history.ts'
-import { withinOthers } from '../metrics/history/strays.ts'
+import { clampOutliers } from '../metrics/history/strays.ts'
 import type { Quantity } from '../records/quantity.ts'
 import { axisLook, round } from './axes.ts'
 import { titledOption } from './axis-titles.ts'
@@ -98,7 +98,7 @@ function medians(
 /** Outliers are drawn at the edge and labelled with their value. To scale, one would flatten all other points. */
 function strays({ spreads, strays: outliers, unit }: HistorySeries): ChartOption {
   const medians = spreads.map(({ median }) => median)
-  const drawn = withinOthers(medians, outliers)
+  const drawn = clampOutliers(medians, outliers)
   return {
     name: 'outlier',
     type: 'scatter',

@@ -10,7 +10,7 @@ import {
   type RttBucket,
   rangeOf,
   rttBuckets,
-  someWith,
+  sampleWithOutcome,
 } from '../metrics/latency/time-buckets.ts'
 import type { ProbeTable } from '../records/probe-table.ts'
 import type { RunRecord, SlowCycle } from '../records/run-record.ts'
@@ -49,8 +49,8 @@ export function rttOverTime(input: TimeChartInput): Chart {
   const buckets = rttBuckets(probes, range, bucketCount)
   const all = probes.length <= POINTS_MAX
   const single = highestRtts(probes, all ? POINTS_MAX : OUTLIERS_MAX)
-  const relayed = someWith(probes, 'acked-indirect', MARKS_MAX)
-  const lost = someWith(probes, 'timed-out', MARKS_MAX)
+  const relayed = sampleWithOutcome(probes, 'acked-indirect', MARKS_MAX)
+  const lost = sampleWithOutcome(probes, 'timed-out', MARKS_MAX)
   const samplesS = [
     ...buckets.flatMap((bucket) => [bucket.p50S, bucket.maxS]),
     ...[...single.rows, ...relayed.rows].map((row) => probes.answerS[row] as number),

@@ -20,7 +20,7 @@ const MEMBER_FAULTS: ReadonlySet<FaultKind> = new Set([
 const FRACTION_FAULTS: ReadonlySet<FaultKind> = new Set(['loss', 'duplicates', 'reordering'])
 
 /** The affected members: `:9002`, or `:9000 → :9002` for a fault on the packets between them. */
-export function whomText(
+export function affectedMembersText(
   { kind, from, to }: Pick<Fault, 'kind' | 'from' | 'to'>,
   short = (address: string) => address,
 ): string {
@@ -38,7 +38,7 @@ export function faultText(fault: UntimedFault): string {
   const { kind, amount, value } = fault
   const detail = kind === 'join' && value !== undefined ? `(moved from ${value})` : value
   const words = [kind, amount === null ? detail : amountText(kind, amount), filterText(fault)]
-  return `${words.filter(Boolean).join(' ')}: ${whomText(fault)}`
+  return `${words.filter(Boolean).join(' ')}: ${affectedMembersText(fault)}`
 }
 
 /** `(TCP packets over 576 bytes)`; empty if the fault affects all packets. */

@@ -12,7 +12,7 @@ import {
 } from '../formatting/format.ts'
 import type { LibraryAdvice, TriedSettings } from '../searches/advising/library-advice.ts'
 import { faultOf } from '../searches/advising/library-search.ts'
-import { isLikely, LATE_MAX, runsToTell, type Wish } from '../searches/advising/wish.ts'
+import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import {
   asideOf,
   type Block,
@@ -177,7 +177,7 @@ function resultCell({ records, stage }: TriedSettings, userGoal: Wish): Cell {
 }
 
 function isUndecided({ stage, judged }: TriedSettings, userGoal: Wish): boolean {
-  return stage === 'confirmation' && isLikely(judged, userGoal)
+  return stage === 'confirmation' && meetsGoalOnAverage(judged, userGoal)
 }
 
 function unboundedRate(advised: TriedSettings, userGoal: Wish, resume: string): Caveat | undefined {

@@ -17,7 +17,7 @@ import {
   type Tried,
   triedOf,
 } from '../searches/advising/search.ts'
-import { isLikely, LATE_MAX, runsToTell, type Wish } from '../searches/advising/wish.ts'
+import { LATE_MAX, meetsGoalOnAverage, runsToTell, type Wish } from '../searches/advising/wish.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
 import { caveatsPart, rangeText } from './advice-library.ts'
 import {
@@ -70,7 +70,9 @@ export function adviceOf(
 ): { readonly verdict: Document['verdict']; readonly blocks: readonly (Block | undefined)[] } {
   const tried = points.map((point) => triedOf(point, goal))
   const best = advised(tried)
-  const likely = tried.find(({ standing, judged }) => standing === 'open' && isLikely(judged, goal))
+  const likely = tried.find(
+    ({ standing, judged }) => standing === 'open' && meetsGoalOnAverage(judged, goal),
+  )
   const more = (runs: number) => `swimbench simulate --resume ${sweep.id} --runs ${runs}`
   const warnings = [
     best?.standing === 'unseen' ? tooShort(best, goal, more) : undefined,

@@ -5,7 +5,7 @@
  */
 import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
-import { startWithin } from './command.ts'
+import { wrapSpawns } from './command.ts'
 import { isHostProcess } from './host-process.ts'
 import { findLauncher } from './launcher.ts'
 import {
@@ -17,7 +17,7 @@ import {
 } from './process-info.ts'
 
 /** Lowers their priority until the result is disposed of. Does nothing on systems that do not support it. */
-export function bystandersStandBack(): Disposable {
+export function deprioritizeBystanders(): Disposable {
   if (isHostProcess()) return { [Symbol.dispose]() {} }
   const launcher = findLauncher()
   const undo = [
@@ -39,7 +39,7 @@ function deprioritizeSelf(): (() => void)[] {
   const { policy, nice } = readScheduling(pid, pid) ?? {}
   if (self === undefined || policy !== SCHED_OTHER || nice === undefined) return []
   const restoreThreads = deprioritizeThreads(self)
-  const restoreSpawning = startWithin((start) => {
+  const restoreSpawning = wrapSpawns((start) => {
     comeForward(pid, nice)
     try {
       return start()

@@ -22,7 +22,7 @@ export function switchOffMemoryReducer(): void {
  * members. V8's parallel scavenger would also take cores from the other simulating threads.
  * To check: `npm run bench:simulation` without this.
  */
-export function expectShortLives(): void {
+export function tuneHeapForSimulation(): void {
   if (isHostProcess()) return
   setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--no-parallel-scavenge')
@@ -32,7 +32,7 @@ export function expectShortLives(): void {
  * For long runs: stops the young generation from growing, which would take this process from 320 to 520 MiB.
  * To check: `npm run bench:long`.
  */
-export function staySmall(): void {
+export function stopYoungGenerationGrowth(): void {
   if (isHostProcess()) return
   setFlagsFromString('--semi-space-growth-factor=1')
 }

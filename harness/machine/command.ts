@@ -58,7 +58,7 @@ const NO_WRAPPER: SpawnWrapper = (start) => start()
 let wrapSpawn = NO_WRAPPER
 
 /** Wraps every later spawn in `next`, to control what children inherit. Returns a function that removes the wrapper. */
-export function startWithin(next: SpawnWrapper): () => void {
+export function wrapSpawns(next: SpawnWrapper): () => void {
   wrapSpawn = next
   return () => {
     wrapSpawn = NO_WRAPPER

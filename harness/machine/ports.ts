@@ -16,7 +16,7 @@ const FREE_PORT_LAST = 32_000
 const FREE_PORT_ATTEMPTS = 10_000
 
 /** The default. If its range is in use, free ports are chosen instead, because the user did not ask for this one. */
-export const USUAL_BASE_PORT = 9000
+export const DEFAULT_BASE_PORT = 9000
 
 /**
  * Ports are checked some time before members bind them, so simultaneous clusters would all find the default range
@@ -25,7 +25,7 @@ export const USUAL_BASE_PORT = 9000
  */
 export async function reserveDefaultPorts(
   basePort: number | undefined,
-  lockPort = USUAL_BASE_PORT - 1,
+  lockPort = DEFAULT_BASE_PORT - 1,
 ): Promise<Disposable & { readonly basePort: number | undefined }> {
   if (basePort !== undefined) return { basePort, [Symbol.dispose]() {} }
   const lock = createSocket('udp4').unref()
@@ -47,7 +47,7 @@ export async function takePorts(
   count: number,
 ): Promise<number[]> {
   if (basePort === undefined) {
-    return takePorts(host, USUAL_BASE_PORT, count).catch(() => freePorts(host, count))
+    return takePorts(host, DEFAULT_BASE_PORT, count).catch(() => freePorts(host, count))
   }
   if (basePort === 0) return freePorts(host, count)
   const last = basePort + count - 1

@@ -93,7 +93,7 @@ export function killProcess(one: ProcessInfo, signal: NodeJS.Signals = 'SIGKILL'
 }
 
 /** Whether this user may inspect the process, which any tool needs in order to attach to it. */
-export function isOpenToUs(pid: number): boolean {
+export function canInspectProcess(pid: number): boolean {
   try {
     readdirSync(`/proc/${pid}/fd`)
     return true

@@ -49,7 +49,7 @@ type Samples = {
 }
 
 const INTERVAL_MS = 1000
-export const TICKS_PER_SECOND_USUALLY = 100
+export const DEFAULT_TICKS_PER_SECOND = 100
 
 export class ProcessSampler implements CostSampler {
   #pids: () => readonly number[]
@@ -139,7 +139,7 @@ function updated(before: Samples | undefined, readings: ReadonlyMap<number, Read
 export function readTreeRssBytes(pids: readonly number[]): number {
   const readings = pids
     .flatMap(pidsOfTree)
-    .map((pid) => readProcess(pid, TICKS_PER_SECOND_USUALLY, false))
+    .map((pid) => readProcess(pid, DEFAULT_TICKS_PER_SECOND, false))
   return readings.reduce((sum, reading) => sum + (reading?.rssBytes ?? 0), 0)
 }
 
@@ -147,9 +147,9 @@ export function readTreeRssBytes(pids: readonly number[]): number {
 export async function readTicksPerSecond(): Promise<number> {
   try {
     const { stdout } = await runCommand('getconf', ['CLK_TCK'], { timeoutMs: 2000 })
-    return Number(stdout.trim()) || TICKS_PER_SECOND_USUALLY
+    return Number(stdout.trim()) || DEFAULT_TICKS_PER_SECOND
   } catch {
-    return TICKS_PER_SECOND_USUALLY
+    return DEFAULT_TICKS_PER_SECOND
   }
 }
 

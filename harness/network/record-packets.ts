@@ -112,19 +112,19 @@ class JoinedRecord {
         this.#packets.sent(number, {
           ...packet,
           ...kept,
-          sentNs: vswitch.toOurs(sentNs),
-          arrivesNs: arrivesNs === null ? null : vswitch.toOurs(arrivesNs),
+          sentNs: vswitch.toHarnessClock(sentNs),
+          arrivesNs: arrivesNs === null ? null : vswitch.toHarnessClock(arrivesNs),
           bytes: Buffer.from(bytes),
         }),
       crossed: (crossing) => {
         const [atNs, arrivesNs] = [
-          vswitch.toOurs(crossing.atNs),
-          vswitch.toOurs(crossing.arrivesNs),
+          vswitch.toHarnessClock(crossing.atNs),
+          vswitch.toHarnessClock(crossing.arrivesNs),
         ]
         this.#packets.crossed(number, { ...crossing, atNs, arrivesNs })
       },
       watermark: (untilNs) =>
-        this.#packets.watermark(number, vswitch.toOurs(untilNs), vswitch.clockBoundNs),
+        this.#packets.watermark(number, vswitch.toHarnessClock(untilNs), vswitch.clockBoundNs),
     }
   }
 

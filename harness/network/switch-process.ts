@@ -90,7 +90,7 @@ export class SwitchProcess implements VirtualSwitch {
     return gateway.address
   }
 
-  toOurs(timeNs: number): number {
+  toHarnessClock(timeNs: number): number {
     return timeNs
   }
 

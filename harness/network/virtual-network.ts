@@ -123,10 +123,10 @@ export class VirtualNetwork implements AsyncDisposable {
     const beganNs = await this.#askAll(async (vswitch) => {
       const { id, atNs } = await vswitch.ask({ ask: 'begin', conditions })
       ids.set(vswitch, id)
-      return vswitch.toOurs(atNs)
+      return vswitch.toHarnessClock(atNs)
     })
     const end = async (vswitch: VirtualSwitch) =>
-      vswitch.toOurs(await vswitch.ask({ ask: 'end', id: ids.get(vswitch) ?? 0 }))
+      vswitch.toHarnessClock(await vswitch.ask({ ask: 'end', id: ids.get(vswitch) ?? 0 }))
     return {
       atNs: Math.min(...beganNs),
       end: async () => Math.max(...(await this.#askAll(end))),

@@ -20,7 +20,7 @@ export interface VirtualSwitch extends AsyncDisposable {
    */
   forward(port: number, network: string): Promise<string>
   /** Converts one of its times to the harness's clock. */
-  toOurs(timeNs: number): number
+  toHarnessClock(timeNs: number): number
   /** The error bound of that conversion. */
   readonly clockBoundNs: number
 }

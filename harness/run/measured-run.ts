@@ -9,7 +9,7 @@ import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
 import { type Attached, attachInstrument } from '../cluster/attach-instrument.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
-import type { HeardEvent } from '../cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../cluster/members/member-rows.ts'
 import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
 import type { ClusterObserver, StartedCluster } from '../cluster/start-cluster.ts'
 import { collectGarbage } from '../machine/collect-garbage.ts'
@@ -57,7 +57,7 @@ type Parts = MeasuredRunParts & Partial<Pick<StartedCluster, 'network' | 'packet
 
 type Tracer = Attached<readonly string[]>
 
-type EventListener = (process: MeasuredProcess, event: HeardEvent) => void
+type EventListener = (process: MeasuredProcess, event: ReceivedEvent) => void
 
 /** The listeners for events also accept simulated processes. */
 type MembersObserver = Omit<ClusterObserver, 'event' | 'report'> & {

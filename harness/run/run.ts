@@ -13,8 +13,8 @@ import { type ClusterSpec, startCluster } from '../cluster/start-cluster.ts'
 import type { Receiver } from '../cluster/telemetry/receiver.ts'
 import { usesReceiver } from '../cluster/telemetry/routing.ts'
 import { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
-import { bystandersStandBack } from '../machine/bystanders.ts'
-import { staySmall } from '../machine/collect-garbage.ts'
+import { deprioritizeBystanders } from '../machine/bystanders.ts'
+import { stopYoungGenerationGrowth } from '../machine/collect-garbage.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
@@ -24,7 +24,7 @@ import { RunBareRtt } from './bare-rtt/run-bare-rtt.ts'
 import { Journal } from './journal/journal.ts'
 import { MeasuredRun } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
-import { CaptureRoom, roomNote } from './recording/capture-room.ts'
+import { budgetNote, CaptureBudget } from './recording/capture-budget.ts'
 import { concludeSource } from './recording/cycle-source.ts'
 import { keepRun } from './recording/keep-run.ts'
 import { RunCaptures } from './recording/run-captures.ts'
@@ -47,7 +47,7 @@ export async function recordRun(
   monitor?: RunMonitor,
 ): Promise<RunRecord> {
   const scenario = await plannedScenario(options)
-  if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) staySmall()
+  if (scenario.world !== 'simulated' && options.durationMs >= LONG_MS) stopYoungGenerationGrowth()
   refuseUndecidable(options, scenario, observer.spectator !== undefined)
   const startedAt = new Date()
   const what = { scenario: scenario.name, nodes: options.nodes }
@@ -85,7 +85,7 @@ async function record(run: MeasuredRun, plan: RunPlan): Promise<RunRecord> {
   const [machine, ticksPerSecond] = await (isParallel ? readMachineOnce() : readMachine())
   const { commit } = options.program
   await using hosts = await openHosts(run, plan)
-  const diskNote = roomNote(options)
+  const diskNote = budgetNote(options)
   if (diskNote !== undefined) plan.observer.note(diskNote)
   const sampler =
     hosts === undefined
@@ -164,7 +164,7 @@ function readMachineOnce() {
 
 /** Lowering this process's priority protects RTTs. Parallel runs have none, and need prompt timestamps instead. */
 async function undisturbed<T>(isParallel: boolean, measure: () => Promise<T>): Promise<T> {
-  using _bystanders = isParallel ? undefined : bystandersStandBack()
+  using _bystanders = isParallel ? undefined : deprioritizeBystanders()
   return await measure()
 }
 
@@ -179,7 +179,7 @@ type Surroundings = {
 async function measure(run: MeasuredRun, plan: RunPlan, surroundings: Surroundings) {
   const { options, folders, scenario, observer } = plan
   const hasSpans = options.spans || options.spansOfPackets === true
-  const room = CaptureRoom.of(options, !scenario.endsRun)
+  const room = CaptureBudget.of(options, !scenario.endsRun)
   await using captures = await RunCaptures.open(
     folders,
     hasSpans && usesReceiver(process.env),

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { median } from 'simple-statistics'
 import { formatBytes, formatDuration, formatNumber } from '../../analysis/formatting/format.ts'
 import { simulate } from '../../harness/library/api.ts'
-import { TICKS_PER_SECOND_USUALLY } from '../../harness/machine/process-sampler.ts'
+import { DEFAULT_TICKS_PER_SECOND } from '../../harness/machine/process-sampler.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { SUBJECTS } from './agreement/workloads.ts'
@@ -69,7 +69,7 @@ function readSimulator(library: string): { cpuS: number; peakBytes: number } {
   // utime and stime; the name has no spaces.
   const [user, system] = read(`${pid}/stat`).split(' ').slice(13, 15).map(Number)
   return {
-    cpuS: ((user ?? 0) + (system ?? 0)) / TICKS_PER_SECOND_USUALLY,
+    cpuS: ((user ?? 0) + (system ?? 0)) / DEFAULT_TICKS_PER_SECOND,
     peakBytes: 1024 * Number(/VmHWM:\s*(\d+)/.exec(read(`${pid}/status`))?.[1]),
   }
 }

@@ -50,7 +50,7 @@ describe('on other hosts', { skip }, () => {
     const trueNs = theirsNs - hosts.aheadNs(host.name)
     const { boundNs } = host.clock
     assert.ok(
-      Math.abs(host.clock.toOurs(theirsNs) - trueNs) <= boundNs,
+      Math.abs(host.clock.toHarnessClock(theirsNs) - trueNs) <= boundNs,
       `more than ${boundNs} ns off`,
     )
     // The bound comes from the best of 100 round trips, which all happened while opening.

@@ -157,7 +157,7 @@ export const RULES: readonly Rule[] = [
         const [folder = '', layer = '', file] = path.split('/')
         if (file === undefined) return []
         const depth = layerDepthOf(folder, layer)
-        if (depth < 0) return [`${path} is in no wing`]
+        if (depth < 0) return [`${path} is in no layer`]
         return relativeImports(path, text)
           .filter((target) => target.split('/').length > 2 && target.startsWith(`${folder}/`))
           .filter((target) => layerDepthOf(folder, target.split('/')[1] ?? '') < depth)
@@ -169,7 +169,10 @@ export const RULES: readonly Rule[] = [
       'harness/attic/c.ts': '',
       'analysis/index.ts': "import { d } from './reports/d.ts'",
     },
-    says: ['harness/machine/a.ts imports harness/records/b.ts', 'harness/attic/c.ts is in no wing'],
+    says: [
+      'harness/machine/a.ts imports harness/records/b.ts',
+      'harness/attic/c.ts is in no layer',
+    ],
   },
   {
     sentence: 'the folders of harness/cluster import only from the folders below them',

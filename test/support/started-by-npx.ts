@@ -1,14 +1,14 @@
 /**
- * Runs under a launcher that may be npx. Calls `bystandersStandBack`, and prints the scheduling policies of its
+ * Runs under a launcher that may be npx. Calls `deprioritizeBystanders`, and prints the scheduling policies of its
  * grandparent's threads before, during and after. With the argument `exit`, it exits without disposing of the result.
  */
-import { bystandersStandBack } from '../../harness/machine/bystanders.ts'
+import { deprioritizeBystanders } from '../../harness/machine/bystanders.ts'
 import { readProcess } from '../../harness/machine/process-info.ts'
 import { policiesOf } from './thread-policies.ts'
 
 const launcher = readProcess(process.ppid)?.parentPid ?? 0
 const before = policiesOf(launcher)
-const bystanders = bystandersStandBack()
+const bystanders = deprioritizeBystanders()
 const meanwhile = policiesOf(launcher)
 if (process.argv[2] === 'exit') process.exit()
 bystanders[Symbol.dispose]()

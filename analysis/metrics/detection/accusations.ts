@@ -11,8 +11,8 @@
 import type { Accusation, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { IncarnationHistory } from './incarnation-history.ts'
+import { InferredIncarnations } from './inferred-incarnations.ts'
 import { excuses, type Outage } from './outages.ts'
-import { ToldLives } from './told-lives.ts'
 
 /** All accusations are counted, but only this many are listed. */
 const LISTED_MAX = 10_000
@@ -49,7 +49,7 @@ export class Accusations {
   /** By agent, then by member. */
   readonly #heldBy = new Map<string, Map<string, Tracked>>()
   readonly #incarnations: IncarnationHistory
-  readonly #lives = new ToldLives()
+  readonly #lives = new InferredIncarnations()
 
   /** `graceS` is how long stale updates may circulate after an outage: a suspicion timeout plus a few probe intervals. */
   constructor(graceS: number, listedMax = LISTED_MAX, fromS = 0) {

@@ -1,7 +1,7 @@
 /** Clamps the outliers of a series to the range of its other values, so that they do not stretch a chart. */
 
 /** `strays` are indexes of `values`. */
-export function withinOthers(
+export function clampOutliers(
   values: readonly (number | null)[],
   strays: readonly number[],
 ): readonly (number | null)[] {

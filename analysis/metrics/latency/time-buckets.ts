@@ -94,7 +94,7 @@ export function rttsOf(table: ProbeTable): Samples {
 }
 
 /** The cycles with this outcome, thinned evenly to at most `cap`. */
-export function someWith(table: ProbeTable, outcome: ProbeOutcome, cap: number): Points {
+export function sampleWithOutcome(table: ProbeTable, outcome: ProbeOutcome, cap: number): Points {
   const all = rowsWith(table, outcome)
   const shown = Math.min(cap, all.length)
   const rows = Array.from(

@@ -7,7 +7,7 @@ import { printableStrings } from '../../formatting/printable.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 import type { History, HistorySeries, HistoryStep } from '../../metrics/history/history.ts'
 import { POINTS_MIN } from '../../metrics/history/steps.ts'
-import { withinOthers } from '../../metrics/history/strays.ts'
+import { clampOutliers } from '../../metrics/history/strays.ts'
 import {
   asideOf,
   asSentence,
@@ -158,7 +158,7 @@ function sparklineBlock({ title, unit, spreads, steps, strays }: HistorySeries):
   const known = medians.filter((value) => value !== null)
   const extent = extentText(unit, Math.min(...known), Math.max(...known))
   const { line, marks } = sparkline(
-    withinOthers(medians, strays),
+    clampOutliers(medians, strays),
     steps.filter(isRelevant).map(({ to }) => to),
     SPARK_COLUMNS,
   )

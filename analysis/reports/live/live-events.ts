@@ -1,6 +1,6 @@
 /** Turns state changes into entries for the live event feed. Each change is listed once, for its first reporter. */
 import { shortNames } from '../../charts/short-names.ts'
-import { ToldLives } from '../../metrics/detection/told-lives.ts'
+import { InferredIncarnations } from '../../metrics/detection/inferred-incarnations.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import type { LiveNote, LiveState } from './live-state.ts'
 
@@ -15,7 +15,7 @@ export function stateEventsOf({
   const short = shortNames(members.map(({ address }) => address))
   const notAlive = new Set<string>()
   const listed = new Set<string>()
-  const lives = new ToldLives()
+  const lives = new InferredIncarnations()
   // Every member reports each event.
   const newest = story.changes.slice(-EVENTS_MAX * members.length)
   return newest.flatMap((change) => {

@@ -15,7 +15,7 @@ import {
   tuningFor,
 } from './library-settings.ts'
 import { isAdvised, standingOf } from './search.ts'
-import { detectionQuantile, isLikely, judge, LATE_MAX, type Wish } from './wish.ts'
+import { detectionQuantile, judge, LATE_MAX, meetsGoalOnAverage, type Wish } from './wish.ts'
 
 /** `idle` runs have no crashes, and only measure traffic. */
 export const STAGES = ['search', 'confirmation', 'idle'] as const
@@ -137,7 +137,7 @@ async function confirm(
   if (faultOf(first, wish) !== undefined) return first
   const second = await look(runs)
   const judged = judge(second, wish)
-  const isOpen = standingOf(judged) === 'open' && isLikely(judged, wish)
+  const isOpen = standingOf(judged) === 'open' && meetsGoalOnAverage(judged, wish)
   return isOpen && fixed === undefined ? await look(2 * runs) : second
 }
 
@@ -145,7 +145,7 @@ async function confirm(
 function needsMoreRuns(records: readonly RunRecord[], { wish, runs }: LibrarySearch): boolean {
   const judged = judge(records, wish)
   const isFlawless = judged.late?.mean === 0 && judged.deaths?.count === 0
-  return isLikely(judged, wish) && (runs !== undefined || isFlawless)
+  return meetsGoalOnAverage(judged, wish) && (runs !== undefined || isFlawless)
 }
 
 function meetsFalseDeathGoal(records: readonly RunRecord[], wish: Wish): boolean {

@@ -5,7 +5,7 @@
  * looks would accept some by chance.
  */
 import type { RunRecord } from '../../records/run-record.ts'
-import { isLikely, type Judged, judge, runsToTell, type Wish } from './wish.ts'
+import { type Judged, judge, meetsGoalOnAverage, runsToTell, type Wish } from './wish.ts'
 
 /** Enough runs to reject a hopeless candidate. */
 const FIRST_LOOK_RUNS = 4
@@ -39,7 +39,7 @@ export function nextTrial<T extends Candidate>(
     if (!isRejected && records.length < enough) {
       return { candidate, runs: Math.min(LOOK_GROWTH * records.length, enough) }
     }
-    if (standing === 'open' && records.length < runs && isLikely(judged, wish)) {
+    if (standing === 'open' && records.length < runs && meetsGoalOnAverage(judged, wish)) {
       return { candidate, runs }
     }
     if (isAdvised(standing)) return undefined

@@ -82,7 +82,7 @@ export function runsToTell(
 }
 
 /** Whether the runs meet the goal on average, even if not with statistical significance. */
-export function isLikely({ late, deaths }: Judged, { deathsPerDay }: Wish): boolean {
+export function meetsGoalOnAverage({ late, deaths }: Judged, { deathsPerDay }: Wish): boolean {
   return late !== undefined && late.mean < LATE_MAX && (deaths?.mean ?? Infinity) < deathsPerDay
 }
 

@@ -164,7 +164,7 @@ export default class Report extends ReportCommand {
     { resultsDir, tracesDir }: OutFolders,
     { format, otlp, to }: ReportFlags,
   ): Promise<Exported[]> {
-    const { runsToHandOver } = await import('../../records/runs-to-hand-over.ts')
+    const { runsToExport } = await import('../../records/runs-to-export.ts')
     const { writeTables } = await import('../../records/write-tables.ts')
     const { sendTelemetry } = await import('../../records/send-telemetry.ts')
     const { plural } = await import('../../../analysis/formatting/format.ts')
@@ -191,7 +191,7 @@ export default class Report extends ReportCommand {
       done.push({ id, tables, sent: sent?.requests ?? 0 })
     }
     for (const name of names) {
-      for await (const run of runsToHandOver(name, resultsDir)) await exportRun(run)
+      for await (const run of runsToExport(name, resultsDir)) await exportRun(run)
     }
     for (const problem of problems) this.warn(problem)
     return done

@@ -1,12 +1,12 @@
 /** Formats one agent's events as lines: each change as it happens, and a periodic summary of members and RTTs. */
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
-import type { HeardEvent } from '../../cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { memberChange } from './member-change.ts'
 import type { Paint } from './paint.ts'
 import { joinFitting } from './text.ts'
 
-type MemberState = Extract<HeardEvent, { event: 'member' }>['state']
+type MemberState = Extract<ReceivedEvent, { event: 'member' }>['state']
 
 /** While nothing changes, the RTTs are printed after this many ticks. */
 const QUIET_TICKS = 30
@@ -25,7 +25,7 @@ export class AgentView {
   }
 
   /** Returns the lines to print for an event. */
-  take(event: HeardEvent): Text[] {
+  take(event: ReceivedEvent): Text[] {
     switch (event.event) {
       case 'ready': {
         const { agent, pid, implementation, transport } = event

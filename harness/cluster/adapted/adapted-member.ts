@@ -7,13 +7,13 @@ import type { Adapter, Peer, Poll } from '../../subjects/adapter.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import { groupNames, type LoggedRtt, peerIn, rttIn } from '../../subjects/log-patterns.ts'
 import type { MemberDirectory } from '../members/member-directory.ts'
-import type { HeardProbes } from '../members/member-rows.ts'
+import type { ReceivedProbes } from '../members/member-rows.ts'
 import type { MemberAccess } from './member-access.ts'
 import { PeerReports, type Report } from './peer-reports.ts'
 import { Watchdog } from './watchdog.ts'
 
 export interface AdaptedListener {
-  event(event: AgentEvent | HeardProbes): void
+  event(event: AgentEvent | ReceivedProbes): void
   /** A report that could not be used. */
   problem(text: string): void
   /** The adapter does not work, so this member's view cannot be trusted. */

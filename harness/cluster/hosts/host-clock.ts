@@ -45,7 +45,7 @@ export class HostClock {
   }
 
   /** The local time at which the host's clock showed `theirsNs`. */
-  toOurs(theirsNs: number): number {
+  toHarnessClock(theirsNs: number): number {
     const adjust =
       this.#adjustments.findLast(({ fromNs }) => fromNs <= theirsNs) ?? this.#adjustments[0]
     return adjust === undefined ? theirsNs : Math.round(theirsNs - aheadAt(adjust, theirsNs))

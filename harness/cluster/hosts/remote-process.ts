@@ -69,13 +69,13 @@ export class RemoteProcess implements MemberProcess {
 
   async kill(): Promise<number> {
     const atNs = await this.#host.call('signal', this.#number, 'SIGKILL').catch(() => null)
-    return atNs === null ? nowNs() : this.#host.clock.toOurs(atNs)
+    return atNs === null ? nowNs() : this.#host.clock.toHarnessClock(atNs)
   }
 
   take(message: Extract<HostNotification, { process: number }>): Promise<void> | undefined {
     if ('exit' in message) {
       this.stderrTail = message.lastWords
-      this.#finish({ ...message.exit, atNs: this.#host.clock.toOurs(message.exit.atNs) })
+      this.#finish({ ...message.exit, atNs: this.#host.clock.toHarnessClock(message.exit.atNs) })
       return undefined
     }
     if ('packets' in message || 'broken' in message) return undefined
@@ -86,7 +86,7 @@ export class RemoteProcess implements MemberProcess {
         ? this.#onOurClock(message.line)
         : `${message.leftOut} lines were dropped because the connection to the host was too slow`
     if (text === undefined) return undefined
-    const atNs = 'line' in message ? this.#host.clock.toOurs(message.atNs) : 0
+    const atNs = 'line' in message ? this.#host.clock.toHarnessClock(message.atNs) : 0
     if (this.#output.push({ text, atNs } satisfies OutputLine)) return undefined
     this.#room = Promise.withResolvers()
     return this.#room.promise
@@ -110,7 +110,7 @@ export class RemoteProcess implements MemberProcess {
     try {
       const event = JSON.parse(line) as AgentEvent
       if (typeof event.timeNs !== 'number') return line
-      const translated = translateTimes(event, (timeNs) => this.#host.clock.toOurs(timeNs))
+      const translated = translateTimes(event, (timeNs) => this.#host.clock.toHarnessClock(timeNs))
       return translated && JSON.stringify(translated)
     } catch {
       return line

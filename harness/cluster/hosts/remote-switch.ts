@@ -92,8 +92,8 @@ export class RemoteSwitch implements VirtualSwitch, HostedProcess {
     return here
   }
 
-  toOurs(timeNs: number): number {
-    return this.#host.clock.toOurs(timeNs)
+  toHarnessClock(timeNs: number): number {
+    return this.#host.clock.toHarnessClock(timeNs)
   }
 
   get clockBoundNs(): number {

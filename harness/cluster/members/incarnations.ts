@@ -2,7 +2,7 @@
  * Adds incarnation numbers to member events from logs, which have none. Each gets the highest incarnation reported for
  * that member so far, for example by the packet observer.
  */
-import type { HeardEvent } from './member-rows.ts'
+import type { ReceivedEvent } from './member-rows.ts'
 
 export class Incarnations {
   readonly #newest = new Map<string, number>()
@@ -12,7 +12,7 @@ export class Incarnations {
   }
 
   /** The same event, with an incarnation if there is any. */
-  complete(event: HeardEvent): HeardEvent {
+  complete(event: ReceivedEvent): ReceivedEvent {
     if (event.event !== 'member') return event
     const { peer, incarnation } = event
     const newest = this.#newest.get(peer)

@@ -12,14 +12,14 @@ type MembersEvent = Extract<AgentEvent, { event: 'members' }>
 export type MemberRow = MembersEvent['rows'][number]
 
 /** Probe cycles, with their origin unless a member reported them itself. */
-export type HeardProbes = ProbesEvent & {
+export type ReceivedProbes = ProbesEvent & {
   readonly source?: RttSource
   /** The source does not show probes that got no answer. */
   readonly isAnsweredOnly?: boolean
 }
 
 /** The events that listeners get. */
-export type HeardEvent = Exclude<AgentEvent, MembersEvent | ProbesEvent> | HeardProbes
+export type ReceivedEvent = Exclude<AgentEvent, MembersEvent | ProbesEvent> | ReceivedProbes
 
 const states: ReadonlySet<unknown> = new Set(MEMBER_STATES)
 const reasons: ReadonlySet<unknown> = new Set(MEMBER_REASONS)

@@ -1,6 +1,6 @@
 /** Placement of a cluster's members: on ports of the loopback interface, or on the hosts of a virtual network. */
 import { availableParallelism } from 'node:os'
-import { takePorts, USUAL_BASE_PORT } from '../../machine/ports.ts'
+import { DEFAULT_BASE_PORT, takePorts } from '../../machine/ports.ts'
 import { addressOf } from '../../machine/socket-table.ts'
 import type { Members } from '../../network/conditions/conditions.ts'
 import type { VirtualNetwork } from '../../network/virtual-network.ts'
@@ -61,7 +61,7 @@ export function portsFrom(
   let next = basePort
   return async (count) => {
     const ports = await take(next, count)
-    next ??= ports[0] === USUAL_BASE_PORT ? USUAL_BASE_PORT : 0
+    next ??= ports[0] === DEFAULT_BASE_PORT ? DEFAULT_BASE_PORT : 0
     if (next !== 0) next += count
     return ports
   }
@@ -70,7 +70,7 @@ export function portsFrom(
 /** Gives each member its own virtual host, all with the same port. `startOn` starts programs on a switch's machine. */
 export function virtualHosts(
   network: VirtualNetwork,
-  port = USUAL_BASE_PORT,
+  port = DEFAULT_BASE_PORT,
   startOn: (switchIndex: number) => StartProgram = () => startHere,
 ): Place {
   const hosts = new Map<string, VirtualHost>()

@@ -11,7 +11,7 @@ import { isBetterSource, type RttSource } from '../../../analysis/records/round-
 import { monotonicEpochNs, nowNs } from '../../machine/now-ns.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import { hostOf } from '../../subjects/identity.ts'
-import type { HeardEvent, HeardProbes } from '../members/member-rows.ts'
+import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
 import { CycleInference, type MemberAt } from './cycle-inference.ts'
@@ -50,7 +50,7 @@ export class LiveObserver {
   /** The start of the latest cycle that each source has had exported. */
   readonly #exportedNs = new Map<RttSource, number>()
   #hasCaughtUp = false
-  #listener: (event: HeardEvent) => void = () => {}
+  #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
   constructor(options: LiveObserverOptions) {
@@ -95,13 +95,13 @@ export class LiveObserver {
     return this.source === undefined ? this.#inference?.withheld : undefined
   }
 
-  listen(listener: (event: HeardEvent) => void, memberAt: MemberAt): void {
+  listen(listener: (event: ReceivedEvent) => void, memberAt: MemberAt): void {
     this.#listener = listener
     this.#memberAt = memberAt
   }
 
   /** Takes note of an event from a member or its log. False for probe cycles from a source that is not in use. */
-  admits(event: HeardEvent): boolean {
+  admits(event: ReceivedEvent): boolean {
     if (event.event !== 'probes') return true
     const { source = 'events' } = event
     if (event.rows.length === 0) return source === this.#source
@@ -144,7 +144,7 @@ export class LiveObserver {
     this.#rhythms.set(host, withBatch(this.#rhythms.get(host) ?? NO_RHYTHM, [sentNs]))
   }
 
-  #pass(events: readonly HeardEvent[] = []): void {
+  #pass(events: readonly ReceivedEvent[] = []): void {
     for (const event of events) {
       if (event.event !== 'probes') {
         if (!this.#options.isOurs) this.#listener(event)
@@ -180,7 +180,7 @@ export class LiveObserver {
 }
 
 /** Events show only the prober's side of a cycle. */
-function reportedCycles({ agent, targets, rows }: HeardProbes): ObservedCycle[] {
+function reportedCycles({ agent, targets, rows }: ReceivedProbes): ObservedCycle[] {
   return rows.map(([cycle, target, intendedNs, sentNs, ackNs, outcome]) => {
     const atNs = outcome === 'timed-out' ? null : ackNs
     const isDirect = outcome === 'acked'

@@ -9,7 +9,7 @@ import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
-import type { HeardEvent, HeardProbes } from '../members/member-rows.ts'
+import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { type ObservedCycle, outcomeOf } from '../telemetry/cycle-spans.ts'
 import { PacketStatistics } from './packet-statistics.ts'
 
@@ -22,7 +22,7 @@ export class RunObserver {
   readonly #ip = new IpReader()
   readonly #observer: PacketObserver
   readonly #views: ViewTracker
-  readonly #events: HeardEvent[] = []
+  readonly #events: ReceivedEvent[] = []
   #frame = 0
   /** Whether the decoder has found a message in any datagram, or a ping in a stream. */
   hasDecoded = false
@@ -58,7 +58,7 @@ export class RunObserver {
     })
   }
 
-  take({ bytes, sentNs, arrivesNs }: SeenPacket): HeardEvent[] {
+  take({ bytes, sentNs, arrivesNs }: SeenPacket): ReceivedEvent[] {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     const seen = { sentNs, arrivesNs, capture: 0, frame: ++this.#frame }
     if (typeof packet === 'string') return []
@@ -72,7 +72,7 @@ export class RunObserver {
   }
 
   /** Returns the cycles that have their ack and would otherwise be reported with the next ping. */
-  report(nowNs: number): HeardEvent[] {
+  report(nowNs: number): ReceivedEvent[] {
     this.#observer.probes.closeAnswered(nowNs)
     return this.#events.splice(0)
   }
@@ -84,7 +84,7 @@ export class RunObserver {
   }
 }
 
-export function probesEvent(cycle: ObservedCycle, timeNs: number): HeardProbes {
+export function probesEvent(cycle: ObservedCycle, timeNs: number): ReceivedProbes {
   const {
     prober: agent,
     target,
@@ -95,10 +95,16 @@ export function probesEvent(cycle: ObservedCycle, timeNs: number): HeardProbes {
   return { event: 'probes', agent, timeNs, targets: [target], rows: [row] }
 }
 
-function viewEvents({ observer: agent, update, atNs, reason, previous }: ViewEvent): HeardEvent[] {
+function viewEvents({
+  observer: agent,
+  update,
+  atNs,
+  reason,
+  previous,
+}: ViewEvent): ReceivedEvent[] {
   const { member: peer, status: state, incarnation, by } = update
   const about = { agent, timeNs: atNs, peer }
-  const change: HeardEvent = {
+  const change: ReceivedEvent = {
     event: 'member',
     ...about,
     state,
@@ -107,7 +113,7 @@ function viewEvents({ observer: agent, update, atNs, reason, previous }: ViewEve
     ...(by !== undefined && { by }),
   }
   if (previous?.status !== 'suspect') return [change]
-  const ended: HeardEvent = {
+  const ended: ReceivedEvent = {
     event: 'suspicion',
     ...about,
     incarnation: previous.incarnation,

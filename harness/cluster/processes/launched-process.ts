@@ -23,7 +23,7 @@ import {
   type StartProgram,
   startHere,
 } from '../members/member-process.ts'
-import { type HeardEvent, memberLines } from '../members/member-rows.ts'
+import { memberLines, type ReceivedEvent } from '../members/member-rows.ts'
 import { type ParsedLine, parseAgentLine } from '../members/parse-agent-line.ts'
 import { PeerLives } from '../members/peer-lives.ts'
 import { PlainLogError, startupAdvice } from './startup-advice.ts'
@@ -45,7 +45,7 @@ export interface ProcessObserver {
   /** Called for every line, events or not. The process cannot write more until this resolves. */
   line?(process: LaunchedProcess, text: string, isEvent: boolean): void | Promise<void>
   /** `member` events give the state of an address, whatever lives it has had. */
-  event?(process: LaunchedProcess, event: HeardEvent): void
+  event?(process: LaunchedProcess, event: ReceivedEvent): void
   /** Every `member` event as the member reported it, per identity. Called before `event`. */
   report?(process: LaunchedProcess, line: MemberLine): void
   /** A message that the user should see while waiting. */

@@ -12,7 +12,7 @@ import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
 import { Incarnations } from '../members/incarnations.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
 import { MemberNames } from '../members/member-names.ts'
-import type { HeardEvent } from '../members/member-rows.ts'
+import type { ReceivedEvent } from '../members/member-rows.ts'
 import { loopback, type Place } from '../members/place.ts'
 import { type PeerView, ReportedViews } from '../members/reported-views.ts'
 import { MemberViews } from '../members/views.ts'
@@ -36,7 +36,7 @@ export const REPORT_MS_MAX = 2000
 /** The agents of one process join one after the other, so the join deadline grows with their number. */
 const JOIN_MS_PER_AGENT = 200
 /** The events that can change a condition that a caller waits for. Probe cycles come by the thousand, and cannot. */
-const STATE_EVENTS: ReadonlySet<HeardEvent['event']> = new Set([
+const STATE_EVENTS: ReadonlySet<ReceivedEvent['event']> = new Set([
   'joined',
   'member',
   'stats',
@@ -339,7 +339,7 @@ export class ProcessCluster implements Cluster {
   }
 
   /** Takes an event inferred from packets, unless it is known already or could be about another life of the peer. */
-  #takePacketEvent(event: HeardEvent): void {
+  #takePacketEvent(event: ReceivedEvent): void {
     const process = this.#slots.get(event.agent)?.process
     // Inferred cycles come seconds late, so their member may be gone.
     if (process === undefined || (!process.isRunning && event.event !== 'probes')) return
@@ -352,7 +352,7 @@ export class ProcessCluster implements Cluster {
     if (!isRepeated) this.#take(process, event)
   }
 
-  #take(one: LaunchedProcess, received: HeardEvent): void {
+  #take(one: LaunchedProcess, received: ReceivedEvent): void {
     const event = this.#incarnations.complete(received)
     if (event.event === 'member') this.views.take(event)
     if (event.event === 'error' && event.fatal) {

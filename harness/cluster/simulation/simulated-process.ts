@@ -1,11 +1,11 @@
 /** Stands in for the process of a simulated member, which the run record expects. */
 import type { MemberLine } from '../../../agent/contract.ts'
 import type { Exit } from '../../machine/command.ts'
-import type { HeardEvent } from '../members/member-rows.ts'
+import type { ReceivedEvent } from '../members/member-rows.ts'
 
 /** Receives what simulated members would have printed, as a `ProcessObserver` does for real ones. */
 export type SimulationObserver = {
-  event(process: SimulatedProcess, event: HeardEvent): void
+  event(process: SimulatedProcess, event: ReceivedEvent): void
   report?(process: SimulatedProcess, line: MemberLine): void
 }
 

@@ -13,7 +13,7 @@ import {
   holdersOf,
   socketsElsewhere,
 } from '../../machine/port-owner.ts'
-import { isOpenToUs, type ProcessInfo, readProcess } from '../../machine/process-info.ts'
+import { canInspectProcess, type ProcessInfo, readProcess } from '../../machine/process-info.ts'
 import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
@@ -103,7 +103,7 @@ function addressAmong(sockets: readonly BoundSocket[]): string | undefined {
 }
 
 function requireOpen({ pid, uid }: ProcessInfo): void {
-  if (isOpenToUs(pid)) return
+  if (canInspectProcess(pid)) return
   // It may have ended since it was found.
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
   throw new UserError(`no permission to inspect process ${pid}, which belongs to user ${uid}`, {

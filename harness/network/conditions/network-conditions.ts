@@ -56,7 +56,7 @@ export class NetworkConditions<Packet> {
   /** The longest transit time of any packet. Infinity while any fault other than a uniform delay is active. */
   longestMs = 0
   /** Whether any member is a slow receiver. */
-  isAnybodyStarved = false
+  hasSlowReceiver = false
   readonly #links = new Map<string, Link>()
   readonly #inboxes = new Map<string, Inbox<Packet>>()
 
@@ -187,7 +187,7 @@ export class NetworkConditions<Packet> {
       !this.isKeeping &&
       isDeepStrictEqual(this.#everywhere, { ...NO_FAULTS, delayMs, jitterMs })
     this.longestMs = isDelayAlone ? delayMs + jitterMs : Number.POSITIVE_INFINITY
-    this.isAnybodyStarved = all.some(({ conditions }) => conditions.starvedMs)
+    this.hasSlowReceiver = all.some(({ conditions }) => conditions.starvedMs)
     for (const [member, inbox] of this.#inboxes) {
       const starvedMs = this.#starvedMs(member)
       if (starvedMs !== inbox.starvedMs) inbox.starve(starvedMs, nowMs)

@@ -34,7 +34,11 @@ const LOST: Fate = { arrives: false, because: 'lost' }
 const QUEUE_FULL: Fate = { arrives: false, because: 'queue full' }
 
 /** The fate of a packet sent at `nowMs`, without queueing behind other packets. */
-export function fateAlone(conditions: LinkConditions, random: () => number, nowMs: number): Fate {
+export function unqueuedFate(
+  conditions: LinkConditions,
+  random: () => number,
+  nowMs: number,
+): Fate {
   // Every packet draws four numbers, so that the n-th packet gets the same ones under any conditions.
   const lossDraw = random()
   const delayDraw = random()
@@ -70,7 +74,7 @@ export class Link {
   /** The fate of the next packet, which is sent at `nowMs`. */
   fate(sizeBytes: number, nowMs: number, protocol?: Protocol): Fate {
     const conditions = this.#conditions(protocol, sizeBytes)
-    const alone = fateAlone(conditions, this.#randomAt(nowMs), nowMs)
+    const alone = unqueuedFate(conditions, this.#randomAt(nowMs), nowMs)
     if (!alone.arrives) return alone
     const waitsMs = this.#leavesMs(sizeBytes, nowMs, conditions.bytesPerSecond) - nowMs
     if (waitsMs > QUEUE_MS_MAX) return QUEUE_FULL

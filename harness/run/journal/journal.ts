@@ -6,7 +6,7 @@
 import { join } from 'node:path'
 import { formatBytes } from '../../../analysis/formatting/format.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { HeardEvent } from '../../cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { readProcess } from '../../machine/process-info.ts'
@@ -30,7 +30,7 @@ type Run = {
   readonly measurement: Measurement
   readonly nowMs: number
   readonly convergenceS: number | null
-  listener: ((process: MeasuredProcess, event: HeardEvent) => void) | undefined
+  listener: ((process: MeasuredProcess, event: ReceivedEvent) => void) | undefined
   faults(): RunRecord['faults']
 }
 
@@ -42,7 +42,7 @@ export type ProcessState = Omit<MeasuredProcess, 'describeEnd'> & {
 
 /** The lines after the header. Processes are numbered in order of appearance. */
 export type JournalEntry =
-  | { readonly process: number; readonly event: HeardEvent }
+  | { readonly process: number; readonly event: ReceivedEvent }
   | { readonly process: number; readonly state: ProcessState }
   | { readonly phase: Pick<Measurement, 'beganAtNs' | 'endedAtNs' | 'isFrozen'> }
   | { readonly faults: RunRecord['faults'] }

@@ -8,7 +8,7 @@ import { outagesOf } from '../../../analysis/metrics/detection/outages.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { Warning } from '../../../analysis/records/run-record.ts'
-import type { HeardEvent } from '../../cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'
 import { jsonObject } from '../../machine/json-object.ts'
@@ -141,7 +141,7 @@ class ReportTimes {
   #source: RttSource = 'events'
   #latestCycleNs = 0
 
-  take(process: number, event: HeardEvent): void {
+  take(process: number, event: ReceivedEvent): void {
     if (event.event === 'probes') {
       this.#source = event.source ?? 'events'
       this.#latestCycleNs = Math.max(this.#latestCycleNs, event.timeNs)

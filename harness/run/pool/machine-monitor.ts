@@ -4,7 +4,7 @@ import type { Delay } from '../../../analysis/records/cpu-delay.ts'
 import { findCpuQuota } from '../../machine/cpu-quota.ts'
 import { readCpuTime } from '../../machine/cpu-time.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { TICKS_PER_SECOND_USUALLY } from '../../machine/process-sampler.ts'
+import { DEFAULT_TICKS_PER_SECOND } from '../../machine/process-sampler.ts'
 
 const TICK_MS = 50
 const COUNTERS_EVERY_MS = 1000
@@ -50,7 +50,7 @@ export class MachineMonitor implements Disposable {
     return {
       atMs: performance.now(),
       usedMs: (user + system) / 1000,
-      steal: readCpuTime(TICKS_PER_SECOND_USUALLY)?.stolenS,
+      steal: readCpuTime(DEFAULT_TICKS_PER_SECOND)?.stolenS,
       throttling: this.#quota?.throttledS(),
     }
   }

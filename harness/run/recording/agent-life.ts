@@ -88,7 +88,7 @@ export class AgentLife {
 }
 
 /** Datagram errors within the window, by reason. */
-export function mishapsOf(
+export function datagramErrorsOf(
   lives: readonly AgentLife[],
   what: 'malformed' | 'sendErrors',
 ): Record<string, number> {

@@ -1,7 +1,7 @@
 /** The per-agent metrics of a record. A restarted agent has one entry that covers all its processes. */
 import type { AgentRecord } from '../../../analysis/records/run-record.ts'
 import type { CostSampler, ProcessUsage } from '../../machine/process-sampler.ts'
-import { type AgentLife, mishapsOf } from './agent-life.ts'
+import { type AgentLife, datagramErrorsOf } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 import type { Witnessed } from './witnessed.ts'
 
@@ -39,8 +39,8 @@ export function agentRecords(
         ? {
             sent: trafficOf(lives, 'sent'),
             received: trafficOf(lives, 'received'),
-            malformed: mishapsOf(lives, 'malformed'),
-            sendErrors: mishapsOf(lives, 'sendErrors'),
+            malformed: datagramErrorsOf(lives, 'malformed'),
+            sendErrors: datagramErrorsOf(lives, 'sendErrors'),
           }
         : (seen?.messages ?? null),
       cpuCores:

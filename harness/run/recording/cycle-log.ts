@@ -14,7 +14,7 @@ import {
 import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { HeardProbes } from '../../cluster/members/member-rows.ts'
+import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
 import { SegmentJoin } from './segment-join.ts'
 
 type AnswersEvent = Extract<AgentEvent, { event: 'answers' }>
@@ -86,7 +86,7 @@ export class CycleLog {
     return outcomes
   }
 
-  take(event: HeardProbes, { beganAtNs, endedAtNs, isFrozen }: MeasuredPart): void {
+  take(event: ReceivedProbes, { beganAtNs, endedAtNs, isFrozen }: MeasuredPart): void {
     const { source = 'events', isAnsweredOnly = false } = event
     if (source !== (this.source ?? source)) this.clear()
     this.source = source

@@ -22,10 +22,10 @@ import { withSpans } from './cycle-spans.ts'
 import { Parts } from './parts.ts'
 import {
   leftOut,
-  metStrangers,
   packetsLeftOut,
-  refusedReports,
+  refusedTelemetryWarnings,
   runWarnings,
+  unknownMemberWarnings,
 } from './run-warnings.ts'
 import { stallWarnings } from './stalls.ts'
 
@@ -108,8 +108,8 @@ async function completeRecord(facts: MeasuredFacts): Promise<RunRecord> {
     ...stallWarnings(record, measurement),
     ...(await runWarnings(record, measurement, facts.unaccounted)),
     ...packetsLeftOut(facts.networkUsage),
-    ...metStrangers(views.strangers),
-    ...refusedReports(facts.strangersRefused),
+    ...unknownMemberWarnings(views.strangers),
+    ...refusedTelemetryWarnings(facts.strangersRefused),
     ...leftOut(measurement, facts.capturesLeftOut),
     ...parts.missing,
   ]

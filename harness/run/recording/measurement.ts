@@ -7,7 +7,7 @@ import type { AgentEvent } from '../../../agent/contract.ts'
 import { type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { ProbeCounts } from '../../../analysis/records/run-record.ts'
-import type { HeardProbes } from '../../cluster/members/member-rows.ts'
+import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
 import { AccuserLog, type CpuWaitOf } from './accuser-log.ts'
 import { AgentLife, type MeasuredProcess } from './agent-life.ts'
 import { CycleLog } from './cycle-log.ts'
@@ -179,7 +179,7 @@ export class Measurement {
     return (this.cycles.source ?? 'events') === 'events'
   }
 
-  #takeProbes(life: AgentLife, event: HeardProbes): void {
+  #takeProbes(life: AgentLife, event: ReceivedProbes): void {
     if (event.source === undefined) for (const row of event.rows) life.takeRow(row[3])
     if (event.source !== 'inferred')
       life.probeRhythm = withBatch(

@@ -9,7 +9,7 @@ import { Receiver } from '../../cluster/telemetry/receiver.ts'
 import type { UserError } from '../../machine/errors.ts'
 import { Capture } from '../../machine/files/capture.ts'
 import type { RunFolders } from '../../records/store/store.ts'
-import type { CaptureRoom } from './capture-room.ts'
+import type { CaptureBudget } from './capture-budget.ts'
 
 export class RunCaptures implements AsyncDisposable {
   /** Undefined when agents send telemetry elsewhere, or none. */
@@ -18,14 +18,14 @@ export class RunCaptures implements AsyncDisposable {
   readonly failed: Promise<never>
   #captures: readonly [Capture, ...Capture[]]
   #stack: AsyncDisposableStack
-  #room: CaptureRoom
+  #room: CaptureBudget
   #openedAtMs = performance.now()
 
   /** `receives`: start an OTLP receiver for the agents. */
   static async open(
     folders: RunFolders,
     receives: boolean,
-    room: CaptureRoom,
+    room: CaptureBudget,
   ): Promise<RunCaptures> {
     await using stack = new AsyncDisposableStack()
     const events = stack.use(new Capture(join(folders.traces, OUTPUT_FILE)))
@@ -46,7 +46,7 @@ export class RunCaptures implements AsyncDisposable {
     stack: AsyncDisposableStack,
     captures: readonly [Capture, ...Capture[]],
     receiver: Receiver | undefined,
-    room: CaptureRoom,
+    room: CaptureBudget,
   ) {
     this.#stack = stack
     this.#room = room

@@ -9,7 +9,7 @@ import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../records/png.ts'
 import { adapterWarnings } from '../adapter-warnings.ts'
-import { type MeasuredProcess, mishapsOf } from './agent-life.ts'
+import { datagramErrorsOf, type MeasuredProcess } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
 /** Further names are only counted. */
@@ -95,7 +95,7 @@ export function silentAgents(agents: readonly string[], when: 'began' | 'ended')
   ]
 }
 
-export function metStrangers(strangers: readonly string[]): Warning[] {
+export function unknownMemberWarnings(strangers: readonly string[]): Warning[] {
   if (strangers.length === 0) return []
   return [
     {
@@ -108,7 +108,7 @@ export function metStrangers(strangers: readonly string[]): Warning[] {
 }
 
 /** Refused telemetry does not affect the metrics, but its sender can reach this machine. */
-export function refusedReports(count: number): Warning[] {
+export function refusedTelemetryWarnings(count: number): Warning[] {
   if (count === 0) return []
   return [
     {
@@ -135,7 +135,7 @@ function slowTransport({ agentErrors }: Measurement): Warning[] {
 
 /** A ping that could not be sent still times out, and its target is suspected. */
 function refusedSends({ lives }: Measurement): Warning[] {
-  const refused = Object.entries(mishapsOf(lives, 'sendErrors'))
+  const refused = Object.entries(datagramErrorsOf(lives, 'sendErrors'))
   if (refused.length === 0) return []
   const count = refused.reduce((sum, [, each]) => sum + each, 0)
   const reasons = refused.map(([code, each]) => `${formatCount(each)} ${code}`)

@@ -3,11 +3,11 @@
  * member that held that state, as it does for the packet observer.
  */
 import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
-import type { HeardEvent } from '../../cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
 import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
 
-type MemberEvent = Extract<HeardEvent, { event: 'member' }>
+type MemberEvent = Extract<ReceivedEvent, { event: 'member' }>
 
 /** The reasons for a state change that a member makes by itself, without having received an update. */
 const LOCAL_REASONS: ReadonlySet<MemberEvent['why']> = new Set([
@@ -23,7 +23,7 @@ export class UpdateAges {
   readonly #ages = noAges()
 
   /** Ages are recorded only if `isMeasured` is true. */
-  take(event: HeardEvent, isMeasured: boolean): void {
+  take(event: ReceivedEvent, isMeasured: boolean): void {
     if (event.event === 'ready') this.#joining.add(event.agent)
     else if (event.event === 'joined') this.#joining.delete(event.agent)
     else if (event.event === 'member') this.#takeChange(event, isMeasured)

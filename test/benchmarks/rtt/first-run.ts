@@ -12,7 +12,7 @@ import {
   parseRunRecord,
   summarizeLatency,
 } from '../../../analysis/index.ts'
-import { bystandersStandBack } from '../../../harness/machine/bystanders.ts'
+import { deprioritizeBystanders } from '../../../harness/machine/bystanders.ts'
 import { collectGarbage } from '../../../harness/machine/collect-garbage.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -46,7 +46,7 @@ export async function firstRun(plan: FirstRunPlan): Promise<void> {
   const measured: Record<Arm, Measured[]> = { npx: [], C: [] }
   const measure = { npx: () => measureRun(plan), C: () => measureC(plan, random) }
   // This process and the npm that started it only wait as well, so they are kept out of the measurement's way.
-  using _bystanders = bystandersStandBack()
+  using _bystanders = deprioritizeBystanders()
   for (let run = 1; run <= plan.runs; run++) {
     for (const arm of shuffled(['npx', 'C'] as const, random)) {
       console.error(`${run} of ${plan.runs}: ${arm}`)

@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { bystandersStandBack } from '../../../harness/machine/bystanders.ts'
+import { deprioritizeBystanders } from '../../../harness/machine/bystanders.ts'
 import { findProgram, runCommand } from '../../../harness/machine/command.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -69,7 +69,7 @@ describe('deprioritizing idle processes during a measurement', { skip: FAST_PATH
 
   test('lowers the harness itself, but not the children that it starts meanwhile', async () => {
     assert.deepEqual(policiesOf(process.pid), [0])
-    const bystanders = bystandersStandBack()
+    const bystanders = deprioritizeBystanders()
     assert.deepEqual(policiesOf(process.pid), [3])
     const { stdout } = await runCommand('cat', ['/proc/self/stat'])
     assert.equal(stdout.split(' ')[40], '0')

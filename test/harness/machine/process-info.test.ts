@@ -4,8 +4,8 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { describe, type TestContext, test } from 'node:test'
 import {
+  canInspectProcess,
   descendantsOf,
-  isOpenToUs,
   killProcess,
   readProcess,
   readThreads,
@@ -36,14 +36,14 @@ describe('a process', () => {
     const threads = readThreads(process.pid)
     const other = threads.find(({ tid }) => tid !== process.pid)
     assert.deepEqual(readProcess(other?.tid ?? 0), self)
-    assert.equal(isOpenToUs(process.pid), true)
+    assert.equal(canInspectProcess(process.pid), true)
   })
 
   test('that does not exist yields an empty result', () => {
     assert.equal(readProcess(2 ** 30), undefined)
     assert.deepEqual(readThreads(2 ** 30), [])
     assert.deepEqual(descendantsOf(2 ** 30), [])
-    assert.equal(isOpenToUs(2 ** 30), false)
+    assert.equal(canInspectProcess(2 ** 30), false)
   })
 
   test('has descendants, and they can be ended', async (t) => {

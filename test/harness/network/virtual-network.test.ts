@@ -253,7 +253,7 @@ describe('a virtual network', { skip }, () => {
         return null as never
       },
       forward: async () => '',
-      toOurs: (timeNs) => timeNs,
+      toHarnessClock: (timeNs) => timeNs,
       clockBoundNs: 0,
       [Symbol.asyncDispose]: async () => {},
     })

@@ -1,6 +1,6 @@
 /** Shared types and helpers for repeating published experiments with simulated members. */
 import { configFrom, type PresetName, type ProtocolConfig } from '../../../agent/index.ts'
-import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import type { Conditions } from '../../../harness/network/conditions/conditions.ts'
 
@@ -25,7 +25,7 @@ export type Setup = {
 
 export async function clusterOf(
   { nodes, seed, preset, knobs = {}, weather }: Setup,
-  heard: (event: HeardEvent) => void = () => {},
+  heard: (event: ReceivedEvent) => void = () => {},
 ): Promise<SimulatedCluster> {
   const options = { nodes, seed, protocol: configFrom(preset, knobs) }
   const cluster = new SimulatedCluster(options, (_, event) => heard(event))

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { supersedes } from '../../../agent/index.ts'
 import { areFarApart } from '../../../agent/protocol/precedence.ts'
-import type { HeardEvent } from '../../../harness/cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../../harness/cluster/members/member-rows.ts'
 
-type Told = Extract<HeardEvent, { event: 'member' }>
+type Told = Extract<ReceivedEvent, { event: 'member' }>
 
 export class Laws {
   /** The latest state change by observer and peer, since the observer last started. */
@@ -12,7 +12,7 @@ export class Laws {
   /** Event counts, which reveal a run in which nothing happened. */
   readonly seen = { suspicions: 0, deaths: 0, refutations: 0, cycles: 0 }
 
-  take(event: HeardEvent): void {
+  take(event: ReceivedEvent): void {
     if (event.event === 'ready') this.#views.delete(event.agent)
     if (event.event === 'member') this.#check(event)
     if (event.event === 'probes') this.seen.cycles += event.rows.length

@@ -8,14 +8,14 @@ import type { Input } from '../../../../agent/protocol/input.ts'
 import { LIMITS } from '../../../../agent/protocol/limits.ts'
 import { Roster } from '../../../../agent/protocol/roster.ts'
 import { seededRandom } from '../../../../agent/runtime/random.ts'
-import { expectShortLives } from '../../../machine/collect-garbage.ts'
+import { tuneHeapForSimulation } from '../../../machine/collect-garbage.ts'
 import { refuse } from '../../../machine/option.ts'
 import { NEVER } from '../../../machine/wait.ts'
 import type { Conditions } from '../../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../../network/virtual-network.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../../members/cluster.ts'
 import { MemberNames } from '../../members/member-names.ts'
-import type { HeardEvent } from '../../members/member-rows.ts'
+import type { ReceivedEvent } from '../../members/member-rows.ts'
 import type { PeerView } from '../../members/reported-views.ts'
 import { MemberViews } from '../../members/views.ts'
 import type { SimulatedProcess } from '../simulated-process.ts'
@@ -35,7 +35,7 @@ export type SimulationOptions = {
 }
 
 /** Receives the members' events, as if they had printed them. */
-export type MemberEventListener = (process: SimulatedProcess, event: HeardEvent) => void
+export type MemberEventListener = (process: SimulatedProcess, event: ReceivedEvent) => void
 
 const PORT = 9000
 /** A paced simulation is watched live, so its members report after every cycle. */
@@ -73,7 +73,7 @@ export class SimulatedCluster implements Cluster {
 
   /** The members start as a converged cluster. */
   constructor(options: SimulationOptions, listener: MemberEventListener) {
-    expectShortLives()
+    tuneHeapForSimulation()
     this.#options = options
     this.#listener = listener
     this.#cyclesPerReport = options.isPaced ? CYCLES_PER_REPORT_WATCHED : CYCLES_PER_REPORT
@@ -253,7 +253,7 @@ export class SimulatedCluster implements Cluster {
     this.#time.changed()
   }
 
-  #takeView(event: Extract<HeardEvent, { event: 'member' }>): void {
+  #takeView(event: Extract<ReceivedEvent, { event: 'member' }>): void {
     this.views.take(event)
     const member = this.#members.get(event.peer)
     if (member !== undefined) member.isDisputed = true

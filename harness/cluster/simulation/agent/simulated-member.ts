@@ -12,7 +12,7 @@ import { ContractLines } from '../../../../agent/runtime/contract-lines.ts'
 import { implementation } from '../../../../agent/runtime/implementation.ts'
 import { messageSizeBytes } from '../../../../agent/wire/message-size.ts'
 import { updateSizeBytes } from '../../../../agent/wire/update-codec.ts'
-import type { HeardEvent } from '../../members/member-rows.ts'
+import type { ReceivedEvent } from '../../members/member-rows.ts'
 import { SimulatedProcess } from '../simulated-process.ts'
 import type { TrafficTable } from './traffic-table.ts'
 
@@ -72,7 +72,7 @@ export class SimulatedMember {
   readonly #swim: Swim
   readonly #lines: ContractLines
   readonly #traffic: TrafficTable
-  readonly #emit: (event: HeardEvent) => void
+  readonly #emit: (event: ReceivedEvent) => void
   readonly #applyEffect: MemberOptions['applyEffect']
   readonly #cyclesPerReport: number
   #cycles = 0
@@ -80,7 +80,7 @@ export class SimulatedMember {
   #lastRedundant: MemberUpdate | undefined
   #isQuiet = false
 
-  constructor(options: MemberOptions, emit: (event: HeardEvent) => void) {
+  constructor(options: MemberOptions, emit: (event: ReceivedEvent) => void) {
     const { address, seeds, roster, protocol, random } = options
     this.address = address
     this.number = options.number

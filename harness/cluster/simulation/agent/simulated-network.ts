@@ -9,7 +9,7 @@ import {
   NetworkConditions,
   type PacketHeader,
 } from '../../../network/conditions/network-conditions.ts'
-import { type Fate, fateAlone, Link } from '../../../network/conditions/packet-fate.ts'
+import { type Fate, Link, unqueuedFate } from '../../../network/conditions/packet-fate.ts'
 import type { SimulatedMember } from './simulated-member.ts'
 
 type Packet = {
@@ -70,8 +70,8 @@ export class SimulatedNetwork {
 
   /** Whether no packet is in flight, and any packet would be delivered promptly and exactly once. */
   get isCalm(): boolean {
-    const { longestMs, isAnybodyStarved } = this.#conditions
-    const isPlain = longestMs < Number.POSITIVE_INFINITY && !isAnybodyStarved
+    const { longestMs, hasSlowReceiver } = this.#conditions
+    const isPlain = longestMs < Number.POSITIVE_INFINITY && !hasSlowReceiver
     return isPlain && this.nextMs() === Number.POSITIVE_INFINITY
   }
 
@@ -195,12 +195,12 @@ export class SimulatedNetwork {
     const conditions = this.#conditions.between(from.address, to.address, 'udp')
     const isWaiting = conditions.bytesPerSecond !== Number.POSITIVE_INFINITY
     if (isWaiting || this.isKeeping || !this.#isOpen(to)) return undefined
-    return fateAlone(conditions, this.#randomFor(from, to, nowMs), nowMs)
+    return unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
   }
 
   /** Whether the member reads an arriving packet at once. */
   #isOpen(member: SimulatedMember): boolean {
-    const isOpenToAll = !this.#conditions.isAnybodyStarved && !this.#inFlight.isHeldUp
+    const isOpenToAll = !this.#conditions.hasSlowReceiver && !this.#inFlight.isHeldUp
     return isOpenToAll || this.#inbox(member).isOpen
   }
 
@@ -227,7 +227,7 @@ export class SimulatedNetwork {
     // Without a rate limit, packets could only overtake each other, and two are rarely in flight between one pair.
     const fate =
       conditions.bytesPerSecond === Number.POSITIVE_INFINITY
-        ? fateAlone(conditions, this.#randomFor(from, to, nowMs), nowMs)
+        ? unqueuedFate(conditions, this.#randomFor(from, to, nowMs), nowMs)
         : this.#link(from, to, nowMs).fate(sizeBytes, nowMs, protocol)
     this.#count(from, to, nowMs)
     if (!fate.arrives) this.#conditions.countDrop(headerOf(from, to, protocol), fate)

@@ -5,7 +5,7 @@ import {
   highestRtts,
   rangeOf,
   rttBuckets,
-  someWith,
+  sampleWithOutcome,
 } from '../../../../analysis/metrics/latency/time-buckets.ts'
 import { ProbeTableBuilder } from '../../../../analysis/records/probe-table-builder.ts'
 
@@ -56,7 +56,7 @@ describe('buckets of time', () => {
     assert.deepEqual([bucket?.count, bucket?.relayed, bucket?.timedOut], [1, 1, 0])
     assert.equal(bucket?.maxS, 1)
     assert.deepEqual(highestRtts(table, 10), { rows: [0], left: 0 })
-    assert.deepEqual(someWith(table, 'acked-indirect', 10), { rows: [1], left: 0 })
+    assert.deepEqual(sampleWithOutcome(table, 'acked-indirect', 10), { rows: [1], left: 0 })
   })
 
   test('have a p99 only where it is not the maximum', () => {
@@ -95,8 +95,8 @@ test('the highest RTTs are picked, and those left out are counted', () => {
 
 test('time-outs are thinned evenly', () => {
   const table = tableOf(Array.from({ length: 10 }, (_, index) => [index, Number.NaN] as const))
-  assert.deepEqual(someWith(table, 'timed-out', 5), { rows: [0, 2, 4, 6, 8], left: 5 })
-  assert.equal(someWith(table, 'timed-out', 10).rows.length, 10)
+  assert.deepEqual(sampleWithOutcome(table, 'timed-out', 5), { rows: [0, 2, 4, 6, 8], left: 5 })
+  assert.equal(sampleWithOutcome(table, 'timed-out', 10).rows.length, 10)
 })
 
 test('the range is the measured part, stretched to rows beyond it', () => {

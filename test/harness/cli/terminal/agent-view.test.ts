@@ -3,15 +3,15 @@ import { describe, test } from 'node:test'
 import { AgentView } from '../../../../harness/cli/terminal/agent-view.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
 import { paintText } from '../../../../harness/cli/terminal/paint-text.ts'
-import type { HeardEvent } from '../../../../harness/cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../../../harness/cluster/members/member-rows.ts'
 
 const common = { agent: 'a:1', timeNs: 1 }
 
-function member(peer: string, state: 'alive' | 'suspect' | 'dead' | 'left'): HeardEvent {
+function member(peer: string, state: 'alive' | 'suspect' | 'dead' | 'left'): ReceivedEvent {
   return { event: 'member', ...common, peer, state, incarnation: 0, why: 'gossip' }
 }
 
-function probes(...rttsNs: readonly (number | null)[]): HeardEvent {
+function probes(...rttsNs: readonly (number | null)[]): ReceivedEvent {
   const rows = rttsNs.map(
     (rttNs, cycle) =>
       [
@@ -29,7 +29,7 @@ function probes(...rttsNs: readonly (number | null)[]): HeardEvent {
 describe("an agent's live view", () => {
   test('prints its start, and changes as they happen', () => {
     const view = new AgentView(plain)
-    const told = (event: HeardEvent) => view.take(event).map((text) => paintText(text, plain))
+    const told = (event: ReceivedEvent) => view.take(event).map((text) => paintText(text, plain))
     const implementation = { name: 'swimbench', version: '0.1.0' }
     const ready = {
       event: 'ready',

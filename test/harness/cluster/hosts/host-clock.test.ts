@@ -34,7 +34,7 @@ describe('the clock of a host', () => {
         let lastNs = Number.NEGATIVE_INFINITY
         for (const way of waysNs.slice(10)) {
           for (const atNs of [nowNs + 1000, nowNs + EVERY_NS / 2, nowNs + EVERY_NS]) {
-            const translated = clock.toOurs(theirs(atNs))
+            const translated = clock.toHarnessClock(theirs(atNs))
             assert.ok(translated > lastNs, 'time went backwards')
             assert.ok(Math.abs(translated - atNs) <= clock.boundNs + 1, 'it is further off')
             lastNs = translated
@@ -51,9 +51,9 @@ describe('the clock of a host', () => {
     const clock = new HostClock()
     clock.take(0, 1000, 100)
     clock.adjust(EVERY_NS)
-    const before = clock.toOurs(900)
+    const before = clock.toHarnessClock(900)
     clock.take(EVERY_NS, EVERY_NS + 2000, EVERY_NS + 10)
     clock.adjust(EVERY_NS)
-    assert.equal(clock.toOurs(900), before)
+    assert.equal(clock.toHarnessClock(900), before)
   })
 })

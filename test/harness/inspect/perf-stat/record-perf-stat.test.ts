@@ -8,7 +8,7 @@ import {
   recordPerfStat,
 } from '../../../../harness/inspect/perf-stat/record-perf-stat.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
-import { isOpenToUs } from '../../../../harness/machine/process-info.ts'
+import { canInspectProcess } from '../../../../harness/machine/process-info.ts'
 import { resolveCapture } from '../../../../harness/records/store/store.ts'
 import { startAgent } from '../../../support/agent-child.ts'
 import { perfMissing } from '../../../support/perf-missing.ts'
@@ -59,7 +59,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     assert.deepEqual((await resolveCapture('latest', options.resultsDir)).record, record)
     assert.deepEqual(await readdir(folders.traces), ['perf-stat.csv'])
     assert.match(await readFile(join(folders.results, 'report.md'), 'utf8'), /task clock/)
-    assert.equal(isOpenToUs(agent.pid), true)
+    assert.equal(canInspectProcess(agent.pid), true)
   })
 
   test('knows the probe cycles of an agent that it starts, and ends it', async (t) => {
@@ -74,7 +74,7 @@ describe('perf stat', { skip: PERF_MISSING }, () => {
     const [clock] = record.perfStat.counters
     assert.equal(clock?.perCycle, Number(clock?.value) / Number(record.perfStat.cycles))
     assert.ok(Number(record.perfStat.cycles) >= 1)
-    assert.equal(isOpenToUs(record.target.pid), false)
+    assert.equal(canInspectProcess(record.target.pid), false)
   })
 
   test('says that an agent which is alone was idle', async (t) => {

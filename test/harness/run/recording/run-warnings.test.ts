@@ -4,9 +4,9 @@ import { verdictOf } from '../../../../analysis/reports/run/run-verdict.ts'
 import type { Measurement } from '../../../../harness/run/recording/measurement.ts'
 import {
   leftOut,
-  metStrangers,
-  refusedReports,
+  refusedTelemetryWarnings,
   runWarnings,
+  unknownMemberWarnings,
 } from '../../../../harness/run/recording/run-warnings.ts'
 import {
   A,
@@ -71,19 +71,19 @@ describe('a run gets', () => {
   })
 
   test('a warning that names the first addresses which it did not start', () => {
-    assert.deepEqual(metStrangers([]), [])
-    const [few] = metStrangers(['x:1'])
+    assert.deepEqual(unknownMemberWarnings([]), [])
+    const [few] = unknownMemberWarnings(['x:1'])
     assert.match(few?.message ?? '', /^agents listed 1 address as .*: x:1$/)
     const many = Array.from({ length: 5900 }, (_, index) => `x:${index}`)
     assert.match(
-      metStrangers(many)[0]?.message ?? '',
+      unknownMemberWarnings(many)[0]?.message ?? '',
       /5,900 addresses .*: x:0, x:1, x:2 and 5,897 more$/,
     )
   })
 
   test('a warning for telemetry from other processes', () => {
-    assert.deepEqual(refusedReports(0), [])
-    assert.match(refusedReports(2)[0]?.message ?? '', /^2 requests .* were refused$/)
+    assert.deepEqual(refusedTelemetryWarnings(0), [])
+    assert.match(refusedTelemetryWarnings(2)[0]?.message ?? '', /^2 requests .* were refused$/)
   })
 
   test('a warning for spans lost with exited agents, unless the scenario killed them', async () => {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../../../agent/index.ts'
-import type { HeardEvent } from '../../../../../harness/cluster/members/member-rows.ts'
+import type { ReceivedEvent } from '../../../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 
 const never = new AbortController().signal
 const MINUTE_MS = 60_000
 
-async function start(heard: (event: HeardEvent) => void = () => {}, nodes = 5) {
+async function start(heard: (event: ReceivedEvent) => void = () => {}, nodes = 5) {
   const options = { nodes, protocol: configFrom('default'), seed: 3 }
   const cluster = new SimulatedCluster(options, (_, event) => heard(event))
   assert.ok(await cluster.until(() => cluster.views.agreedSinceNs !== undefined, MINUTE_MS, never))
@@ -33,7 +33,7 @@ describe('a simulated cluster', () => {
 
   test('gives the same run for the same seed', async () => {
     const story = async () => {
-      const events: HeardEvent[] = []
+      const events: ReceivedEvent[] = []
       const cluster = await start((event) => events.push(event))
       const lossy = await cluster.disturb({ loss: 0.3 })
       await cluster.wait(MINUTE_MS, never)
@@ -95,7 +95,7 @@ describe('a simulated cluster', () => {
     test(`shortcuts give the same events as delivering every packet: ${where}`, async () => {
       /** The members' events. With `isCarried`, every packet is queued for zero time, which disables the shortcuts. */
       const story = async (seed: number, isCarried: boolean) => {
-        const events: HeardEvent[] = []
+        const events: ReceivedEvent[] = []
         const options = { nodes: 20, protocol: configFrom('default', knobs), seed }
         const cluster = new SimulatedCluster(options, (_, event) => events.push(event))
         if (isCarried) await cluster.disturb({ starvedMs: Number.MIN_VALUE })

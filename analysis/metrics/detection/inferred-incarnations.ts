@@ -4,7 +4,7 @@
  */
 import type { ViewChange } from '../../records/view-change.ts'
 
-export class ToldLives {
+export class InferredIncarnations {
   readonly #incarnations = new Map<string, number>()
   /** By member and then by agent, the incarnation at which the agent last reported the member as not alive. */
   readonly #accused = new Map<string, Map<string, number>>()

@@ -13,7 +13,7 @@ const BULK_SHARE = 0.9
 const LINE_BYTES = 270
 const SPAN_BYTES = 1900
 
-export class CaptureRoom {
+export class CaptureBudget {
   readonly #bytesMax: number
   readonly #plannedMs: number | undefined
   #keptBytes = 0
@@ -23,9 +23,9 @@ export class CaptureRoom {
   static of(
     { tracesBytesMax = TRACES_BYTES_MAX, ...options }: RunOptions,
     isPlanned: boolean,
-  ): CaptureRoom {
+  ): CaptureBudget {
     const plannedMs = options.warmupMs + options.durationMs
-    return new CaptureRoom(tracesBytesMax, isPlanned ? plannedMs : undefined)
+    return new CaptureBudget(tracesBytesMax, isPlanned ? plannedMs : undefined)
   }
 
   /** Without `plannedMs`, the whole budget is available at once. */
@@ -53,7 +53,7 @@ export class CaptureRoom {
 }
 
 /** The advance notice for a run that will exceed its budget. */
-export function roomNote(options: RunOptions): string | undefined {
+export function budgetNote(options: RunOptions): string | undefined {
   const { nodes, durationMs, protocol, spans, tracesBytesMax = TRACES_BYTES_MAX } = options
   const cycles = nodes * (durationMs / protocol.probeIntervalMs)
   const bytes = cycles * (LINE_BYTES + (spans ? SPAN_BYTES : 0))

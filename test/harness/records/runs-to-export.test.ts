@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { runsToHandOver } from '../../../harness/records/runs-to-hand-over.ts'
+import { runsToExport } from '../../../harness/records/runs-to-export.ts'
 import type { StoredRun } from '../../../harness/records/store/store.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -29,7 +29,7 @@ async function writeSurvey(resultsDir: string, id: string): Promise<void> {
 
 async function idsOf(name: string, resultsDir: string): Promise<string[]> {
   const runs: StoredRun[] = []
-  for await (const run of runsToHandOver(name, resultsDir)) runs.push(run)
+  for await (const run of runsToExport(name, resultsDir)) runs.push(run)
   assert.deepEqual(
     runs.map(({ id }) => id),
     runs.map((run) => run.record.id),

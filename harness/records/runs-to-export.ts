@@ -6,7 +6,7 @@ import { resolveRun, runFolders, type StoredRun } from './store/store.ts'
 import { findSurvey, holdsSurvey } from './store/survey-store.ts'
 
 /** Yields the runs one at a time, because there may be thousands. */
-export async function* runsToHandOver(name: string, resultsDir: string): AsyncGenerator<StoredRun> {
+export async function* runsToExport(name: string, resultsDir: string): AsyncGenerator<StoredRun> {
   const hasSingleRuns = async () => (await recordedFolders(resultsDir, isRun)).length > 0
   const isSingleRun = name === 'latest' && (await hasSingleRuns())
   if (isSingleRun || !(await holdsSurvey(name, resultsDir))) {
