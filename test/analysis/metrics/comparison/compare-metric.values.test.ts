@@ -122,3 +122,8 @@ test('a metric without a complete block says which values it lacks', () => {
   assert.match(reasonFor([1], [null]), /any candidate run/)
   assert.match(reasonFor([1, null], [null, 1]), /no block/)
 })
+
+test('a count that is zero on one side only keeps the interval of its differences', () => {
+  const sides = [side('a', Array(8).fill(0)), side('a', Array(8).fill(3))] as const
+  assert.deepEqual(effect('a', ...sides).effect?.interval, [3, 3])
+})

@@ -86,5 +86,6 @@ test('a metric must have been measured in more than half of the blocks', () => {
     values.map((value) => ({ base: { value: 1 }, candidate: { value } })) as never
   assert.deepEqual(blockDifferences(blocks(1, null, 1), metric), [0, 0])
   assert.throws(() => blockDifferences(blocks(1, null), metric), { suggestion: /only 0 samples/ })
+  assert.throws(() => blockDifferences(blocks(1, null, 1, null), metric), /not measured/)
   assert.deepEqual(blockDifferences([], metric), [])
 })
