@@ -74,7 +74,7 @@ function jointProblems(config: ProtocolConfig): readonly string[] {
   const refutationMs = Math.max(probeIntervalMs, 2 * probeTimeoutMs)
   if (suspicionMs < refutationMs) {
     problems.push(
-      `suspicionMs (${suspicionMs}) is shorter than a member needs to refute: at least ${refutationMs}, one probe interval and two probe timeouts`,
+      `suspicionMs (${suspicionMs}) is shorter than a member needs to refute: at least ${refutationMs}, the longer of one probe interval and two probe timeouts`,
     )
   }
   const isGossipSlow = config.gossipIntervalMs === 0 || suspicionMs <= config.gossipIntervalMs
