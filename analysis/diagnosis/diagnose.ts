@@ -58,10 +58,12 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const { allEpisodes: episodes, lifecycle, unsettled } = investigation
   const isQuiet = findings.length === 0 && isQuietSingle(investigation)
   // A member with seeds was meant to have peers, unless it is the only replica of its chart.
-  const hasSeeds = [...history.members].some((one) => history.configuration.seedsOf(one).length > 0)
+  const hasSeeds = [...history.members].some(
+    (member) => history.configuration.seedsOf(member).length > 0,
+  )
   const isSingle = isQuiet && !(hasSeeds && history.products.has('alloy'))
   const candidates: readonly (Gap | false)[] = [
-    coverage.some(({ warnings }) => warnings.some((one) => one.isBlindSpot)) && {
+    coverage.some(({ warnings }) => warnings.some((warning) => warning.isBlindSpot)) && {
       kind: 'blind-spot',
     },
     coverage.some(({ unrecognized }) => unrecognized.length > 0) && { kind: 'unrecognized' },
@@ -120,7 +122,9 @@ function showsContact({ signal, observer, subject, traits }: Event): boolean {
 function keepsSyncing({ events }: History): boolean {
   const syncs = events.filter(({ traits }) => 'isSync' in traits && traits.isSync)
   return [...Map.groupBy(syncs, ({ observer }) => observer).values()].some(
-    (own) => only(own, 'identity').length >= SYNCS_MIN || burstsOf(own, JOIN_S).length >= SYNCS_MIN,
+    (memberSyncs) =>
+      only(memberSyncs, 'identity').length >= SYNCS_MIN ||
+      burstsOf(memberSyncs, JOIN_S).length >= SYNCS_MIN,
   )
 }
 

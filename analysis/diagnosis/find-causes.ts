@@ -33,16 +33,16 @@ export function findCauses(investigation: Investigation): Causes {
   const { perMember, widespread, scattered } = locate(investigation, disruptions)
   const drafts = [...detected]
   const unclassified: (readonly Event[])[] = []
-  const take = (draft: Draft | undefined, symptoms: readonly Event[]): void => {
+  const addDraft = (draft: Draft | undefined, symptoms: readonly Event[]): void => {
     if (draft === undefined) unclassified.push(symptoms)
     else drafts.push(draft)
   }
-  for (const fault of widespread) take(networkCause(fault, history, true), fault.symptoms)
+  for (const fault of widespread) addDraft(networkCause(fault, history, true), fault.symptoms)
   const periods = perMember.flatMap((memberFailures) => periodsOf(memberFailures, classify))
   const { faint, distinct } = faintPeriods(withoutSecondaryReports(periods, drafts))
-  for (const { memberFailures, draft } of distinct) take(draft, memberFailures.symptoms)
+  for (const { memberFailures, draft } of distinct) addDraft(draft, memberFailures.symptoms)
   for (const symptoms of faint)
-    take(networkCause({ place: undefined, symptoms, linkShare: 1 }, history, true), symptoms)
+    addDraft(networkCause({ place: undefined, symptoms, linkShare: 1 }, history, true), symptoms)
   const clusterWide = networkCause(
     { place: undefined, symptoms: scattered, linkShare: 1 },
     history,
@@ -55,17 +55,23 @@ export function findCauses(investigation: Investigation): Causes {
     drafts.push(clusterWide)
     investigation.explain(scattered)
   }
-  const found = [...drafts]
-  drafts.unshift(...detect(investigation, (rule) => rule.detectLast?.(investigation, found)))
-  const supported = withoutUnknownWriters(drafts, history)
-  const kept = new Set(supported.map(({ symptoms }) => symptoms))
-  for (const { symptoms } of drafts) if (!kept.has(symptoms)) unclassified.push(symptoms)
-  const confident = withListings(withoutOverconfidence(withoutShallow(supported), history), history)
-  const byMember = Map.groupBy(confident, ({ member }) => member)
-  const findings = confident.map((draft) =>
-    completed(draft, byMember.get(draft.member) ?? [], history),
+  const earlierDrafts = [...drafts]
+  drafts.unshift(
+    ...detect(investigation, (rule) => rule.detectLast?.(investigation, earlierDrafts)),
   )
-  const frequent = new Set(
+  const supportedDrafts = withoutUnknownWriters(drafts, history)
+  const supportedSymptoms = new Set(supportedDrafts.map(({ symptoms }) => symptoms))
+  for (const { symptoms } of drafts)
+    if (!supportedSymptoms.has(symptoms)) unclassified.push(symptoms)
+  const finalDrafts = withListings(
+    markUncertain(mergeRedundantDrafts(supportedDrafts), history),
+    history,
+  )
+  const byMember = Map.groupBy(finalDrafts, ({ member }) => member)
+  const findings = finalDrafts.map((draft) =>
+    toFinding(draft, byMember.get(draft.member) ?? [], history),
+  )
+  const inLargeBursts = new Set(
     unclassified
       .flatMap((events) => burstsOf(events, AFTERMATH_S))
       .filter(
@@ -73,10 +79,12 @@ export function findCauses(investigation: Investigation): Causes {
       )
       .flat(),
   )
-  const rest = unclassified.flat().concat(investigation.open())
+  const remainingSymptoms = unclassified.flat().concat(investigation.unexplained())
   return {
     findings,
-    unexplained: rest.filter((event) => isSerious(event) || frequent.has(event)).sort(byTime),
+    unexplained: remainingSymptoms
+      .filter((event) => isSerious(event) || inLargeBursts.has(event))
+      .sort(byTime),
   }
 }
 
@@ -114,8 +122,8 @@ function absorbs(root: Draft, other: Draft): boolean {
   if (root.cause === 'send-failure' && ['tcp-blocked', 'udp-blocked'].includes(other.cause))
     return true
   // A member's periods were already separated by cause, so they are merged only if they overlap.
-  const isApart = root.isPeriod && !overlaps(spanOf(root.symptoms), spanOf(other.symptoms))
-  return isShallow(other.cause) && !isShallow(root.cause) && !isApart
+  const isSeparatePeriod = root.isPeriod && !overlaps(spanOf(root.symptoms), spanOf(other.symptoms))
+  return isShallow(other.cause) && !isShallow(root.cause) && !isSeparatePeriod
 }
 
 /** Whether two drafts are the same finding, as can happen with two rules or two consecutive partitions. */
@@ -125,16 +133,16 @@ function isRepeat(root: Draft, other: Draft): boolean {
   return overlaps(widened(spanOf(root.symptoms), RECURRENCE_S), spanOf(other.symptoms))
 }
 
-function withoutShallow(drafts: readonly Draft[]): Draft[] {
-  return [...Map.groupBy(drafts, ({ member }) => member).values()].flatMap((own) => {
-    const kept: Draft[] = []
-    for (const draft of own) {
-      const index = kept.findIndex((root) => absorbs(root, draft) || isRepeat(root, draft))
-      const root = kept[index]
-      if (root === undefined) kept.push(draft)
-      else kept[index] = { ...root, symptoms: root.symptoms.concat(draft.symptoms).sort(byTime) }
+function mergeRedundantDrafts(drafts: readonly Draft[]): Draft[] {
+  return [...Map.groupBy(drafts, ({ member }) => member).values()].flatMap((memberDrafts) => {
+    const merged: Draft[] = []
+    for (const draft of memberDrafts) {
+      const index = merged.findIndex((root) => absorbs(root, draft) || isRepeat(root, draft))
+      const root = merged[index]
+      if (root === undefined) merged.push(draft)
+      else merged[index] = { ...root, symptoms: root.symptoms.concat(draft.symptoms).sort(byTime) }
     }
-    return kept
+    return merged
   })
 }
 
@@ -142,14 +150,15 @@ function withoutShallow(drafts: readonly Draft[]): Draft[] {
  * Marks inferred causes as unconfirmed if the whole network or most members look faulty, because the observers may then
  * be at fault. The same applies if some clocks could not be aligned.
  */
-function withoutOverconfidence(
+function markUncertain(
   drafts: readonly Draft[],
   { members, writers, unalignedClocks }: History,
 ): readonly Draft[] {
-  const silent = new Set(drafts.flatMap(({ cause, member }) => (isShallow(cause) ? member : [])))
-    .size
+  const silentCount = new Set(
+    drafts.flatMap(({ cause, member }) => (isShallow(cause) ? member : [])),
+  ).size
   const isWidespread =
-    silent * 2 >= members.size || drafts.some(({ member }) => member === undefined)
+    silentCount * 2 >= members.size || drafts.some(({ member }) => member === undefined)
   // A single log cannot distinguish a fault of its writer from loss on every link.
   const isOnlyObserver = ({ member = '', evidence }: Draft): boolean =>
     writers.size === 1 && writers.has(member) && evidence.every(({ traits }) => traits.isLogged)
@@ -163,7 +172,7 @@ function withoutOverconfidence(
   )
 }
 
-function completed(draft: Draft, ofMember: readonly Draft[], history: History): Finding {
+function toFinding(draft: Draft, memberDrafts: readonly Draft[], history: History): Finding {
   const { member, symptoms } = draft
   const aliases = member === undefined ? [] : history.identities.aliasesOf(member)
   return {
@@ -171,15 +180,17 @@ function completed(draft: Draft, ofMember: readonly Draft[], history: History): 
     ...spanOf(symptoms),
     aliases,
     otherEnd: otherEndOf(draft),
-    endedAtS: draft.endedAtS ?? recoveryOf(draft, ofMember, history),
+    endedAtS: draft.endedAtS ?? recoveryOf(draft, memberDrafts, history),
   }
 }
 
 /** Failed connections on a single link do not show which end is at fault. */
 function otherEndOf({ member, symptoms, isCertain }: Draft): string | undefined {
   if (isCertain || !symptoms.every(({ traits }) => traits.kind === 'stream')) return undefined
-  const [peer, ...others] = peersIn(symptoms, member)
-  return member !== undefined && others.length === 0 && peer !== UNKNOWN_WRITER ? peer : undefined
+  const [peer, ...otherPeers] = peersIn(symptoms, member)
+  return member !== undefined && otherPeers.length === 0 && peer !== UNKNOWN_WRITER
+    ? peer
+    : undefined
 }
 
 /** A healthy cluster misses a direct ack now and then, and closes connections early when it shuts down. */

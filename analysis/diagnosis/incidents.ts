@@ -8,21 +8,25 @@ import type { Incident, Place, Scope } from './model/incident.ts'
 /** Two members fail together by chance; three rarely do. Two are enough on one node. */
 const GROUP_MIN = 3
 /** In probe intervals: members that fail together are detected, and declared dead, within this time of each other. */
-const MOMENT = 30
+const SIMULTANEOUS_INTERVALS = 30
 /** A place is named only if random members would all be in it less often than this. */
 const CHANCE_MAX = 0.05
 
 /** Ongoing incidents come first, then those with the greater impact. */
 export function incidentsOf(findings: readonly Finding[], history: History): Incident[] {
-  const single = findings.filter(({ member, group }) => member !== undefined && group === undefined)
-  const sides = Map.groupBy(
+  const individualFindings = findings.filter(
+    ({ member, group }) => member !== undefined && group === undefined,
+  )
+  const groupFindings = Map.groupBy(
     findings.filter(({ member, group }) => member === undefined || group !== undefined),
     (finding) => finding.group ?? finding,
   )
-  const families = Map.groupBy(single, ({ cause }) => (cause === 'down' ? 'unreachable' : cause))
-  const together = [...families.values()].flatMap((family) => groupsIn(family, history))
-  return [...sides.values(), ...together]
-    .map((own) => incidentOf(own, history))
+  const byCause = Map.groupBy(individualFindings, ({ cause }) =>
+    cause === 'down' ? 'unreachable' : cause,
+  )
+  const simultaneous = [...byCause.values()].flatMap((sameCause) => groupsIn(sameCause, history))
+  return [...groupFindings.values(), ...simultaneous]
+    .map((group) => incidentOf(group, history))
     .map((incident) => ({ incident, rank: rankOf(incident) }))
     .sort(
       (a, b) =>
@@ -33,13 +37,14 @@ export function incidentsOf(findings: readonly Finding[], history: History): Inc
 }
 
 /** Groups findings of one kind that began in quick succession. */
-function groupsIn(family: readonly Finding[], history: History): Finding[][] {
+function groupsIn(sameCause: readonly Finding[], history: History): Finding[][] {
   const waves: Finding[][] = []
   let untilS = Number.NEGATIVE_INFINITY
-  for (const finding of family.toSorted((one, other) => one.fromS - other.fromS)) {
+  for (const finding of sameCause.toSorted((one, other) => one.fromS - other.fromS)) {
     if (finding.fromS > untilS) waves.push([])
     waves.at(-1)?.push(finding)
-    untilS = finding.fromS + MOMENT * history.probeIntervalS(finding.symptoms[0] as Event)
+    untilS =
+      finding.fromS + SIMULTANEOUS_INTERVALS * history.probeIntervalS(finding.symptoms[0] as Event)
   }
   return waves.flatMap((wave) => {
     const members = membersOf(wave)
@@ -49,10 +54,10 @@ function groupsIn(family: readonly Finding[], history: History): Finding[][] {
   })
 }
 
-function incidentOf(own: readonly Finding[], history: History): Incident {
-  const cause = causeOf(own)
+function incidentOf(unsorted: readonly Finding[], history: History): Incident {
+  const cause = causeOf(unsorted)
   // The finding that best shows the cause comes first and represents the others.
-  const findings = own.toSorted(
+  const findings = unsorted.toSorted(
     (a, b) =>
       Number(b.cause === cause) - Number(a.cause === cause) ||
       Number(b.isCertain) - Number(a.isCertain) ||
@@ -97,14 +102,16 @@ function scopeOf(findings: readonly Finding[], history: History): Scope {
 
 /** For each kind, the smallest place that holds all the members. */
 function sharedPlaces(members: readonly string[], history: History): Place[] {
-  const holding = history.places
+  const containingPlaces = history.places
     .filter((place) => members.every((member) => place.members.has(member)))
     .filter(
       ({ members: { size } }) =>
         size === members.length || (size / history.members.size) ** members.length <= CHANCE_MAX,
     )
     .sort((one, other) => one.members.size - other.members.size)
-  return [...Map.groupBy(holding, ({ kind }) => kind).values()].flatMap((own) => own.slice(0, 1))
+  return [...Map.groupBy(containingPlaces, ({ kind }) => kind).values()].flatMap((sameKind) =>
+    sameKind.slice(0, 1),
+  )
 }
 
 function membersOf(findings: readonly Finding[]): string[] {

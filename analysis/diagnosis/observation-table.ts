@@ -103,18 +103,18 @@ export class ObservationTable {
   }
 
   #stringId(text: string): number {
-    const known = this.#stringIds.get(text)
-    if (known !== undefined) return known
-    const copy = detached(text)
+    const existingId = this.#stringIds.get(text)
+    if (existingId !== undefined) return existingId
+    const copy = deepCopy(text)
     this.#stringIds.set(copy, this.#strings.length)
     return this.#strings.push(copy) - 1
   }
 
   #textId(text: string, signal: Signal): number {
     const short = text.slice(0, TEXT_LENGTH_MAX)
-    const known = this.#stringIds.get(short)
+    const existingId = this.#stringIds.get(short)
     const count = this.#textCounts.get(signal) ?? 0
-    if (known !== undefined || count >= TEXTS_MAX) return known ?? 0
+    if (existingId !== undefined || count >= TEXTS_MAX) return existingId ?? 0
     this.#textCounts.set(signal, count + 1)
     return this.#stringId(short)
   }
@@ -126,11 +126,11 @@ export class ObservationTable {
       const value = observation[field as keyof Observation]
       if (value !== undefined && !COLUMN_FIELDS.has(field)) key += `\0${field}\0${value}`
     }
-    const known = this.#shapeIds.get(key)
-    if (known !== undefined) return known
+    const existingId = this.#shapeIds.get(key)
+    if (existingId !== undefined) return existingId
     const shared = Object.entries(observation).filter(([field]) => !COLUMN_FIELDS.has(field))
-    const traits = detached({ ...Object.fromEntries(shared), isLogged }) as Traits
-    this.#shapeIds.set(detached(key), this.#shapes.length)
+    const traits = deepCopy({ ...Object.fromEntries(shared), isLogged }) as Traits
+    this.#shapeIds.set(deepCopy(key), this.#shapes.length)
     return this.#shapes.push({ traits, signal: signalOf(traits) }) - 1
   }
 }
@@ -141,6 +141,6 @@ function numberIn(observation: Observation): number | undefined {
 }
 
 /** A deep copy. In V8 a substring keeps the whole chunk of input that it was cut from alive. */
-function detached<T>(value: T): T {
+function deepCopy<T>(value: T): T {
   return JSON.parse(JSON.stringify(value))
 }

@@ -19,17 +19,19 @@ const REPEATS_MAX = 2
 /** Bounds the work for a member that fails thousands of times. The longest pauses are kept. */
 const CUTS_MAX = 16
 /** Fewer failures than this, without an outage, could be a chance part of any other cause. */
-const FIRM_MIN = 10
+const SUBSTANTIAL_MIN = 10
 /** These causes do not keep a member dead: it would be back after the next state sync. */
 const SURVIVABLE: readonly Cause[] = ['udp-blocked', 'tcp-blocked', 'mtu', 'packet-loss', 'stalled']
 
-export function periodsOf(whole: MemberFailures, classify: Classify): Period[] {
+export function periodsOf(allFailures: MemberFailures, classify: Classify): Period[] {
   const periodOf = (symptoms: readonly Event[]): Period => {
     const memberFailures =
-      symptoms.length === whole.symptoms.length ? whole : narrowed(whole, symptoms)
+      symptoms.length === allFailures.symptoms.length
+        ? allFailures
+        : narrowed(allFailures, symptoms)
     return { memberFailures, draft: classify(memberFailures) }
   }
-  const joined = (periods: readonly Period[]): Period =>
+  const combine = (periods: readonly Period[]): Period =>
     periods.length === 1
       ? (periods[0] as Period)
       : periodOf(
@@ -37,27 +39,27 @@ export function periodsOf(whole: MemberFailures, classify: Classify): Period[] {
             .flatMap(({ memberFailures }) => memberFailures.symptoms)
             .sort((a, b) => a.atS - b.atS),
         )
-  const merged = (
+  const mergeAdjacent = (
     periods: readonly Period[],
-    belongs: (a: Period, b: Period) => boolean,
+    belongTogether: (a: Period, b: Period) => boolean,
   ): Period[] => {
     const runs: Period[][] = []
     for (const [index, period] of periods.entries()) {
-      if (index === 0 || !belongs(periods[index - 1] as Period, period)) runs.push([])
+      if (index === 0 || !belongTogether(periods[index - 1] as Period, period)) runs.push([])
       runs.at(-1)?.push(period)
     }
-    return runs.map(joined)
+    return runs.map(combine)
   }
-  if (!whole.history.isTimed) return [periodOf(whole.symptoms)]
-  const bursts = burstsBetweenOutages(whole).map(periodOf)
-  const sparse = merged(bursts, (a, b) => !isFirm(a) && !isFirm(b))
-  const returns = whole.outages.filter(({ end, next }) => end ?? next).length
-  const periods = merged(sparse, (a, b) => isSameIncident(a, b, returns))
+  if (!allFailures.history.isTimed) return [periodOf(allFailures.symptoms)]
+  const bursts = burstsBetweenOutages(allFailures).map(periodOf)
+  const sparse = mergeAdjacent(bursts, (a, b) => !isSubstantial(a) && !isSubstantial(b))
+  const returnCount = allFailures.outages.filter(({ end, next }) => end ?? next).length
+  const periods = mergeAdjacent(sparse, (a, b) => isSameIncident(a, b, returnCount))
   const last = periods.pop() as Period
-  const all = [...periods, ...(splitOffFinalDeath(last, periodOf) ?? [last])]
-  return [...Map.groupBy(all, ({ draft }) => draft?.cause).values()].flatMap((same) => {
-    const over = same.filter((period) => !isFinal(period))
-    return over.length > REPEATS_MAX ? joined(same) : same
+  const allPeriods = [...periods, ...(splitOffFinalDeath(last, periodOf) ?? [last])]
+  return [...Map.groupBy(allPeriods, ({ draft }) => draft?.cause).values()].flatMap((sameCause) => {
+    const endedPeriods = sameCause.filter((period) => !endsInLastingDeath(period))
+    return endedPeriods.length > REPEATS_MAX ? combine(sameCause) : sameCause
   })
 }
 
@@ -79,12 +81,12 @@ function burstsBetweenOutages({
       busyS = Math.max(busyS, span.toS)
     }
   }
-  const kept = cuts.sort((a, b) => b.gapS - a.gapS).slice(0, CUTS_MAX)
-  const starts = [0, ...kept.map(({ index }) => index).sort((a, b) => a - b)]
+  const longestCuts = cuts.sort((a, b) => b.gapS - a.gapS).slice(0, CUTS_MAX)
+  const starts = [0, ...longestCuts.map(({ index }) => index).sort((a, b) => a - b)]
   return starts.map((from, index) => symptoms.slice(from, starts[index + 1]))
 }
 
-function isSameIncident(earlier: Period, later: Period, returns: number): boolean {
+function isSameIncident(earlier: Period, later: Period, returnCount: number): boolean {
   const [one, other] = [earlier.draft?.cause, later.draft?.cause]
   const gapS =
     spanOf(later.memberFailures.symptoms).fromS - spanOf(earlier.memberFailures.symptoms).toS
@@ -93,13 +95,14 @@ function isSameIncident(earlier: Period, later: Period, returns: number): boolea
   if (one === 'wrong-address' || other === 'wrong-address') return true
   if (hasOutage(earlier) && hasOutage(later)) {
     // The evidence for each outage of a flapping member varies.
-    if (isShallow(one) || isShallow(other)) return returns >= 2
+    if (isShallow(one) || isShallow(other)) return returnCount >= 2
     return one === other
   }
-  // A stray suspicion belongs to the fault beside it.
-  const isStray = (period: Period, cause: Cause): boolean => isShallow(cause) && !isFirm(period)
+  // A stray suspicion belongs to the adjacent fault.
+  const isStray = (period: Period, cause: Cause): boolean =>
+    isShallow(cause) && !isSubstantial(period)
   if (!hasOutage(earlier) && !hasOutage(later) && gapS <= STRAY_S) {
-    return one === other || !isFirm(earlier) || !isFirm(later)
+    return one === other || !isSubstantial(earlier) || !isSubstantial(later)
   }
   return one === other || (gapS <= STRAY_S && (isStray(earlier, one) || isStray(later, other)))
 }
@@ -111,14 +114,14 @@ function splitOffFinalDeath(
 ): Period[] | undefined {
   const { symptoms, outages, outbound, inbound, history } = period.memberFailures
   const { death, fromS = 0 } = outages.at(-1) ?? {}
-  if (death === undefined || !isFinal(period)) return undefined
+  if (death === undefined || !endsInLastingDeath(period)) return undefined
   const since = { fromS: death.atS, toS: history.span.toS }
   const isRefused = only(during(inbound, { ...since, fromS: fromS - 2 }), ...REFUSALS).length > 0
   if (during(outbound, since).length > 0 || (since.toS - fromS < QUIET_S && !isRefused))
     return undefined
   // The probe that led to the first suspicion began a little earlier.
   const cut = symptoms.findIndex(({ atS }) => atS >= fromS - 2 * history.probeIntervalS(death))
-  if (cut < FIRM_MIN) return undefined
+  if (cut < SUBSTANTIAL_MIN) return undefined
   const before = periodOf(symptoms.slice(0, cut))
   const isSurvivable = before.draft !== undefined && SURVIVABLE.includes(before.draft.cause)
   const { fromS: startS, toS: endS } = spanOf(before.memberFailures.symptoms)
@@ -131,11 +134,11 @@ function hasOutage({ memberFailures }: Period): boolean {
   return memberFailures.outages.length > 0
 }
 
-function isFinal({ memberFailures }: Period): boolean {
+function endsInLastingDeath({ memberFailures }: Period): boolean {
   const last = memberFailures.outages.at(-1)
   return last !== undefined && last.end === undefined && last.next === undefined
 }
 
-function isFirm(period: Period): boolean {
-  return hasOutage(period) || period.memberFailures.symptoms.length >= FIRM_MIN
+function isSubstantial(period: Period): boolean {
+  return hasOutage(period) || period.memberFailures.symptoms.length >= SUBSTANTIAL_MIN
 }

@@ -15,14 +15,14 @@ const REFUTATIONS_MAX = 4
 /** Longer than several state syncs or join retries. */
 const QUIET_S = 300
 
-/** `ofMember`: all findings of the same member. */
+/** `memberDrafts`: all findings of the same member. */
 export function recoveryOf(
   { cause, member, symptoms, isPeriod }: Draft,
-  ofMember: readonly Draft[],
+  memberDrafts: readonly Draft[],
   history: History,
 ): number | undefined {
   const lastS = (symptoms.at(-1) as Event).atS
-  const since = (fromS: number): Event[] =>
+  const eventsSince = (fromS: number): Event[] =>
     during(member === undefined ? history.events : history.of(member), {
       fromS,
       toS: history.span.toS,
@@ -31,34 +31,34 @@ export function recoveryOf(
   // Kubernetes says whether the container runs again. A crash loop may just be between two exits.
   if (exit?.kind === 'terminated' && (exit.isDown || cause === 'down'))
     return exit.isDown ? undefined : lastS
-  const isSucceeded =
+  const hasLaterPeriod =
     isPeriod &&
-    ofMember.some(
+    memberDrafts.some(
       (other) =>
         other.isPeriod && (other.symptoms[0] as Event).atS >= lastS && other.symptoms !== symptoms,
     )
-  const alarm = only(symptoms, 'suspicion', 'membership:dead', 'membership:gone').findLast(
+  const lastAlarm = only(symptoms, 'suspicion', 'membership:dead', 'membership:gone').findLast(
     ({ subject }) => subject === member,
   )
-  if (alarm !== undefined) {
-    const back = since(alarm.atS).find(({ signal, observer, subject }) =>
+  if (lastAlarm !== undefined) {
+    const comeback = eventsSince(lastAlarm.atS).find(({ signal, observer, subject }) =>
       signal === 'refutation'
         ? observer === member
         : subject === member && (signal === 'membership:alive' || signal === 'probe:acked'),
     )
-    if (back === undefined) return isSucceeded ? lastS : undefined
+    if (comeback === undefined) return hasLaterPeriod ? lastS : undefined
     const refutations = only(history.of(member ?? '', spanOf(symptoms)), 'refutation')
     // A member that keeps refuting suspicions has not recovered just because it refuted the latest one.
     const isRecurring =
       refutations.filter(({ observer }) => observer === member).length > REFUTATIONS_MAX
-    if (SILENCES.includes(cause) && back.atS >= lastS - 10 && !isRecurring) return back.atS
+    if (SILENCES.includes(cause) && comeback.atS >= lastS - 10 && !isRecurring) return comeback.atS
   }
-  if (isSucceeded) return lastS
+  if (hasLaterPeriod) return lastS
   // A recurring problem may just be between two occurrences.
   const longestGapS = gapsOf(symptoms).reduce((longest, gapS) => Math.max(longest, gapS), 0)
   const quietS = history.span.toS - lastS
   if (quietS < 3 * longestGapS) return undefined
-  const acks = PROBE_FAULTS.includes(cause) ? only(since(lastS), 'probe:acked').length : 0
+  const acks = PROBE_FAULTS.includes(cause) ? only(eventsSince(lastS), 'probe:acked').length : 0
   // Failures that came every few seconds would have continued.
   const wasSteady = symptoms.length >= ACKS_MIN && quietS >= Math.max(QUIET_S / 5, 10 * longestGapS)
   return acks >= ACKS_MIN || quietS >= QUIET_S || (wasSteady && PROBE_FAULTS.includes(cause))

@@ -45,7 +45,7 @@ export function ruleOf(cause: Cause, names = NAMES) {
     const investigation = investigate(observations.flat())
     const outages = investigation.episodes.filter(({ member, death }) => member === ME && death)
     const faults = {
-      symptoms: new Map([[ME, investigation.open()]]),
+      symptoms: new Map([[ME, investigation.unexplained()]]),
       episodes: new Map([[ME, outages]]),
       blackouts: new Map(),
     }

@@ -21,7 +21,7 @@ const RENAMED_MIN = 3
 const COMPLETE_MIN = 0.75
 
 /** A container, task or stream id, or a number. */
-const OPAQUE =
+const OPAQUE_ID =
   /[\da-f]{12}|\d{9}|(?:^|\/)(?:[\da-f]{8}|(?=[a-z]{0,19}\d)[a-z\d]{20,}|(?:stream|task|container|instance|alloc|id|vm)?[_-]?\d+)$/i
 const MEMBER_KINDS = new Set(['membership', 'suspicion', 'refutation', 'probe'])
 
@@ -33,48 +33,64 @@ export function matchWriters(events: readonly Event[]): WriterMatches {
   }
   subjects.delete('')
   const isAnonymous = (label: string): boolean => isGeneratedId(label) || !!parseAddress(label)
-  const unnamed = [...writers].filter((one) => !subjects.has(one) && !parseAddress(one))
-  const silent = [...subjects].filter((one) => !writers.has(one))
-  const hasIdNames = silent.some(isAnonymous)
+  const unnamedWriters = [...writers].filter((one) => !subjects.has(one) && !parseAddress(one))
+  const membersWithoutLog = [...subjects].filter((one) => !writers.has(one))
+  const hasIdNames = membersWithoutLog.some(isAnonymous)
   // Where members are named by such ids, an id in a label is a name too.
-  const hasIdLabels = !silent.some((name) => OPAQUE.test(withoutRandomSuffix(name)))
+  const hasIdLabels = !membersWithoutLog.some((name) => OPAQUE_ID.test(withoutRandomSuffix(name)))
   const isRenamed =
-    hasIdLabels && unnamed.length === writers.size && useDifferentNames(unnamed, silent)
-  const isId = (label: string): boolean => hasIdNames || (hasIdLabels && OPAQUE.test(label))
-  const labels = unnamed.filter((one) => isRenamed || isId(one))
-  const members = matchByAddress(unnamed, new Set(silent), events)
-  const taken = new Set(members.values())
-  const free = new Set(silent.filter((one) => (!hasIdNames || isAnonymous(one)) && !taken.has(one)))
-  const open = labels.filter((label) => !members.has(label)).sort()
-  if (writers.size < 2 || open.length === 0 || free.size === 0) return { members, unmatched: [] }
+    hasIdLabels &&
+    unnamedWriters.length === writers.size &&
+    useDifferentNames(unnamedWriters, membersWithoutLog)
+  const isId = (label: string): boolean => hasIdNames || (hasIdLabels && OPAQUE_ID.test(label))
+  const labels = unnamedWriters.filter((one) => isRenamed || isId(one))
+  const members = matchByAddress(unnamedWriters, new Set(membersWithoutLog), events)
+  const matchedMembers = new Set(members.values())
+  const availableMembers = new Set(
+    membersWithoutLog.filter(
+      (one) => (!hasIdNames || isAnonymous(one)) && !matchedMembers.has(one),
+    ),
+  )
+  const pendingLabels = labels.filter((label) => !members.has(label)).sort()
+  if (writers.size < 2 || pendingLabels.length === 0 || availableMembers.size === 0)
+    return { members, unmatched: [] }
   const votes = votesIn(events)
   const contacts = events.filter((event) => isContact(event, hasIdNames))
   const byWriter = Map.groupBy(contacts, ({ observer }) => observer)
   const peersOf = (label: string): Set<string> =>
     new Set(byWriter.get(label)?.map(({ subject }) => subject))
-  const [failing, unreached] = [failingIn(contacts, 'observer'), failingIn(contacts, 'subject')]
-  const isComplete = free.size * COMPLETE_MIN <= open.length
-  for (const label of open) {
+  const [failingWriters, unreachedMembers] = [
+    failingIn(contacts, 'observer'),
+    failingIn(contacts, 'subject'),
+  ]
+  const isComplete = availableMembers.size * COMPLETE_MIN <= pendingLabels.length
+  for (const label of pendingLabels) {
     const peers = peersOf(label)
-    const candidates = [...free].filter((one) => !peers.has(one))
-    const voted = candidates.filter((one) => votes.get(label)?.includes(one))
-    const isOpen = voted.length === 0 && peers.size > 1
+    const candidates = [...availableMembers].filter((one) => !peers.has(one))
+    const votedCandidates = candidates.filter((one) => votes.get(label)?.includes(one))
+    const usesElimination = votedCandidates.length === 0 && peers.size > 1
     // If nearly every member has a log, the log that reaches no peer belongs to the member that no peer reaches.
-    const isCutOff = isComplete && failing.has(label)
-    const mirrored = candidates.filter((one) => isCutOff && unreached.has(one))
-    const [match, ...others] = !isOpen ? voted : mirrored.length === 1 ? mirrored : candidates
+    const isCutOff = isComplete && failingWriters.has(label)
+    const cutOffCandidates = candidates.filter((one) => isCutOff && unreachedMembers.has(one))
+    const [match, ...others] = !usesElimination
+      ? votedCandidates
+      : cutOffCandidates.length === 1
+        ? cutOffCandidates
+        : candidates
     if (match === undefined || others.length > 0) continue
     members.set(label, match)
-    free.delete(match)
+    availableMembers.delete(match)
   }
-  const counted = new Set(
+  const knownMembers = new Set(
     events.filter(({ traits }) => MEMBER_KINDS.has(traits.kind)).map(({ subject }) => subject),
   )
-  const unmatched = open.filter((label) => {
+  const unmatched = pendingLabels.filter((label) => {
     if (members.has(label) || (members.size === 0 && !isId(label))) return false
     const peers = peersOf(label)
-    const twin = [...free].find((one) => hasIdNames || (counted.has(one) && !peers.has(one)))
-    return twin !== undefined && free.delete(twin)
+    const possibleMember = [...availableMembers].find(
+      (one) => hasIdNames || (knownMembers.has(one) && !peers.has(one)),
+    )
+    return possibleMember !== undefined && availableMembers.delete(possibleMember)
   })
   return { members, unmatched }
 }
@@ -104,7 +120,11 @@ function failingIn(contacts: readonly Event[], end: 'observer' | 'subject'): Set
     'stream:stalled',
   )
   const groups = [...Map.groupBy(failures, (event) => event[end])]
-  return new Set(groups.flatMap(([one, own]) => (peersIn(own, one).size > 1 ? one : [])))
+  return new Set(
+    groups.flatMap(([member, memberFailures]) =>
+      peersIn(memberFailures, member).size > 1 ? member : [],
+    ),
+  )
 }
 
 /** Other connections are logged by address, and may come from anywhere. */

@@ -15,7 +15,7 @@ export type Clocks = {
 const SPREAD_S = 3
 /** Time zones differ by multiples of 15 minutes, and by at most 26 hours. */
 const [ZONE_STEP_S, OFFSET_S_MAX] = [900, 26 * 3600]
-/** Beyond this, a join that only one event dates is more likely a restart than a wrong clock. */
+/** If only one event suggests an offset larger than this, a restart is more likely than a wrong clock. */
 const SKEW_S_MAX = 300
 /** A member that misses gossip learns of an update at the next state sync. */
 const LATE_S = 60
@@ -45,15 +45,16 @@ type Timeline = Map<string, number[]>
 /** Aligns each log in turn with the logs that are already aligned. */
 export function clocksOf(events: readonly Event[]): Clocks {
   const byLog = anchorsByLog(events)
-  let pending = [...byLog].sort(
-    ([one, ofOne], [other, ofOther]) => ofOther.length - ofOne.length || compareText(one, other),
+  let pendingLogs = [...byLog].sort(
+    ([one, oneAnchors], [other, otherAnchors]) =>
+      otherAnchors.length - oneAnchors.length || compareText(one, other),
   )
   const timeline: Timeline = new Map()
   const offsets = new Map<string, number>()
-  if (pending.length < 2) return { offsets, unaligned: [] }
-  // A log may share events only with one that comes later.
+  if (pendingLogs.length < 2) return { offsets, unaligned: [] }
+  // Two passes are needed, because a log may share events only with a log that is aligned after it.
   for (let pass = 0; pass < 2; pass++) {
-    pending = pending.filter(([log, anchors]) => {
+    pendingLogs = pendingLogs.filter(([log, anchors]) => {
       const offsetS = offsets.size === 0 ? 0 : offsetOf(anchors, timeline)
       if (offsetS === undefined) return true
       offsets.set(log, offsetS)
@@ -62,19 +63,21 @@ export function clocksOf(events: readonly Event[]): Clocks {
     })
   }
   const isSkewed = [...offsets.values()].some((offsetS) => offsetS !== 0)
-  if (isSkewed) revise(offsets, byLog)
+  if (isSkewed) realignWithPeers(offsets, byLog)
   // Each round enlarges the majority.
-  for (let round = 0; round < ROUNDS_MAX && (isSkewed || pending.length > 0); round++) {
+  for (let round = 0; round < ROUNDS_MAX && (isSkewed || pendingLogs.length > 0); round++) {
     if (!followMajority(offsets, byLog)) break
   }
-  const unaligned = pending
+  const unaligned = pendingLogs
     .filter(
       ([log, anchors]) => log !== CAPTURE && !offsets.has(log) && disagrees(anchors, timeline),
     )
     .map(([log]) => log)
-    .concat(isSkewed ? contradicted(offsets, byLog) : [])
-  const baseS = offsets.get(CAPTURE) ?? commonest([...offsets.values()])
-  const shifted = [...offsets].map(([log, offsetS]) => [log, snapped(offsetS - baseS)] as const)
+    .concat(isSkewed ? contradictingLogs(offsets, byLog) : [])
+  const baseS = offsets.get(CAPTURE) ?? mostFrequent([...offsets.values()])
+  const shifted = [...offsets].map(
+    ([log, offsetS]) => [log, snapToTimeZone(offsetS - baseS)] as const,
+  )
   return {
     offsets: new Map(shifted.filter(([, offsetS]) => offsetS !== 0)),
     unaligned: unaligned.sort(),
@@ -85,18 +88,21 @@ export function clocksOf(events: readonly Event[]): Clocks {
  * Realigns each log against all the peers that it met. The first logs were aligned with only a few others, whose
  * reports may have been late.
  */
-function revise(offsets: Map<string, number>, byLog: ReadonlyMap<string, readonly Anchor[]>): void {
-  const sightings = new Map<string, { log: string; atS: number }[]>()
+function realignWithPeers(
+  offsets: Map<string, number>,
+  byLog: ReadonlyMap<string, readonly Anchor[]>,
+): void {
+  const reports = new Map<string, { log: string; atS: number }[]>()
   const meetingsOf = (log: string): Anchor[] =>
     byLog.get(log)?.filter(({ key }) => key.startsWith('met ')) ?? []
   for (const log of offsets.keys()) {
-    for (const { key, atS } of meetingsOf(log)) append(sightings, key, { log, atS })
+    for (const { key, atS } of meetingsOf(log)) append(reports, key, { log, atS })
   }
   for (const [log, offsetS] of offsets) {
     const timeline: Timeline = new Map()
     const meetings = meetingsOf(log).map((anchor) => ({ ...anchor, atS: anchor.atS - offsetS }))
     for (const key of new Set(meetings.map((anchor) => anchor.key))) {
-      for (const other of sightings.get(key) ?? []) {
+      for (const other of reports.get(key) ?? []) {
         if (other.log !== log) insert(timeline, key, other.atS - (offsets.get(other.log) ?? 0))
       }
     }
@@ -115,14 +121,14 @@ function followMajority(
   let hasMoved = false
   const { updatesOf, timeline } = alignedUpdates(offsets, byLog)
   for (const log of byLog.keys()) {
-    const shared = updatesOf(log).filter(({ key }) => timeline.has(key))
-    const onTime = shared.filter((anchor) => isOnTime(anchor, timeline)).length
-    if (onTime * 2 >= shared.length) continue
-    const [best] = shiftsOf(shared, timeline)
+    const sharedAnchors = updatesOf(log).filter(({ key }) => timeline.has(key))
+    const onTime = sharedAnchors.filter((anchor) => isOnTime(anchor, timeline)).length
+    if (onTime * 2 >= sharedAnchors.length) continue
+    const [best] = shiftsOf(sharedAnchors, timeline)
       .map(({ offsetS, anchors }) => ({ offsetS, anchors: [...new Set(anchors)] }))
       .sort((one, other) => other.anchors.length - one.anchors.length)
     if (best === undefined || momentsIn(best.anchors) < MOMENTS_MIN) continue
-    if (best.anchors.length <= Math.max(2 * onTime, shared.length / 2)) continue
+    if (best.anchors.length <= Math.max(2 * onTime, sharedAnchors.length / 2)) continue
     offsets.set(log, (offsets.get(log) ?? 0) + best.offsetS)
     hasMoved = true
   }
@@ -133,7 +139,7 @@ function followMajority(
  * Finds logs that contradict the majority. Each side of a partition can be consistent in itself and offset from the
  * other, which shows in the joins that both sides saw.
  */
-function contradicted(
+function contradictingLogs(
   offsets: ReadonlyMap<string, number>,
   byLog: ReadonlyMap<string, readonly Anchor[]>,
 ): string[] {
@@ -159,8 +165,8 @@ function alignedUpdates(
 /** The times of each event on which several logs agree, and more than half as many as on any other time. */
 function majorityTimeline(anchors: readonly Anchor[]): Timeline {
   const timeline: Timeline = new Map()
-  for (const [key, sightings] of Map.groupBy(anchors, (anchor) => anchor.key)) {
-    const timesS = sightings.map(({ atS }) => atS).sort((one, other) => one - other)
+  for (const [key, reports] of Map.groupBy(anchors, (anchor) => anchor.key)) {
+    const timesS = reports.map(({ atS }) => atS).sort((one, other) => one - other)
     const groups = timesS
       .map((atS, from) => ({ from, count: indexOf(timesS, atS + SPREAD_S) - from }))
       .sort((one, other) => other.count - one.count)
@@ -227,24 +233,25 @@ function anchorsByLog(events: readonly Event[]): Map<string, Anchor[]> {
 
 /** The shift that aligns the most moments. Undefined if there is none or the evidence for it is too weak. */
 function offsetOf(anchors: readonly Anchor[], timeline: Timeline): number | undefined {
-  const shared = anchors.filter(({ key }) => timeline.has(key))
-  const onTime = shared.filter((anchor) => isOnTime(anchor, timeline))
-  const byJoin = offsetByPeers(shared.filter(isJoin), timeline)
+  const sharedAnchors = anchors.filter(({ key }) => timeline.has(key))
+  const onTime = sharedAnchors.filter((anchor) => isOnTime(anchor, timeline))
+  const byJoin = offsetByPeers(sharedAnchors.filter(isJoin), timeline)
   if (byJoin !== undefined) return byJoin
-  const unshifted = momentsIn(onTime)
-  if (unshifted > 0 && unshifted * 2 >= momentsIn(shared)) return 0
-  const candidates = shiftsOf(shared, timeline)
+  const unshiftedMoments = momentsIn(onTime)
+  if (unshiftedMoments > 0 && unshiftedMoments * 2 >= momentsIn(sharedAnchors)) return 0
+  const candidates = shiftsOf(sharedAnchors, timeline)
     .map(({ offsetS, anchors }) => ({ offsetS, support: supportOf(offsetS, anchors) }))
     .sort((one, other) => other.support - one.support)
   const [best] = candidates
-  const rival = candidates.find(
+  const runnerUp = candidates.find(
     ({ offsetS }) => Math.abs(offsetS - (best?.offsetS ?? 0)) > 2 * SPREAD_S,
   )
   // Clocks usually agree, so a shift needs twice the support of no shift, and more than one point.
-  if (best === undefined || best.support <= 2 * unshifted + 1) return unshifted > 0 ? 0 : undefined
-  return best.support > (rival?.support ?? 0)
-    ? snapped(best.offsetS)
-    : unshifted > 0
+  if (best === undefined || best.support <= 2 * unshiftedMoments + 1)
+    return unshiftedMoments > 0 ? 0 : undefined
+  return best.support > (runnerUp?.support ?? 0)
+    ? snapToTimeZone(best.offsetS)
+    : unshiftedMoments > 0
       ? 0
       : undefined
 }
@@ -261,9 +268,9 @@ function offsetByPeers(joins: readonly Anchor[], timeline: Timeline): number | u
     .sort((one, other) => other.peers - one.peers)
   if (best === undefined || best.peers <= 2 * onTime.length)
     return onTime.length > 0 ? 0 : undefined
-  const rival = others.find(({ offsetS }) => Math.abs(offsetS - best.offsetS) > 2 * SPREAD_S)
+  const runnerUp = others.find(({ offsetS }) => Math.abs(offsetS - best.offsetS) > 2 * SPREAD_S)
   // Peers meet a member again when it returns, so a near tie is left to the other events.
-  const isClear = best.peers >= AGREEING_MIN && best.peers > 2 * (rival?.peers ?? 0)
+  const isClear = best.peers >= AGREEING_MIN && best.peers > 2 * (runnerUp?.peers ?? 0)
   return isClear && Math.abs(best.offsetS) <= SKEW_S_MAX ? best.offsetS : undefined
 }
 
@@ -298,7 +305,7 @@ function supportOf(offsetS: number, anchors: readonly Anchor[]): number {
   if (isSkew && anchors.every(({ kind }) => kind === 'reply')) return 0
   const isPlausible = isSkew
     ? anchors.some(isJoin) && (offsetS > 0 || offsetS < -LATE_S)
-    : snapped(offsetS) % ZONE_STEP_S === 0
+    : snapToTimeZone(offsetS) % ZONE_STEP_S === 0
   return momentsIn(anchors) + Number(isPlausible)
 }
 
@@ -318,9 +325,11 @@ function momentsIn(anchors: readonly Anchor[]): number {
  * difference that a late state sync could explain is tolerated.
  */
 function disagrees(anchors: readonly Anchor[], timeline: Timeline): boolean {
-  const shared = anchors.filter(({ key, kind }) => kind !== 'reply' && timeline.has(key))
-  const withinS = momentsIn(shared) >= MOMENTS_MIN ? SPREAD_S : LATE_S
-  return shared.length > 0 && !shared.some((anchor) => isOnTime(anchor, timeline, withinS))
+  const sharedAnchors = anchors.filter(({ key, kind }) => kind !== 'reply' && timeline.has(key))
+  const withinS = momentsIn(sharedAnchors) >= MOMENTS_MIN ? SPREAD_S : LATE_S
+  return (
+    sharedAnchors.length > 0 && !sharedAnchors.some((anchor) => isOnTime(anchor, timeline, withinS))
+  )
 }
 
 function isOnTime({ key, atS }: Anchor, timeline: Timeline, withinS = SPREAD_S): boolean {
@@ -340,16 +349,16 @@ function indexOf(timesS: readonly number[], atS: number): number {
 }
 
 /** Rounds an offset to a time zone difference if it is within `SPREAD_S` of one. */
-function snapped(offsetS: number): number {
+function snapToTimeZone(offsetS: number): number {
   const zoneS = Math.round(offsetS / ZONE_STEP_S) * ZONE_STEP_S
   return Math.abs(offsetS - zoneS) <= SPREAD_S ? zoneS + 0 : offsetS
 }
 
 /** The median among the most frequent values. */
-function commonest(values: readonly number[]): number {
+function mostFrequent(values: readonly number[]): number {
   const groups = [...Map.groupBy(values, (value) => value).values()]
-  const most = Math.max(...groups.map(({ length }) => length))
-  return median(groups.filter(({ length }) => length === most).flat())
+  const maxCount = Math.max(...groups.map(({ length }) => length))
+  return median(groups.filter(({ length }) => length === maxCount).flat())
 }
 
 function median(values: readonly number[]): number {

@@ -19,8 +19,8 @@ export class Configuration {
       for (const seed of traits.seeds ?? []) add(this.#seeds, observer, seed)
       for (const address of [traits.address, traits.bindAddress]) {
         const { host = '', port } = parseAddress(address ?? '') ?? {}
-        for (const own of port ? [port, traits.wanPort ?? port] : [])
-          add(this.#portsByHost, host, own)
+        for (const ownPort of port ? [port, traits.wanPort ?? port] : [])
+          add(this.#portsByHost, host, ownPort)
       }
     }
   }
@@ -28,16 +28,17 @@ export class Configuration {
   /** The port that members are most often listed with, or else the product's default. */
   gossipPort(isWan: boolean): string | undefined {
     const { wan, port } = this.#profile
-    const { lan: ofLan, wan: ofWan } = this.#ports
-    const seen = wan === undefined ? [...ofLan, ...ofWan] : [...(isWan ? ofWan : ofLan)]
-    const [common] = seen.sort(([, one], [, other]) => other - one)[0] ?? []
-    return common ?? (isWan ? wan?.port : undefined) ?? port
+    const { lan: lanPorts, wan: wanPorts } = this.#ports
+    const portCounts =
+      wan === undefined ? [...lanPorts, ...wanPorts] : [...(isWan ? wanPorts : lanPorts)]
+    const [mostUsedPort] = portCounts.sort(([, one], [, other]) => other - one)[0] ?? []
+    return mostUsedPort ?? (isWan ? wan?.port : undefined) ?? port
   }
 
   /** Whether members were listed with one port only, and it is not this one. */
   allUseAnotherPort(port: string): boolean {
-    const seen = new Set([...this.#ports.lan.keys(), ...this.#ports.wan.keys()])
-    return seen.size === 1 && !seen.has(port)
+    const listedPorts = new Set([...this.#ports.lan.keys(), ...this.#ports.wan.keys()])
+    return listedPorts.size === 1 && !listedPorts.has(port)
   }
 
   /** The gossip ports that members on this host state in their own logs. */

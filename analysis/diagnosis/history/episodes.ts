@@ -41,9 +41,9 @@ export class Episode {
 /** Many logs have whole seconds only, so a refutation can precede its suspicion. */
 const CLOCK_ERROR_S = 1.1
 /** In probe intervals: a probe that began before a death may fail this much later. */
-const IN_FLIGHT = 15
+const IN_FLIGHT_INTERVALS = 15
 /** In probe intervals: memberlist's longest suspicion timeout for up to ten members, with a margin. */
-const SUSPICION_TIMEOUT = 37
+const SUSPICION_TIMEOUT_INTERVALS = 37
 /** How long an outdated update may keep circulating. */
 const STALE_S = 60
 
@@ -51,16 +51,16 @@ const STALE_S = 60
 export function episodesOf(history: History, isDeath: (event: Event) => boolean): Episode[] {
   return [...new Set([...history.members, ...history.writers])]
     .flatMap((member) => {
-      const [lan, wan] = [new Tracker(member, history), new Tracker(member, history)]
+      const [lan, wan] = [new EpisodeTracker(member, history), new EpisodeTracker(member, history)]
       for (const event of history.of(member)) {
         const isFailure = event.signal === 'membership:gone' && isDeath(event)
-        if (event.traits.isWan || event.signal === 'started') wan.take(event, isFailure)
-        if (!event.traits.isWan) lan.take(event, isFailure)
+        if (event.traits.isWan || event.signal === 'started') wan.observe(event, isFailure)
+        if (!event.traits.isWan) lan.observe(event, isFailure)
       }
       // A Consul server fails in both of its pools, later in the slower one.
-      const isEcho = (episode: Span): boolean =>
+      const duplicatesLanEpisode = (episode: Span): boolean =>
         lan.episodes.some((other) => overlaps(episode, widened(other, STALE_S)))
-      return lan.episodes.concat(wan.episodes.filter((episode) => !isEcho(episode)))
+      return lan.episodes.concat(wan.episodes.filter((episode) => !duplicatesLanEpisode(episode)))
     })
     .sort((one, other) => one.fromS - other.fromS || compareText(one.member, other.member))
 }
@@ -81,7 +81,7 @@ export function isConfirmation({ traits }: Event): boolean {
   return traits.kind === 'suspicion' && traits.isConfirmation === true
 }
 
-class Tracker {
+class EpisodeTracker {
   readonly episodes: Episode[] = []
   readonly #member: string
   readonly #history: History
@@ -96,46 +96,51 @@ class Tracker {
     this.#history = history
   }
 
-  take(event: Event, isFailure: boolean): void {
+  observe(event: Event, isFailure: boolean): void {
     const { signal, observer, subject } = event
-    if (observer === this.#member && signal === 'refutation') this.#refute(event)
-    if (observer === this.#member && signal === 'started') this.#close(event)
+    if (observer === this.#member && signal === 'refutation') this.#onRefutation(event)
+    if (observer === this.#member && signal === 'started') this.#endEpisode(event)
     if (subject !== this.#member) return
-    if (signal === 'membership:alive') this.#revive(event)
-    if (signal === 'membership:left' && !this.episodes.at(-1)?.death) this.#close(event)
+    if (signal === 'membership:alive') this.#onAlive(event)
+    if (signal === 'membership:left' && !this.episodes.at(-1)?.death) this.#endEpisode(event)
     if (observer === this.#member) return
-    if (signal === 'suspicion') this.#suspect(event)
-    if (signal === 'membership:dead' || isFailure) this.#declare(event)
+    if (signal === 'suspicion') this.#onSuspicion(event)
+    if (signal === 'membership:dead' || isFailure) this.#onDeath(event)
   }
 
-  #suspect(event: Event): void {
+  #onSuspicion(event: Event): void {
     const last = this.episodes.at(-1)
     if (last?.end !== undefined && this.#isLate(event, last.end)) {
-      if (!last.death && event.atS - last.end.atS <= CLOCK_ERROR_S) this.#report(last, event)
+      if (!last.death && event.atS - last.end.atS <= CLOCK_ERROR_S) this.#addSuspicion(last, event)
       return
     }
     // A member does not probe a peer that it considers dead, so the peer must have returned without a log line.
     const sinceDeathS = event.atS - (this.#declarers.get(event.observer)?.atS ?? event.atS)
     const hasReturned =
-      event.value === undefined && sinceDeathS > IN_FLIGHT * this.#history.probeIntervalS(event)
-    const episode = (hasReturned ? undefined : this.#current(event)) ?? this.#open(event)
+      event.value === undefined &&
+      sinceDeathS > IN_FLIGHT_INTERVALS * this.#history.probeIntervalS(event)
+    const episode =
+      (hasReturned ? undefined : this.#currentEpisode(event)) ?? this.#startEpisode(event)
     episode.latest = event
     this.#incarnation = event.value ?? this.#incarnation
     if (episode.death === undefined || this.#history.isFirstHand(event))
-      this.#report(episode, event)
+      this.#addSuspicion(episode, event)
   }
 
-  #declare(event: Event): void {
+  #onDeath(event: Event): void {
     const { observer, traits, atS } = event
     const last = this.episodes.at(-1)
-    const earlier = this.#declarers.get(observer)
-    const isAgain =
+    const earlierDeath = this.#declarers.get(observer)
+    const isNewDeath =
       this.#sawReturn.has(observer) ||
-      (earlier !== undefined && isTimeout(earlier) && isTimeout(event) && atS > earlier.atS + 1)
+      (earlierDeath !== undefined &&
+        isTimeout(earlierDeath) &&
+        isTimeout(event) &&
+        atS > earlierDeath.atS + 1)
     const episode =
-      last?.end !== undefined && this.#isStaleDeath(event, last, isAgain)
+      last?.end !== undefined && this.#isStaleDeath(event, last, isNewDeath)
         ? last
-        : ((isAgain ? undefined : this.#current(event)) ?? this.#open(event))
+        : ((isNewDeath ? undefined : this.#currentEpisode(event)) ?? this.#startEpisode(event))
     if (episode.end === undefined) episode.latest = event
     this.#incarnation ??= event.value
     episode.death ??= event
@@ -147,36 +152,37 @@ class Tracker {
   }
 
   /** A refutation proves a suspicion, even if the reporter's log is missing. */
-  #refute(event: Event): void {
+  #onRefutation(event: Event): void {
     if (event.traits.kind !== 'refutation' || event.traits.of === 'alive') return
     const reporter = event.subject === this.#member ? '' : event.subject
     const last = this.episodes.at(-1)
     const sinceEndS = event.atS - (last?.end?.atS ?? Number.NEGATIVE_INFINITY)
-    const isKnown = reporter === '' || this.#reporters.has(reporter) || last?.death !== undefined
-    const isRepeat = isKnown && sinceEndS <= CLOCK_ERROR_S
-    const episode = this.#current(event)
-    if (event.traits.isLogged && !isRepeat && (episode === undefined || !isKnown)) {
-      const implied: Event = {
+    const isKnownReporter =
+      reporter === '' || this.#reporters.has(reporter) || last?.death !== undefined
+    const isRepeat = isKnownReporter && sinceEndS <= CLOCK_ERROR_S
+    const episode = this.#currentEpisode(event)
+    if (event.traits.isLogged && !isRepeat && (episode === undefined || !isKnownReporter)) {
+      const impliedSuspicion: Event = {
         ...event,
         signal: 'suspicion',
         observer: reporter,
         subject: this.#member,
       }
-      this.#report(episode ?? this.#open(implied), implied)
+      this.#addSuspicion(episode ?? this.#startEpisode(impliedSuspicion), impliedSuspicion)
     }
-    this.#close(event)
+    this.#endEpisode(event)
   }
 
-  #revive(event: Event): void {
+  #onAlive(event: Event): void {
     const { observer, value } = event
     const isInvolved = this.#declarers.has(observer) || this.#reporters.has(observer)
     const isNewer = value !== undefined && value > (this.#incarnation ?? -1)
     if (this.#declarers.has(observer)) this.#sawReturn.add(observer)
-    if (isInvolved || isNewer || isRestart(event)) this.#close(event)
+    if (isInvolved || isNewer || isRestart(event)) this.#endEpisode(event)
   }
 
-  #close(event: Event): void {
-    const episode = this.#current(event)
+  #endEpisode(event: Event): void {
+    const episode = this.#currentEpisode(event)
     if (episode !== undefined) episode.end = event
     if (isRestart(event)) this.#incarnation = undefined
   }
@@ -190,24 +196,24 @@ class Tracker {
   }
 
   /** Whether the observer reports a death only because it has not yet learned that the episode ended. */
-  #isStaleDeath(event: Event, { end, death }: Episode, isAgain: boolean): boolean {
+  #isStaleDeath(event: Event, { end, death }: Episode, isNewDeath: boolean): boolean {
     if (end === undefined || event.atS - end.atS > STALE_S) return false
     if (event.value !== undefined) return this.#isLate(event, end)
-    return !isAgain && (death !== undefined || this.#reporters.has(event.observer))
+    return !isNewDeath && (death !== undefined || this.#reporters.has(event.observer))
   }
 
   /** The open episode, unless its suspicions must have timed out by now. */
-  #current(event: Event): Episode | undefined {
+  #currentEpisode(event: Event): Episode | undefined {
     const last = this.episodes.at(-1)
     if (last === undefined || last.end !== undefined) return undefined
     const { members, hasRoster } = this.#history
     const scale = Math.max(hasRoster ? 1 : 2, Math.log10(members.size))
-    const timeoutS = SUSPICION_TIMEOUT * scale * this.#history.probeIntervalS(event)
+    const timeoutS = SUSPICION_TIMEOUT_INTERVALS * scale * this.#history.probeIntervalS(event)
     const isOpen = last.death !== undefined || !event.traits.isLogged
     return isOpen || event.atS - last.toS <= timeoutS ? last : undefined
   }
 
-  #open(report: Event): Episode {
+  #startEpisode(report: Event): Episode {
     for (const state of [this.#reporters, this.#declarers, this.#sawReturn]) state.clear()
     this.#incarnation = undefined
     const episode = new Episode(report)
@@ -217,7 +223,7 @@ class Tracker {
     return episode
   }
 
-  #report(episode: Episode, event: Event): void {
+  #addSuspicion(episode: Episode, event: Event): void {
     if (this.#reporters.has(event.observer)) {
       if (event.traits.isLogged) return
       const index = episode.suspicions.findIndex(
@@ -227,7 +233,7 @@ class Tracker {
       return
     }
     this.#reporters.add(event.observer)
-    // The first push would reserve room for 17, which adds up over many short episodes.
+    // The first push would make V8 reserve room for 17 elements, which adds up over many short episodes.
     if (episode.suspicions.length === 0) episode.suspicions = [event]
     else episode.suspicions.push(event)
   }

@@ -15,7 +15,7 @@ import { placesOf } from './places.ts'
 import { probedAddresses } from './probed-addresses.ts'
 import { socketAddresses } from './socket-addresses.ts'
 
-type Draft = { -readonly [Key in keyof Event]: Event[Key] }
+type MutableEvent = { -readonly [Key in keyof Event]: Event[Key] }
 
 /** Event kinds whose subject is a cluster member, and not just an address that was contacted. */
 const MEMBER_KINDS = new Set([
@@ -74,14 +74,14 @@ export class History {
     this.original = original
     this.successWeight = successWeight
     this.products = new Set(sources.flatMap(({ products }) => products))
-    const profile = profileOf(this.products, ownNames(events))
+    const profile = profileOf(this.products, writerNames(events))
     const isTcpOnly = events.some(({ traits }) => traits.kind === 'self' && traits.isTcpOnly)
     this.profile = isTcpOnly ? { ...profile, transport: 'tcp' } : profile
-    const inferred =
+    const inferredIdentities =
       this.profile.transport === 'tcp'
         ? [...probedAddresses(events), ...socketAddresses(snapshot)]
         : []
-    const labelled = inferred.length === 0 ? events : [...events, ...inferred]
+    const labelled = inferredIdentities.length === 0 ? events : [...events, ...inferredIdentities]
     this.identities = new Identities(labelled, this.profile.hasRandomSuffix)
     this.isTimed = events.some(({ atS }) => !Number.isNaN(atS))
     this.#resolve(events)
@@ -131,7 +131,9 @@ export class History {
       [...this.members].map((member) => [member, this.lifetimeOf(member)]),
     )
     return new Set(
-      [...this.#lifetimes].flatMap(([member, own]) => (overlaps(own, span) ? member : [])),
+      [...this.#lifetimes].flatMap(([member, lifetime]) =>
+        overlaps(lifetime, span) ? member : [],
+      ),
     )
   }
 
@@ -161,10 +163,10 @@ export class History {
   /** Until when the event's writer is known to have logged. Other members' logs may go on for longer. */
   endOfLog(event: Event): number {
     const { source } = this.original(event).ref
-    const own = this.#sources.find((one) => one.source === source)
+    const coverage = this.#sources.find((one) => one.source === source)
     const offsetS = this.clockOffsets.get(event.observer) ?? 0
     const last = this.of(event.observer).findLast(({ observer }) => observer === event.observer)
-    return Math.max((own?.toS ?? Number.NEGATIVE_INFINITY) - offsetS, (last ?? event).atS)
+    return Math.max((coverage?.toS ?? Number.NEGATIVE_INFINITY) - offsetS, (last ?? event).atS)
   }
 
   /** The log file that the member is named after, if no line confirms that name. */
@@ -193,7 +195,7 @@ export class History {
   }
 
   /** Returns the labels that must not count as further members. */
-  #matchWriters(events: Draft[]): readonly string[] {
+  #matchWriters(events: MutableEvent[]): readonly string[] {
     const { members, unmatched } = matchWriters(events)
     if (members.size === 0) return unmatched
     for (const [label, member] of members) this.identities.assign(label, member)
@@ -202,7 +204,7 @@ export class History {
     return unmatched
   }
 
-  #resolve(events: Draft[]): void {
+  #resolve(events: MutableEvent[]): void {
     const lastS = events.reduce((latest, { atS }) => (atS > latest ? atS : latest), 0)
     for (const event of events) {
       if (Number.isNaN(event.atS)) event.atS = lastS + (this.original(event).ref.line ?? 0)
@@ -214,14 +216,14 @@ export class History {
 }
 
 /** The labels of the logs, and the names that their writers state. */
-function ownNames(events: readonly Event[]): string[] {
+function writerNames(events: readonly Event[]): string[] {
   const names = new Set<string>()
   for (const { signal, observer, subject } of events)
     names.add(signal === 'self' ? subject : observer)
   return [...names]
 }
 
-function alignClocks(events: Draft[]): Clocks {
+function alignClocks(events: MutableEvent[]): Clocks {
   const clocks = clocksOf(events)
   const { offsets } = clocks
   if (offsets.size === 0) return clocks
@@ -234,11 +236,12 @@ function alignClocks(events: Draft[]): Clocks {
 
 /** Works in place, to avoid copying a long list. */
 function dropDuplicates(sorted: Event[]): Event[] {
-  let kept = 0
+  let keptCount = 0
   for (const event of sorted) {
-    if (kept === 0 || compareEvents(sorted[kept - 1] as Event, event) !== 0) sorted[kept++] = event
+    if (keptCount === 0 || compareEvents(sorted[keptCount - 1] as Event, event) !== 0)
+      sorted[keptCount++] = event
   }
-  sorted.length = kept
+  sorted.length = keptCount
   return sorted
 }
 

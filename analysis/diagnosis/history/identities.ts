@@ -20,7 +20,7 @@ export class Identities {
   /** A union-find forest over all labels. */
   readonly #parents = new Map<string, string>()
   /** By address: the names that used it, and since when. */
-  readonly #claims = new Map<string, Map<string, number>>()
+  readonly #namesByAddress = new Map<string, Map<string, number>>()
   /** By log label: the name that its writer gives itself. A label may equal another member's name. */
   readonly #writers = new Map<string, string>()
   readonly #datacenters = new Set<string>()
@@ -31,7 +31,7 @@ export class Identities {
   readonly #members = new Map<string, string>()
   readonly #aliases = new Map<string, string[]>()
   /** Addresses that passed from one member to another: the owners, oldest first. */
-  readonly #reused = new Map<string, [name: string, sinceS: number][]>()
+  readonly #reusedAddresses = new Map<string, [name: string, sinceS: number][]>()
 
   /** `hasRandomSuffixes`: the product gives each process a new name, which begins with that of its pod. */
   constructor(events: readonly Event[], hasRandomSuffixes: boolean) {
@@ -40,17 +40,17 @@ export class Identities {
       if (!this.#writers.has(label)) this.#writers.set(label, name)
     for (const event of events) this.#learn(event)
     this.#learnFromProbes(events)
-    this.#joinWanNames()
-    if (hasRandomSuffixes) this.#joinRestarts()
-    this.#joinLogLabels()
-    this.#joinClaimedAddresses()
-    this.#joinByHost()
+    this.#mergeWanNames()
+    if (hasRandomSuffixes) this.#mergeRestarts()
+    this.#mergeLogLabels()
+    this.#mergeNamesWithAddresses()
+    this.#mergeByHost()
     this.#chooseNames(events.some(({ traits }) => traits.isLogged))
   }
 
   /** The member that a name or address meant at that time. */
   memberOf(label: string, atS = Number.POSITIVE_INFINITY): string {
-    const owners = this.#reused.get(label)
+    const owners = this.#reusedAddresses.get(label)
     const [owner = label] = owners?.findLast(([, sinceS]) => sinceS <= atS) ?? owners?.[0] ?? []
     return this.#members.get(owner) ?? this.#members.get(this.#writers.get(owner) ?? '') ?? owner
   }
@@ -74,9 +74,9 @@ export class Identities {
     if (traits.datacenter !== undefined) this.#datacenters.add(traits.datacenter)
     for (const name of [subject, traits.id]) {
       if (!name) continue
-      this.#join(this.#writers.get(observer) ?? name, name)
+      this.#union(this.#writers.get(observer) ?? name, name)
       this.#writers.set(observer, name)
-      this.#claim(name, traits.address, atS)
+      this.#recordAddress(name, traits.address, atS)
     }
   }
 
@@ -90,11 +90,12 @@ export class Identities {
     }
     if (traits.isWan) this.#wanNames.add(subject)
     if (traits.kind === 'self') {
-      for (const address of [traits.address, traits.bindAddress]) this.#claim(self, address, atS)
+      for (const address of [traits.address, traits.bindAddress])
+        this.#recordAddress(self, address, atS)
     } else if (traits.kind === 'name-conflict') {
-      for (const address of traits.addresses) this.#claim(subject || self, address, atS)
-    } else if (traits.kind === 'advertises') this.#join(observer, subject)
-    else if ('address' in traits) this.#claim(subject, traits.address, atS)
+      for (const address of traits.addresses) this.#recordAddress(subject || self, address, atS)
+    } else if (traits.kind === 'advertises') this.#union(observer, subject)
+    else if ('address' in traits) this.#recordAddress(subject, traits.address, atS)
   }
 
   /**
@@ -102,7 +103,7 @@ export class Identities {
    * probe's failure is logged by name.
    */
   #learnFromProbes(events: readonly Event[]): void {
-    const hosts = new Set([...this.#claims.keys()].map(hostOf))
+    const hosts = new Set([...this.#namesByAddress.keys()].map(hostOf))
     const pings = new Map<string, Event>()
     for (const event of events) {
       const { signal, traits, observer, subject, atS } = event
@@ -113,90 +114,100 @@ export class Identities {
       const isSameProbe =
         Math.abs(atS - ping.atS) <= SAME_PROBE_S && ping.traits.isWan === traits.isWan
       if (isSameProbe && parseAddress(ping.subject) && !hosts.has(hostOf(ping.subject)))
-        this.#claim(subject, ping.subject, atS)
+        this.#recordAddress(subject, ping.subject, atS)
     }
   }
 
-  #claim(name: string, address: string | undefined, atS: number): void {
+  #recordAddress(name: string, address: string | undefined, atS: number): void {
     if (name === '' || name === UNKNOWN_WRITER || !address) return
-    const claims = this.#claims.get(address) ?? new Map<string, number>()
-    if (claims.size === 0 && isWildcard(hostOf(address))) return
+    const sinceByName = this.#namesByAddress.get(address) ?? new Map<string, number>()
+    if (sinceByName.size === 0 && isWildcard(hostOf(address))) return
     this.#root(address)
-    this.#claims.set(address, claims.set(name, Math.min(atS, claims.get(name) ?? atS)))
+    this.#namesByAddress.set(
+      address,
+      sinceByName.set(name, Math.min(atS, sinceByName.get(name) ?? atS)),
+    )
   }
 
   /** `web1.dc1` is the WAN name of `web1`. */
-  #joinWanNames(): void {
+  #mergeWanNames(): void {
     const names = [...this.#parents.keys()].filter((label) => parseAddress(label) === undefined)
     const hosts = new Map<string, string[]>()
-    for (const [address, claims] of this.#claims) {
-      for (const name of claims.keys()) append(hosts, name, hostOf(address))
+    for (const [address, sinceByName] of this.#namesByAddress) {
+      for (const name of sinceByName.keys()) append(hosts, name, hostOf(address))
     }
-    const dotted = names.filter((name) => name.lastIndexOf('.') > 0)
-    for (const [base, variants] of Map.groupBy(dotted, (name) => name.replace(/\.[^.]*$/, ''))) {
+    const dottedNames = names.filter((name) => name.lastIndexOf('.') > 0)
+    for (const [base, variants] of Map.groupBy(dottedNames, (name) =>
+      name.replace(/\.[^.]*$/, ''),
+    )) {
       if (!this.#parents.has(base)) continue
       for (const name of variants) {
-        const [own, ofBase] = [hosts.get(name), hosts.get(base)]
+        const [variantHosts, baseHosts] = [hosts.get(name), hosts.get(base)]
         const suffix = name.slice(base.length + 1)
         const isLocal = this.#datacenters.size === 1 && this.#datacenters.has(suffix)
         const isOnlyVariant = variants.length === 1 && this.#datacenters.size === 0
-        const isSame = own && ofBase ? own.some((host) => ofBase.includes(host)) : isOnlyVariant
-        if (isLocal || isSame) this.#join(name, base)
+        const isSame =
+          variantHosts && baseHosts
+            ? variantHosts.some((host) => baseHosts.includes(host))
+            : isOnlyVariant
+        if (isLocal || isSame) this.#union(name, base)
       }
     }
   }
 
   /** Names that differ only in the suffix are one member, unless different logs claim them. */
-  #joinRestarts(): void {
+  #mergeRestarts(): void {
     const logs = new Map([...this.#writers].map(([label, name]) => [this.#root(name), label]))
-    const suffixed = [...this.#subjects].filter((name) => withoutRandomSuffix(name) !== name)
-    for (const [pod, names] of Map.groupBy(suffixed, withoutRandomSuffix)) {
+    const suffixedNames = [...this.#subjects].filter((name) => withoutRandomSuffix(name) !== name)
+    for (const [pod, names] of Map.groupBy(suffixedNames, withoutRandomSuffix)) {
       const labels = new Set(names.flatMap((name) => logs.get(this.#root(name)) ?? []))
       if (names.length < 2 || labels.size > 1) continue
       this.#subjects.add(pod)
-      for (const name of names) this.#join(name, pod)
+      for (const name of names) this.#union(name, pod)
     }
   }
 
   /** A log that never states its writer's name may have it in its label: `consul-ash`, `ash.example.org`, the pod `loki-2`. */
-  #joinLogLabels(): void {
-    const known = Map.groupBy(this.#subjects, withoutRandomSuffix)
+  #mergeLogLabels(): void {
+    const namesByPod = Map.groupBy(this.#subjects, withoutRandomSuffix)
     for (const label of [...this.#parents.keys()]) {
       if (this.#subjects.has(label) || parseAddress(label) !== undefined) continue
-      const name = phrasesIn(label).find((phrase) => known.has(phrase) || this.#claims.has(phrase))
+      const name = phrasesIn(label).find(
+        (phrase) => namesByPod.has(phrase) || this.#namesByAddress.has(phrase),
+      )
       if (name === undefined || this.#probed.get(label)?.has(name)) continue
-      for (const one of known.get(name) ?? [name]) this.#join(label, one)
+      for (const one of namesByPod.get(name) ?? [name]) this.#union(label, one)
     }
   }
 
-  #joinClaimedAddresses(): void {
-    for (const [address, claims] of this.#claims) {
-      const names = [...claims.keys()]
-      const stable = names.filter((name) => this.#subjects.has(name) && !isGeneratedId(name))
+  #mergeNamesWithAddresses(): void {
+    for (const [address, sinceByName] of this.#namesByAddress) {
+      const names = [...sinceByName.keys()]
+      const stableNames = names.filter((name) => this.#subjects.has(name) && !isGeneratedId(name))
       const isOneMember =
-        new Set(stable.map((name) => this.#root(name))).size <= 1 ||
-        new Set(stable.map(withoutRandomSuffix)).size === 1
-      if (isOneMember) for (const name of names) this.#join(name, address)
+        new Set(stableNames.map((name) => this.#root(name))).size <= 1 ||
+        new Set(stableNames.map(withoutRandomSuffix)).size === 1
+      if (isOneMember) for (const name of names) this.#union(name, address)
       else if (parseAddress(address)?.port !== undefined) {
-        this.#reused.set(
+        this.#reusedAddresses.set(
           address,
-          [...claims].sort(([, oneS], [, otherS]) => oneS - otherS),
+          [...sinceByName].sort(([, oneS], [, otherS]) => oneS - otherS),
         )
       }
     }
   }
 
   /** A host without a port means a member only if no other member runs on that host. */
-  #joinByHost(): void {
+  #mergeByHost(): void {
     const addresses = [...this.#parents.keys()].filter((label) => parseAddress(label))
     for (const [host, labels] of Map.groupBy(addresses, hostOf)) {
-      const owners = labels.flatMap((label) => [...(this.#claims.get(label)?.keys() ?? [])])
-      const named = owners.filter((name) => this.#subjects.has(name))
-      const lan = labels.filter((label) => label !== host && !this.#isWanAddress(label))
-      const count = (some: readonly string[]): number =>
-        new Set(some.map((label) => this.#root(label))).size
-      if (count(named) > 1 || count(lan) > 1) continue
-      for (const label of labels) this.#join(label, labels[0] as string)
+      const owners = labels.flatMap((label) => [...(this.#namesByAddress.get(label)?.keys() ?? [])])
+      const namedOwners = owners.filter((name) => this.#subjects.has(name))
+      const lanAddresses = labels.filter((label) => label !== host && !this.#isWanAddress(label))
+      const count = (group: readonly string[]): number =>
+        new Set(group.map((label) => this.#root(label))).size
+      if (count(namedOwners) > 1 || count(lanAddresses) > 1) continue
+      for (const label of labels) this.#union(label, labels[0] as string)
     }
   }
 
@@ -226,8 +237,8 @@ export class Identities {
       if (isGeneratedId(id) && !this.#parents.has(label) && parseAddress(this.memberOf(id)))
         this.#aliases.get(this.memberOf(id))?.unshift(label)
     }
-    for (const [address, claims] of this.#claims) {
-      for (const member of new Set([...claims.keys()].map((name) => this.memberOf(name)))) {
+    for (const [address, sinceByName] of this.#namesByAddress) {
+      for (const member of new Set([...sinceByName.keys()].map((name) => this.memberOf(name)))) {
         if (this.#members.get(address) !== member) append(this.#aliases, member, address)
       }
     }
@@ -244,7 +255,7 @@ export class Identities {
     }
   }
 
-  #join(one: string, other: string): void {
+  #union(one: string, other: string): void {
     if (one !== '' && other !== '') this.#parents.set(this.#root(one), this.#root(other))
   }
 }

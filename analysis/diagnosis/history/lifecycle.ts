@@ -29,18 +29,18 @@ type Restart = Span & { readonly member: string }
 export class Lifecycle {
   /** Departures that could be failures or graceful leaves. */
   readonly unclear: readonly Event[]
-  readonly #unclear: Absence[] = []
+  readonly #unclearAbsences: Absence[] = []
   readonly #lostLeaves: Absence[] = []
   readonly #restarts: readonly Restart[]
   readonly #history: History
   /** How many members were seen to leave. */
-  readonly #leavers: number
-  readonly #planned = new Map<string, Span[]>()
+  readonly #leaverCount: number
+  readonly #plannedAbsences = new Map<string, Span[]>()
   readonly #failures = new Set<Event>()
 
   constructor(history: History) {
     this.#history = history
-    this.#leavers = new Set(
+    this.#leaverCount = new Set(
       only(history.events, 'membership:left').map(({ subject }) => subject),
     ).size
     this.#restarts = history.isTimed ? gracefulRestarts(history) : []
@@ -51,16 +51,20 @@ export class Lifecycle {
       const starts = absences.map(({ reports }) => reports[0] as Event)
       const looping = burstsOf(starts, 600).filter(({ length }) => length >= CRASH_LOOP_MIN)
       const inLoop = new Set(looping.flat())
-      for (const one of absences) this.#judge(member, one, inLoop.has(one.reports[0] as Event))
+      for (const absence of absences)
+        this.#recordAbsence(member, absence, inLoop.has(absence.reports[0] as Event))
     }
     this.unclear = this.#lostLeaves
-      .concat(isRollingRestart(this.#unclear) ? [] : this.#unclear)
+      .concat(isRollingRestart(this.#unclearAbsences) ? [] : this.#unclearAbsences)
       .flatMap(({ reports }) => reports.slice(0, 1))
   }
 
   /** Whether the member had been stopped on purpose at that time. */
   isAway(member: string, atS: number): boolean {
-    return this.#planned.get(member)?.some(({ fromS, toS }) => fromS <= atS && atS <= toS) === true
+    return (
+      this.#plannedAbsences.get(member)?.some(({ fromS, toS }) => fromS <= atS && atS <= toS) ===
+      true
+    )
   }
 
   /** For a departure whose log line does not say why. */
@@ -68,19 +72,19 @@ export class Lifecycle {
     return this.#failures.has(departure)
   }
 
-  #judge(member: string, absence: Absence, isInLoop: boolean): void {
+  #recordAbsence(member: string, absence: Absence, isInLoop: boolean): void {
     const first = absence.reports[0] as Event
     const kind = this.#kindOf(member, absence, isInLoop)
     if (kind === 'failure') {
       for (const report of only(absence.reports, 'membership:gone')) this.#failures.add(report)
       return
     }
-    if (kind === 'unclear') this.#unclear.push(absence)
+    if (kind === 'unclear') this.#unclearAbsences.push(absence)
     if (kind === 'lost-leave') this.#lostLeaves.push(absence)
     const endS = absence.end?.atS ?? Number.POSITIVE_INFINITY
-    const later = { fromS: first.atS + FORGOTTEN_S, toS: endS - SETTLE_S }
-    const toS = this.#isActive(member, later) ? later.fromS : endS
-    append(this.#planned, member, widened({ fromS: first.atS, toS }, SETTLE_S))
+    const afterForgotten = { fromS: first.atS + FORGOTTEN_S, toS: endS - SETTLE_S }
+    const toS = this.#isActive(member, afterForgotten) ? afterForgotten.fromS : endS
+    append(this.#plannedAbsences, member, widened({ fromS: first.atS, toS }, SETTLE_S))
   }
 
   /** An excerpt can lack the lines that show a member's return. */
@@ -95,12 +99,12 @@ export class Lifecycle {
   #isLateLeave({ subject, traits, atS }: Event, reports: readonly Event[]): boolean {
     if (traits.kind !== 'membership' || traits.isRestated || traits.isTimeout) return false
     // The intent can come as late as the next state sync. Without other leaves, a forced one is more likely by then.
-    const isRoutine = this.#leavers >= CHURN_MIN && countFirstReports(reports).deaths === 1
-    const around = this.#history
+    const isRoutine = this.#leaverCount >= CHURN_MIN && countFirstReports(reports).deaths === 1
+    const nearbyEvents = this.#history
       .of(subject, { fromS: atS - SUSPECTED_S, toS: atS + (isRoutine ? SYNC_S : SETTLE_S) })
       .filter((event) => event.subject === subject)
-    const hasLeft = only(around, 'membership:left').some((leave) => leave.atS >= atS)
-    return this.#history.isTimed && hasLeft && only(around, 'suspicion').length === 0
+    const hasLeft = only(nearbyEvents, 'membership:left').some((leave) => leave.atS >= atS)
+    return this.#history.isTimed && hasLeft && only(nearbyEvents, 'suspicion').length === 0
   }
 
   /**
@@ -115,14 +119,14 @@ export class Lifecycle {
     if (fromS === undefined || end === undefined || !isGossiped) return false
     const before = this.#history.of(member, { fromS: fromS - SUSPECTED_S, toS: fromS })
     if (only(before, 'suspicion').some(({ subject }) => subject === member)) return false
-    // Its own log would show the shutdown.
+    // If the member's own log is in the input, a graceful shutdown would appear there.
     if (this.#history.writers.has(member)) return false
     const restarts = this.#restarts
     const next = firstWhere(0, restarts.length, (index) => (restarts[index]?.fromS ?? 0) >= fromS)
-    const around = widened({ fromS, toS: end.atS }, 2 * TURN_GAP_S)
+    const nearbySpan = widened({ fromS, toS: end.atS }, 2 * TURN_GAP_S)
     const turns = restarts
       .slice(Math.max(0, next - 2), next + 2)
-      .filter((turn) => turn.member !== member && overlaps(turn, around))
+      .filter((turn) => turn.member !== member && overlaps(turn, nearbySpan))
     return (
       new Set(turns.map((turn) => turn.member)).size >= 2 &&
       turns.some((turn) => end.atS - fromS <= 3 * (turn.toS - turn.fromS + SETTLE_S))
@@ -154,8 +158,10 @@ export class Lifecycle {
       return !isInLoop && this.#mayBeLostLeave(member, { reports, end }) ? 'lost-leave' : 'failure'
     }
     if (first.signal === 'membership:left') return 'planned'
-    const isOwn = reports.some(({ observer, atS }) => observer === member && atS < first.atS + 2)
-    if (isOwn) {
+    const isSelfReported = reports.some(
+      ({ observer, atS }) => observer === member && atS < first.atS + 2,
+    )
+    if (isSelfReported) {
       const wasDeclaredDead =
         only(reports, 'membership:dead').length > 0 && countFirstReports(reports).leaves === 0
       return wasDeclaredDead && (end === undefined || isInLoop) ? 'failure' : 'planned'
@@ -173,10 +179,10 @@ export class Lifecycle {
 
 /** Counts the peers whose first report of an absence was a leave, and those for which it was a death. */
 function countFirstReports(reports: readonly Event[]): { leaves: number; deaths: number } {
-  const firsts = [...Map.groupBy(reports, ({ observer }) => observer).values()].flatMap((own) =>
-    own[0]?.traits.isLogged ? own[0] : [],
+  const firstReports = [...Map.groupBy(reports, ({ observer }) => observer).values()].flatMap(
+    (reportsOfPeer) => (reportsOfPeer[0]?.traits.isLogged ? reportsOfPeer[0] : []),
   )
-  const count = (signal: Signal): number => only(firsts, signal).length
+  const count = (signal: Signal): number => only(firstReports, signal).length
   return { leaves: count('membership:left'), deaths: count('membership:dead') }
 }
 
@@ -224,7 +230,7 @@ function absencesOf(member: string, events: readonly Event[]): Absence[] {
     if ((event.traits.kind === 'membership' ? subject : observer) !== member) continue
     if ('mayContinue' in event.traits && event.traits.mayContinue) continue
     const last = absences.at(-1)
-    const open = last?.end === undefined ? last : undefined
+    const ongoingAbsence = last?.end === undefined ? last : undefined
     if (!knownSinceS.has(observer)) knownSinceS.set(observer, event.atS)
     const isNewcomer = event.atS - (knownSinceS.get(observer) as number) < 1
     // A newcomer can still learn of a member that is leaving.
@@ -232,7 +238,7 @@ function absencesOf(member: string, events: readonly Event[]): Absence[] {
       isNewcomer &&
       event.traits.isLogged &&
       !isRestart(event) &&
-      open?.reports.some(
+      ongoingAbsence?.reports.some(
         (one) => one.signal === 'membership:left' && event.atS - one.atS <= SUSPECTED_S,
       )
     switch (signal) {
@@ -240,12 +246,12 @@ function absencesOf(member: string, events: readonly Event[]): Absence[] {
       case 'membership:left':
       case 'membership:gone':
       case 'membership:dead':
-        if (open === undefined) absences.push({ reports: [event], end: undefined })
-        else open.reports.push(event)
+        if (ongoingAbsence === undefined) absences.push({ reports: [event], end: undefined })
+        else ongoingAbsence.reports.push(event)
         break
       case 'started':
       case 'membership:alive':
-        if (open !== undefined && !isStale) open.end = event
+        if (ongoingAbsence !== undefined && !isStale) ongoingAbsence.end = event
     }
   }
   return absences

@@ -17,9 +17,9 @@ export function placesOf(
   identities: Identities,
   events: readonly Event[],
 ): Place[] {
-  const lists = new Map<string, string[]>()
+  const membersByPlace = new Map<string, string[]>()
   const add = (kind: Place['kind'], name: string | undefined, member: string): void => {
-    if (name && members.has(member)) append(lists, `${kind} ${name}`, member)
+    if (name && members.has(member)) append(membersByPlace, `${kind} ${name}`, member)
   }
   const inWanPool = new Set<string>()
   for (const { traits, observer, subject } of events) {
@@ -34,8 +34,8 @@ export function placesOf(
     // In Consul's WAN pool and in Nomad, a name ends with the datacenter or region.
     if (inWanPool.has(member))
       for (const label of labels) add('datacenter', /\.([a-z][\w-]*)$/i.exec(label)?.[1], member)
-    const own = new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))
-    return [...own].map((host) => ({ member, host }))
+    const memberHosts = new Set(labels.flatMap((label) => parseAddress(label)?.host ?? []))
+    return [...memberHosts].map((host) => ({ member, host }))
   })
   for (const { member, host } of hosts) add('node', host, member)
   for (const prefix of IPV4_PREFIXES) {
@@ -45,18 +45,24 @@ export function placesOf(
     for (const { member, host } of hosts) add('subnet', ipv6Subnet(host, groups), member)
   }
   const kindOf = (key: string): Place['kind'] => key.slice(0, key.indexOf(' ')) as Place['kind']
-  const counts = Map.groupBy(lists.keys(), kindOf)
-  const distinct = new Map<string, Place>()
-  for (const [key, list] of lists) {
+  const placesByKind = Map.groupBy(membersByPlace.keys(), kindOf)
+  const distinctPlaces = new Map<string, Place>()
+  for (const [key, list] of membersByPlace) {
     const kind = kindOf(key)
     // The only known datacenter or zone probably holds the members without one, too.
-    const isOnly = kind !== 'node' && kind !== 'subnet' && counts.get(kind)?.length === 1
-    const own = new Set(isOnly ? [] : list.sort())
-    const signature = [kind, ...own].join('\n')
-    if (own.size < 2 || own.size === members.size || distinct.has(signature)) continue
-    distinct.set(signature, { kind, name: key.slice(kind.length + 1), members: own })
+    const isOnlyOfKind =
+      kind !== 'node' && kind !== 'subnet' && placesByKind.get(kind)?.length === 1
+    const placeMembers = new Set(isOnlyOfKind ? [] : list.sort())
+    const signature = [kind, ...placeMembers].join('\n')
+    if (
+      placeMembers.size < 2 ||
+      placeMembers.size === members.size ||
+      distinctPlaces.has(signature)
+    )
+      continue
+    distinctPlaces.set(signature, { kind, name: key.slice(kind.length + 1), members: placeMembers })
   }
-  return [...distinct.values()]
+  return [...distinctPlaces.values()]
 }
 
 function ipv4Subnet(host: string, prefix: number): string | undefined {

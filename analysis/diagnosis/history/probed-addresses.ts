@@ -18,29 +18,31 @@ type Pair = { readonly pod: string; readonly address: string; readonly suspicion
 
 /** Identity events for the names and addresses that fail together and with no other. `events` still have their labels. */
 export function probedAddresses(events: readonly Event[]): Event[] {
-  const known = new Set<string>()
+  const identifiedLabels = new Set<string>()
   const pods = new Map<string, string>()
   for (const { signal, observer, subject, traits } of events) {
     if (signal === 'self' && subject !== '') pods.set(observer, withoutRandomSuffix(subject))
-    if ('address' in traits && traits.address) known.add(traits.address).add(subject)
+    if ('address' in traits && traits.address) identifiedLabels.add(traits.address).add(subject)
   }
   const failures = events
     .filter((event) => event.traits.isLogged && hasPurpose(event, 'packet'))
-    .filter(({ subject }) => subject !== '' && !known.has(subject))
+    .filter(({ subject }) => subject !== '' && !identifiedLabels.has(subject))
     .sort(byTime)
   const byObserver = Map.groupBy(failures, ({ observer }) => observer)
   const senders = new Set(
     failures.map(({ observer, subject }) => `${pods.get(observer)} ${subject}`),
   )
   const suspicions = only(events, 'suspicion').filter(
-    ({ subject, traits }) => traits.isLogged && !known.has(subject),
+    ({ subject, traits }) => traits.isLogged && !identifiedLabels.has(subject),
   )
   const byPod = Map.groupBy(suspicions, ({ subject }) => withoutRandomSuffix(subject))
-  const pairs = [...byPod].flatMap(([pod, own]) =>
+  const pairs = [...byPod].flatMap(([pod, podSuspicions]) =>
     // A member never sends to its own address.
-    pairsOf(pod, own, byObserver).filter(({ address }) => !senders.has(`${pod} ${address}`)),
+    pairsOf(pod, podSuspicions, byObserver).filter(
+      ({ address }) => !senders.has(`${pod} ${address}`),
+    ),
   )
-  const rivals = [
+  const pairIndexes = [
     Map.groupBy(pairs, ({ pod }) => pod),
     Map.groupBy(pairs, ({ address }) => address),
   ]
@@ -48,18 +50,21 @@ export function probedAddresses(events: readonly Event[]): Event[] {
     byPod.size === 1 &&
     failures.length >= SUSPICIONS_MIN &&
     failures.every(({ subject }) => subject === failures[0]?.subject)
-  const needed = isOnlyFault ? 1 : SUSPICIONS_MIN
+  const minSuspicions = isOnlyFault ? 1 : SUSPICIONS_MIN
   return pairs.flatMap((pair) => {
-    const { pod, address, suspicions: own } = pair
-    const isClear =
-      own.length >= Math.max(needed, SHARE_MIN * (byPod.get(pod)?.length ?? 0)) &&
-      rivals.every((by) =>
-        (by.get(pod) ?? by.get(address) ?? []).every(
-          (rival) => rival === pair || rival.suspicions.length * LEAD_MIN <= own.length,
+    const { pod, address, suspicions: pairSuspicions } = pair
+    const isUnambiguous =
+      pairSuspicions.length >= Math.max(minSuspicions, SHARE_MIN * (byPod.get(pod)?.length ?? 0)) &&
+      pairIndexes.every((index) =>
+        (index.get(pod) ?? index.get(address) ?? []).every(
+          (otherPair) =>
+            otherPair === pair || otherPair.suspicions.length * LEAD_MIN <= pairSuspicions.length,
         ),
       )
     const traits = { kind: 'identity', address, isLogged: true } as const
-    return isClear ? own.map((event): Event => ({ ...event, signal: 'identity', traits })) : []
+    return isUnambiguous
+      ? pairSuspicions.map((event): Event => ({ ...event, signal: 'identity', traits }))
+      : []
   })
 }
 

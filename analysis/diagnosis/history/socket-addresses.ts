@@ -1,4 +1,4 @@
-/** At info level, dskit logs its own name but not its address. Its socket errors show that, as `LOCAL->REMOTE`. */
+/** At info level, dskit logs its own name but not its address. Its socket errors show the address, as `LOCAL->REMOTE`. */
 import type { Event } from '../model/event.ts'
 import type { Snapshot } from '../observation-store.ts'
 import { only } from './events.ts'
@@ -8,20 +8,23 @@ const LOCAL_ADDRESS = /(?:read|write) tcp ([\da-f.:[\]]{1,60})->/
 
 /** Identity events for the writers whose errors all have one local host, which no other writer has. */
 export function socketAddresses({ events, original }: Snapshot): Event[] {
-  const named = only(events, 'self').filter(({ subject }) => subject !== '')
-  const hostsByWriter = new Map(named.map(({ observer }) => [observer, new Set<string>()]))
+  const selfEvents = only(events, 'self').filter(({ subject }) => subject !== '')
+  const hostsByWriter = new Map(selfEvents.map(({ observer }) => [observer, new Set<string>()]))
   for (const event of only(events, 'stream:stalled', 'stream:closed')) {
     const local = LOCAL_ADDRESS.exec(original(event).ref.text ?? '')?.[1]
     if (local !== undefined) hostsByWriter.get(event.observer)?.add(hostOf(local))
   }
-  const claims = named.flatMap((event) => {
-    const [address, other] = hostsByWriter.get(event.observer) ?? []
-    return address === undefined || other !== undefined || isLoopback(address)
+  const writerAddresses = selfEvents.flatMap((event) => {
+    const [address, secondAddress] = hostsByWriter.get(event.observer) ?? []
+    return address === undefined || secondAddress !== undefined || isLoopback(address)
       ? []
       : { event, address }
   })
-  return [...Map.groupBy(claims, ({ address }) => address).values()]
-    .filter((own) => new Set(own.map(({ event }) => withoutRandomSuffix(event.subject))).size === 1)
+  return [...Map.groupBy(writerAddresses, ({ address }) => address).values()]
+    .filter(
+      (sameAddress) =>
+        new Set(sameAddress.map(({ event }) => withoutRandomSuffix(event.subject))).size === 1,
+    )
     .flat()
     .map(({ event, address }) => ({
       ...event,

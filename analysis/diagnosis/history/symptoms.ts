@@ -61,13 +61,13 @@ export function symptomsOf(
   episodes: readonly Episode[],
 ): Event[] {
   const contacts = new Contacts(history)
-  const brief = briefErrors(history)
-  const toDeparted = gossipToDeparted(history)
-  const lasting = lastingPingsForOldName(history)
-  const forOldId = pingsForOldId(history)
+  const transientErrors = briefErrors(history)
+  const sentToDeparted = gossipToDeparted(history)
+  const oldNamePings = lastingPingsForOldName(history)
+  const oldIdPings = pingsForOldId(history)
   const symptoms = history.events.filter((event) => {
     const { signal, traits, observer, subject, atS } = event
-    if (toDeparted.has(event) || forOldId.has(event)) return false
+    if (sentToDeparted.has(event) || oldIdPings.has(event)) return false
     if (traits.kind === 'refutation' && traits.of === 'alive')
       return !hasJustStarted(observer, atS, history)
     if (NEUTRAL_KINDS.has(traits.kind) || CONTACTS.includes(signal)) return false
@@ -76,21 +76,25 @@ export function symptomsOf(
       const isMeantToJoin = traits.kind === 'bad-seed' || traits.isUnintended === true
       return isMeantToJoin && !contacts.isInClusterAfter(observer, atS + 1)
     }
-    if (mayLagBehind(event)) return !brief.has(event)
+    if (mayLagBehind(event)) return !transientErrors.has(event)
     if (traits.kind === 'bind-failure') return true
     if (signal === 'name-conflict' || traits.kind === 'rejection') return true
     if (signal === 'suspicion' && !traits.isLogged) return false
     if (lifecycle.isAway(observer, atS) || lifecycle.isAway(subject, atS)) return false
     if (['misdirected', 'suspicion', 'stream'].includes(traits.kind) && observer === subject) {
-      return lasting.has(event)
+      return oldNamePings.has(event)
     }
     if (signal === 'unroutable') return !contacts.isInClusterAfter(observer, atS)
-    return !((traits.kind === 'stream' || signal === 'port-closed') && contacts.excuses(event))
+    return !(
+      (traits.kind === 'stream' || signal === 'port-closed') &&
+      contacts.isExpectedFailure(event)
+    )
   })
   for (const { suspicions, death } of episodes) {
     if (death !== undefined) symptoms.push(death)
-    for (const one of suspicions) {
-      if (!one.traits.isLogged || one.traits.kind === 'refutation') symptoms.push(one)
+    for (const suspicion of suspicions) {
+      if (!suspicion.traits.isLogged || suspicion.traits.kind === 'refutation')
+        symptoms.push(suspicion)
     }
   }
   return symptoms.sort(byTime)
@@ -102,15 +106,17 @@ function lastingPingsForOldName(history: History): Set<Event> {
     (event) => history.original(event).subject,
   )
   const bursts = [...byName.values()].flatMap((pings) => burstsOf(pings, OLD_NAME_S))
-  return new Set(bursts.filter((one) => spanOf(one).toS - spanOf(one).fromS > OLD_NAME_S).flat())
+  return new Set(
+    bursts.filter((burst) => spanOf(burst).toS - spanOf(burst).fromS > OLD_NAME_S).flat(),
+  )
 }
 
 /** Swarm and Alertmanager take a new id with each start, and peers ping the old one until they declare it dead. */
 function pingsForOldId(history: History): Set<Event> {
   const pings = only(history.events, 'misdirected').filter(({ subject }) => isGeneratedId(subject))
-  const isAfterStart = (own: readonly Event[]): boolean =>
-    own.every(({ observer, atS }) => hasJustStarted(observer, atS, history)) &&
-    history.span.toS - spanOf(own).toS >= CATCH_UP_S
+  const isAfterStart = (idPings: readonly Event[]): boolean =>
+    idPings.every(({ observer, atS }) => hasJustStarted(observer, atS, history)) &&
+    history.span.toS - spanOf(idPings).toS >= CATCH_UP_S
   return new Set(
     [...Map.groupBy(pings, ({ subject }) => subject).values()].filter(isAfterStart).flat(),
   )
@@ -137,7 +143,7 @@ export function unsettledErrors(history: History): Event[] {
     return [...lastOfEach.values()].some((event) => history.endOfLog(event) - toS >= quietS)
   }
   return [...Map.groupBy(errors, ({ signal, subject }) => `${signal} ${subject}`).values()]
-    .map((own) => burstsOf(own, 2 * CATCH_UP_S).at(-1) ?? [])
+    .map((sameErrors) => burstsOf(sameErrors, 2 * CATCH_UP_S).at(-1) ?? [])
     .filter((burst) => !hasPassed(burst))
     .flat()
 }
@@ -164,10 +170,10 @@ function briefErrors({ events, span }: History): Set<Event> {
         during(joins, { fromS: toS, toS: span.toS }).length > 0)
     )
   }
-  const groups = Map.groupBy(errors, (one) =>
-    graceOf(one) > 0 ? `${one.signal} ${one.subject}` : '',
+  const groups = Map.groupBy(errors, (error) =>
+    graceOf(error) > 0 ? `${error.signal} ${error.subject}` : '',
   )
-  const bursts = [...groups.values()].flatMap((own) => burstsOf(own, 2 * CATCH_UP_S))
+  const bursts = [...groups.values()].flatMap((sameErrors) => burstsOf(sameErrors, 2 * CATCH_UP_S))
   return new Set(bursts.filter(isBrief).flat())
 }
 
@@ -178,7 +184,7 @@ function briefErrors({ events, span }: History): Set<Event> {
 function gossipToDeparted(history: History): Set<Event> {
   const { events, profile, span } = history
   if (profile.transport !== 'tcp') return new Set()
-  const verbose = new Set(
+  const writersWithInfoLines = new Set(
     events
       .filter(
         ({ signal, traits }) =>
@@ -188,12 +194,12 @@ function gossipToDeparted(history: History): Set<Event> {
       .map(({ observer }) => observer),
   )
   const alarms = only(events, 'suspicion', 'membership:dead', 'refutation')
-  const isDeparture = (own: readonly Event[]): boolean => {
-    const { fromS, toS } = spanOf(own)
+  const isDeparture = (peerFailures: readonly Event[]): boolean => {
+    const { fromS, toS } = spanOf(peerFailures)
     return (
       toS - fromS <= CATCH_UP_S &&
       span.toS - toS >= CATCH_UP_S &&
-      own.every(({ observer }) => verbose.has(observer)) &&
+      peerFailures.every(({ observer }) => writersWithInfoLines.has(observer)) &&
       during(alarms, widened({ fromS, toS }, CATCH_UP_S)).length === 0
     )
   }
@@ -261,7 +267,7 @@ class Contacts {
   }
 
   /** Whether a failed connection is normal: a seed that had not started yet, or a health check. */
-  excuses(event: Event): boolean {
+  isExpectedFailure(event: Event): boolean {
     const { signal, observer, subject, atS } = event
     const { members } = this.#history
     const client = hasPurpose(event, 'inbound') ? subject : observer

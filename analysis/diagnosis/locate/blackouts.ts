@@ -17,26 +17,33 @@ export function takeBlackouts(
 ): Map<string, Span[]> {
   const { history } = investigation
   const blackouts = new Map<string, Span[]>()
-  const failed = investigation.open('probe:failed').filter(({ traits }) => !traits.isLogged)
+  const failedProbes = investigation
+    .unexplained('probe:failed')
+    .filter(({ traits }) => !traits.isLogged)
   // A sample of the successes has gaps that look like blackouts.
-  if (failed.length === 0 || history.successWeight > 1) return blackouts
-  const streaks = [...new Set(failed.map(({ subject }) => subject))]
+  if (failedProbes.length === 0 || history.successWeight > 1) return blackouts
+  const streaks = [...new Set(failedProbes.map(({ subject }) => subject))]
     .flatMap((member) => streaksOf(member, history.of(member)))
     .sort((one, other) => other.probes.length - one.probes.length)
   const probes = history.events.filter(({ traits }) => traits.kind === 'probe').length
-  const partial = investigation.open('probe:indirect', 'probe:tcp-only').length
+  const rescuedCount = investigation.unexplained('probe:indirect', 'probe:tcp-only').length
   const inStreaks = new Set(streaks.flatMap((streak) => streak.probes))
-  const lossRate = (partial + failed.filter((event) => !inStreaks.has(event)).length) / probes
-  for (const { member, probes: all } of streaks) {
-    const own = all.filter((event) => investigation.isOpen(event))
+  const lossRate =
+    (rescuedCount + failedProbes.filter((event) => !inStreaks.has(event)).length) / probes
+  for (const { member, probes: streakProbes } of streaks) {
+    const unexplainedProbes = streakProbes.filter((event) => investigation.isUnexplained(event))
     const probers = peersIn(
-      own.filter(({ subject }) => subject === member),
+      unexplainedProbes.filter(({ subject }) => subject === member),
       member,
     )
-    if (own.length < PROBES_MIN || probers.size < 2 || probes * lossRate ** own.length > CHANCE_MAX)
+    if (
+      unexplainedProbes.length < PROBES_MIN ||
+      probers.size < 2 ||
+      probes * lossRate ** unexplainedProbes.length > CHANCE_MAX
+    )
       continue
-    const span = spanOf(all)
-    const pairs = new Set(own.map(pairOf))
+    const span = spanOf(streakProbes)
+    const pairs = new Set(unexplainedProbes.map(pairOf))
     const events = investigation
       .failuresOf(member, { fromS: span.fromS, toS: span.toS + PROBE_S_MAX })
       .filter(isFailure)

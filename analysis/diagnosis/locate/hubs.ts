@@ -27,7 +27,7 @@ export const BULK = 0.9
 
 export class HubFinder {
   readonly #history: History
-  readonly #visible = new Map<string, number>()
+  readonly #visiblePeerCounts = new Map<string, number>()
 
   constructor(history: History) {
     this.#history = history
@@ -36,7 +36,9 @@ export class HubFinder {
   /** A greedy cover: each hub takes the events that earlier hubs left. */
   find(events: readonly Event[]): Hub[] {
     const graph = graphOf(events)
-    const scores = new Map([...graph].map(([member, own]) => [member, this.#score(member, own)]))
+    const scores = new Map(
+      [...graph].map(([member, memberLinks]) => [member, this.#score(member, memberLinks)]),
+    )
     const hubs: Hub[] = []
     while (hubs.length < HUBS_MAX) {
       const [best] = [...scores].sort((a, b) => b[1] - a[1] || compareText(b[0], a[0]))
@@ -45,8 +47,8 @@ export class HubFinder {
       const links = graph.get(member) as Links
       hubs.push({ member, events: [...links.values()].flat().sort(byTime) })
       for (const peer of links.keys()) {
-        const theirs = graph.get(peer)
-        if (theirs?.delete(member)) scores.set(peer, this.#score(peer, theirs))
+        const peerLinks = graph.get(peer)
+        if (peerLinks?.delete(member)) scores.set(peer, this.#score(peer, peerLinks))
       }
       scores.delete(member)
     }
@@ -58,27 +60,29 @@ export class HubFinder {
     const counts = [...links.values()].map(({ length }) => length).sort((a, b) => b - a)
     const total = counts.reduce((sum, count) => sum + count, 0)
     if (total === 0) return 0
-    let [peers, covered, blamed] = [0, 0, 0]
+    let [peers, covered, blamedCount] = [0, 0, 0]
     while (covered < BULK * total) covered += counts[peers++] as number
     for (const events of links.values()) {
-      for (const event of events) if (defaultCulprit(event) === member) blamed += 1
+      for (const event of events) if (defaultCulprit(event) === member) blamedCount += 1
     }
-    const visible = Math.max(this.#visiblePeers(member), links.size)
+    const visiblePeerCount = Math.max(this.#visiblePeers(member), links.size)
     // One failed probe is reported up to three times: by UDP, by TCP and as a suspicion.
-    const draws = Math.max(links.size, total / 3)
-    const expected = visible * (1 - (1 - 1 / visible) ** draws)
-    const spread = Math.min(1, peers / expected)
+    const failedProbeCount = Math.max(links.size, total / 3)
+    const expectedPeers = visiblePeerCount * (1 - (1 - 1 / visiblePeerCount) ** failedProbeCount)
+    const spread = Math.min(1, peers / expectedPeers)
     // Two members that fall silent are more common than one that misses exactly two of its peers.
     const isCoincidence =
-      blamed === 0 &&
+      blamedCount === 0 &&
       links.size === 2 &&
-      visible > 2 &&
-      [...links.values()].every((own) => own.some(({ signal }) => signal === 'suspicion')) &&
+      visiblePeerCount > 2 &&
+      [...links.values()].every((linkFailures) =>
+        linkFailures.some(({ signal }) => signal === 'suspicion'),
+      ) &&
       !this.#isCutOff(member, links)
     const [link] = links.size === 1 ? links.values() : []
     const isUnlikely =
       isCoincidence || (link !== undefined && this.#connectsElsewhere(member, link))
-    return total * spread ** 2 * (isUnlikely ? 0.45 : 1) * (1 + (0.05 * blamed) / total)
+    return total * spread ** 2 * (isUnlikely ? 0.45 : 1) * (1 + (0.05 * blamedCount) / total)
   }
 
   /** Whether the writer of the only log was suspected too, or declared a further peer dead without any confirmation. */
@@ -101,11 +105,15 @@ export class HubFinder {
     const { fromS, toS } = spanOf(failures)
     // Another faulty member may have absorbed its failures on other links.
     const nearby = this.#history.of(member, widened({ fromS, toS }, SYNC_INTERVAL_S))
-    const timeouts = only(nearby, 'stream:connect-timeout').filter((one) => one.subject === member)
-    const isTarget = failures.some((one) => one.subject === member)
+    const timeouts = only(nearby, 'stream:connect-timeout').filter(
+      (event) => event.subject === member,
+    )
+    const isTarget = failures.some((event) => event.subject === member)
     if (isTarget && peersIn(timeouts, member).size > 1) return false
     // Every member starts syncs regularly, so its own log would have a failed one too.
-    const isOnlyTarget = failures.every((one) => one.subject === member && hasPurpose(one, 'sync'))
+    const isOnlyTarget = failures.every(
+      (event) => event.subject === member && hasPurpose(event, 'sync'),
+    )
     if (isOnlyTarget && this.#history.writers.has(member)) return true
     const around = this.#history.of(member, { fromS, toS: toS + SYNC_INTERVAL_S })
     return peersIn(failures.concat(only(around, 'stream:ok')), member).size > 1
@@ -113,17 +121,17 @@ export class HubFinder {
 
   /** The number of peers with which the input would show a failure of this member. */
   #visiblePeers(member: string): number {
-    const known = this.#visible.get(member)
-    if (known !== undefined) return known
+    const cached = this.#visiblePeerCounts.get(member)
+    if (cached !== undefined) return cached
     const { writers, members, hasRoster } = this.#history
-    const probed = new Set<string>()
+    const probedPeers = new Set<string>()
     for (const { traits, observer, subject } of this.#history.of(member)) {
-      if (traits.kind === 'probe') probed.add(observer === member ? subject : observer)
+      if (traits.kind === 'probe') probedPeers.add(observer === member ? subject : observer)
     }
-    const logged = writers.has(member) ? members.size - (hasRoster ? 1 : 0) : writers.size
-    const visible = Math.max(logged, probed.size) || members.size - 1
-    this.#visible.set(member, visible)
-    return visible
+    const loggedPeerCount = writers.has(member) ? members.size - (hasRoster ? 1 : 0) : writers.size
+    const visiblePeerCount = Math.max(loggedPeerCount, probedPeers.size) || members.size - 1
+    this.#visiblePeerCounts.set(member, visiblePeerCount)
+    return visiblePeerCount
   }
 }
 

@@ -29,7 +29,9 @@ export class Investigation {
     this.lifecycle = new Lifecycle(history)
     this.hubs = new HubFinder(history)
     this.allEpisodes = episodesOf(history, (event) => this.lifecycle.isFailure(event))
-    this.episodes = this.allEpisodes.filter((one) => !isPlanned(one, history, this.lifecycle))
+    this.episodes = this.allEpisodes.filter(
+      (episode) => !isPlanned(episode, history, this.lifecycle),
+    )
     this.#symptoms = symptomsOf(history, this.lifecycle, this.episodes)
     this.unsettled = new Set(unsettledErrors(history))
     this.#byMember = byMember(this.#symptoms)
@@ -42,14 +44,15 @@ export class Investigation {
     return this.#isSymptom[id] === 1
   }
 
-  isOpen({ id }: Event): boolean {
+  isUnexplained({ id }: Event): boolean {
     return this.#isExplained[id] === 0
   }
 
   /** Unexplained symptoms with these signals, or all of them. */
-  open(...signals: readonly Signal[]): Event[] {
+  unexplained(...signals: readonly Signal[]): Event[] {
     return this.#symptoms.filter(
-      (event) => (signals.length === 0 || signals.includes(event.signal)) && this.isOpen(event),
+      (event) =>
+        (signals.length === 0 || signals.includes(event.signal)) && this.isUnexplained(event),
     )
   }
 
@@ -60,7 +63,8 @@ export class Investigation {
   failuresOf(member: string, span: Span): Event[] {
     return during(this.#byMember.get(member) ?? [], span).filter(
       (event) =>
-        this.isOpen(event) && (isFailure(event) || (isDeath(event) && event.subject === member)),
+        this.isUnexplained(event) &&
+        (isFailure(event) || (isDeath(event) && event.subject === member)),
     )
   }
 
@@ -68,13 +72,14 @@ export class Investigation {
   failsWithOthers(member: string, peer: string, span: Span): boolean {
     const events = this.#byMember.get(member) ?? []
     const [from, to] = rangeOf(events, span)
-    const seen = new Set(['', member, peer])
-    const limit = seen.size + 2
-    for (let index = from; index < to && seen.size < limit; index++) {
+    const involved = new Set(['', member, peer])
+    const limit = involved.size + 2
+    for (let index = from; index < to && involved.size < limit; index++) {
       const event = events[index] as Event
-      if (this.isOpen(event) && isFailure(event)) seen.add(event.observer).add(event.subject)
+      if (this.isUnexplained(event) && isFailure(event))
+        involved.add(event.observer).add(event.subject)
     }
-    return seen.size >= limit
+    return involved.size >= limit
   }
 
   explain(events: readonly Event[]): void {

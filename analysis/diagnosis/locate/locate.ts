@@ -39,33 +39,35 @@ export function locate(investigation: Investigation, disruptions: readonly Span[
   const { history, hubs } = investigation
   const outages = takeOutages(investigation)
   const { symptoms } = outages
-  const take = ({ member, events }: Hub): void => {
+  const attributeToHub = ({ member, events }: Hub): void => {
     // Failures on one link belong to the end that is known to be faulty at that time.
-    const [peer = '', ...others] = peersIn(events, member)
-    const ofPeer = others.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
-    const culprit = ofPeer && coincide(ofPeer.sort(byTime), events) ? peer : member
+    const [peer = '', ...otherPeers] = peersIn(events, member)
+    const peerSymptoms =
+      otherPeers.length === 0 && !symptoms.has(member) ? symptoms.get(peer) : undefined
+    const culprit = peerSymptoms && coincide(peerSymptoms.sort(byTime), events) ? peer : member
     investigation.explain(events)
     for (const event of events) append(symptoms, culprit, event)
   }
   dropAftermath(investigation, outages, disruptions)
-  const widespread = widespreadIn(investigation.open().filter(isFailure), history).map((fault) =>
-    withBriefOutages(fault, outages, investigation),
+  const widespread = widespreadIn(investigation.unexplained().filter(isFailure), history).map(
+    (fault) => withBriefOutages(fault, outages, investigation),
   )
-  for (const burst of burstsOf(investigation.open().filter(isFailure), BURST_GAP_S)) {
+  for (const burst of burstsOf(investigation.unexplained().filter(isFailure), BURST_GAP_S)) {
     const [hub] = peersIn(burst, undefined).size > 3 ? hubs.find(burst) : []
     if (hub === undefined || hub.events.length < BULK * burst.length) continue
     // The writer of a single log takes part in every failure, so one burst cannot single it out.
-    if (history.writers.size !== 1) take(hub)
+    if (history.writers.size !== 1) attributeToHub(hub)
   }
   takeRepeats(investigation, symptoms)
-  const rest = investigation.open().filter(isFailure)
-  for (const hub of distinctHubs(hubs.find(rest), rest)) take(hub)
-  const scattered = investigation.open().filter(isFailure)
+  const remainingFailures = investigation.unexplained().filter(isFailure)
+  for (const hub of distinctHubs(hubs.find(remainingFailures), remainingFailures))
+    attributeToHub(hub)
+  const scattered = investigation.unexplained().filter(isFailure)
   reassignTcpOnlyAcks(symptoms)
-  const noisy = [scattered, ...widespread.map((fault) => fault.symptoms)].filter(
+  const networkFailures = [scattered, ...widespread.map((fault) => fault.symptoms)].filter(
     (one) => one.length > 0,
   )
-  takeFalseDeaths(investigation, symptoms, [...disruptions, ...noisy.map(spanOf)])
+  takeFalseDeaths(investigation, symptoms, [...disruptions, ...networkFailures.map(spanOf)])
   takeHealthWarnings(investigation, symptoms)
   const perMember = [...symptoms.keys()].map((member) => memberFailuresOf(member, outages, history))
   return { perMember, widespread, scattered }
@@ -85,26 +87,26 @@ function withBriefOutages(
     (episode.end === undefined || !isRestart(episode.end)) &&
     Math.min(durationOf(episode).toS, history.span.toS) - (episode.death?.atS ?? 0) <= BRIEF_S
   const symptoms = [...fault.symptoms]
-  for (const [member, own] of outages.symptoms) {
+  for (const [member, memberSymptoms] of outages.symptoms) {
     const episodes = outages.episodes.get(member) ?? []
-    const inside = own.filter(({ atS }) => span.fromS <= atS && atS <= span.toS)
+    const duringFault = memberSymptoms.filter(({ atS }) => span.fromS <= atS && atS <= span.toS)
     const isOwnFault =
-      only(inside, ...REFUSALS).length > 0 ||
-      episodes.some((one) => overlaps(one, span) && !isBrief(one)) ||
+      only(duringFault, ...REFUSALS).length > 0 ||
+      episodes.some((episode) => overlaps(episode, span) && !isBrief(episode)) ||
       outages.blackouts
         .get(member)
-        ?.some((one) => overlaps(one, span) && one.toS - one.fromS > BRIEF_S)
-    if (inside.length === 0 || isOwnFault) continue
-    for (const event of inside) symptoms.push(event)
-    const taken = new Set(inside)
+        ?.some((blackout) => overlaps(blackout, span) && blackout.toS - blackout.fromS > BRIEF_S)
+    if (duringFault.length === 0 || isOwnFault) continue
+    for (const event of duringFault) symptoms.push(event)
+    const movedEvents = new Set(duringFault)
     outages.symptoms.set(
       member,
-      own.filter((event) => !taken.has(event)),
+      memberSymptoms.filter((event) => !movedEvents.has(event)),
     )
-    if (inside.length === own.length) outages.symptoms.delete(member)
+    if (duringFault.length === memberSymptoms.length) outages.symptoms.delete(member)
     outages.episodes.set(
       member,
-      episodes.filter((one) => !overlaps(one, span)),
+      episodes.filter((episode) => !overlaps(episode, span)),
     )
   }
   investigation.explain(symptoms)
@@ -117,11 +119,14 @@ function withBriefOutages(
  */
 function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
   const counts = new Map(
-    [...symptoms].map(([member, own]) => [member, only(own, 'probe:tcp-only').length]),
+    [...symptoms].map(([member, memberSymptoms]) => [
+      member,
+      only(memberSymptoms, 'probe:tcp-only').length,
+    ]),
   )
-  for (const [member, own] of symptoms) {
+  for (const [member, memberSymptoms] of symptoms) {
     const limit = STRAY_FACTOR * (counts.get(member) ?? 0)
-    const kept = own.filter((event) => {
+    const kept = memberSymptoms.filter((event) => {
       const peer = event.observer === member ? event.subject : event.observer
       const isStray = event.signal === 'probe:tcp-only' && (counts.get(peer) ?? 0) > limit
       if (isStray) append(symptoms, peer, event)
@@ -137,13 +142,13 @@ function reassignTcpOnlyAcks(symptoms: Map<string, Event[]>): void {
  * the peer.
  */
 function takeRepeats(investigation: Investigation, symptoms: Map<string, Event[]>): void {
-  for (const [member, own] of symptoms) {
-    const overTcp = only(own, 'probe:tcp-only').sort(byTime)
-    if (overTcp.length === 0) continue
-    const repeats = only(investigation.failuresOf(member, spanOf(overTcp)), 'probe:tcp-only')
-    if (repeats.length >= overTcp.length) continue
+  for (const [member, memberSymptoms] of symptoms) {
+    const tcpOnlyAcks = only(memberSymptoms, 'probe:tcp-only').sort(byTime)
+    if (tcpOnlyAcks.length === 0) continue
+    const repeats = only(investigation.failuresOf(member, spanOf(tcpOnlyAcks)), 'probe:tcp-only')
+    if (repeats.length >= tcpOnlyAcks.length) continue
     investigation.explain(repeats)
-    for (const event of repeats) own.push(event)
+    for (const event of repeats) memberSymptoms.push(event)
   }
 }
 
@@ -158,7 +163,7 @@ function takeFalseDeaths(
 ): void {
   for (const episode of investigation.episodes) {
     const { member, death, suspicions } = episode
-    if (death === undefined || !investigation.isOpen(death)) continue
+    if (death === undefined || !investigation.isUnexplained(death)) continue
     investigation.explain([death])
     const culprit = [member, ...[death, ...suspicions].map(({ observer }) => observer)].find(
       (one) => symptoms.has(one),
@@ -175,7 +180,7 @@ function takeFalseDeaths(
 
 /** A member's health score also rises when a peer fails. */
 function takeHealthWarnings(investigation: Investigation, symptoms: Map<string, Event[]>): void {
-  const warnings = investigation.open('degraded')
+  const warnings = investigation.unexplained('degraded')
   if (warnings.length === 0) return
   const involved = peersIn([...symptoms.values()].flat(), undefined)
   investigation.explain(warnings)
@@ -195,7 +200,9 @@ function dropAftermath(
   disruptions: readonly Span[],
 ): void {
   const { history } = investigation
-  const candidates = investigation.open('suspicion').filter((event) => !history.isFirstHand(event))
+  const candidates = investigation
+    .unexplained('suspicion')
+    .filter((event) => !history.isFirstHand(event))
   if (candidates.length === 0) return
   const spans = [...outages.episodes.values()]
     .flatMap((episodes) => episodes.filter(({ end }) => end !== undefined).map(durationOf))
@@ -214,19 +221,20 @@ function dropAftermath(
 function distinctHubs(hubs: readonly Hub[], events: readonly Event[]): readonly Hub[] {
   const members = peersIn(events, undefined).size
   // Seen from one member, failures spread over all peers already make that member the hub.
-  if (hubs.every(({ member, events: own }) => peersIn(own, member).size <= 1)) return hubs
+  if (hubs.every(({ member, events: hubEvents }) => peersIn(hubEvents, member).size <= 1))
+    return hubs
   const topTwo = (hubs[0]?.events.length ?? 0) + (hubs[1]?.events.length ?? 0)
   // Among four members, any two take part in five of the six links.
   if (topTwo >= (members > 4 ? BULK : 0.97) * events.length) return hubs
   let remaining = events.length
-  const distinct = hubs.map(({ events: { length } }, index) => {
-    const [share, usual] = [length / remaining, 2 / (members - index)]
-    // A failed probe and its suspicion are one draw.
-    const surprise = (remaining / 2) * divergence(share, usual)
+  const isSignificant = hubs.map(({ events: { length } }, index) => {
+    const [share, expectedShare] = [length / remaining, 2 / (members - index)]
+    // A failed probe and its suspicion count as one sample, so the number of events is halved.
+    const surprise = (remaining / 2) * divergence(share, expectedShare)
     remaining -= length
-    return index < members / 2 && share > 1.5 * usual && surprise > Math.log(members) + 2
+    return index < members / 2 && share > 1.5 * expectedShare && surprise > Math.log(members) + 2
   })
-  return hubs.slice(0, distinct.lastIndexOf(true) + 1)
+  return hubs.slice(0, isSignificant.lastIndexOf(true) + 1)
 }
 
 /** Whether two lists of events happened at about the same time. */

@@ -14,15 +14,15 @@ export type MemberFailures = {
   readonly inbound: readonly Event[]
   /** The member failed to reach peers. */
   readonly outbound: readonly Event[]
-  /** Episodes in which it was silent until it was declared dead. */
+  /** Episodes in which the member was silent until it was declared dead. */
   readonly outages: readonly Episode[]
-  /** Times at which every probe to and from it failed. */
+  /** Times at which every probe to and from the member failed. */
   readonly blackouts: readonly Span[]
-  /** Captured or recorded probes to and from it, between the first and the last one that failed. */
+  /** Captured or recorded probes to and from the member, between the first and the last failed probe. */
   readonly probes: readonly Event[]
-  /** The share of those without a direct ack. Undefined for logs, which omit successful probes. */
+  /** The share of `probes` without a direct ack. Undefined for logs, which omit successful probes. */
   readonly missRate: number | undefined
-  /** Several peers, none of them faulty itself, failed to reach it. */
+  /** Whether several healthy peers failed to reach the member. */
   readonly isCorroborated: boolean
   /** Whether failures were attributed to another member too. */
   readonly isFaulty: (peer: string) => boolean
@@ -34,7 +34,7 @@ export function memberFailuresOf(
   history: History,
 ): MemberFailures {
   const { symptoms, episodes, blackouts } = faults
-  return describe((symptoms.get(member) ?? []).sort(byTime), {
+  return summarizeFailures((symptoms.get(member) ?? []).sort(byTime), {
     member,
     history,
     isFaulty: (peer) => symptoms.has(peer),
@@ -44,21 +44,21 @@ export function memberFailuresOf(
 }
 
 /** Restricts a member's failures to the given symptoms. */
-export function narrowed(whole: MemberFailures, symptoms: readonly Event[]): MemberFailures {
-  const isAmong = (span: Span): boolean => {
+export function narrowed(allFailures: MemberFailures, symptoms: readonly Event[]): MemberFailures {
+  const containsSymptom = (span: Span): boolean => {
     const [from, to] = rangeOf(symptoms, span)
     return to > from
   }
-  return describe(symptoms, {
-    ...whole,
-    blackouts: whole.blackouts.filter(isAmong),
-    outages: whole.outages.filter(({ fromS, death }) =>
-      isAmong({ fromS, toS: death?.atS ?? fromS }),
+  return summarizeFailures(symptoms, {
+    ...allFailures,
+    blackouts: allFailures.blackouts.filter(containsSymptom),
+    outages: allFailures.outages.filter(({ fromS, death }) =>
+      containsSymptom({ fromS, toS: death?.atS ?? fromS }),
     ),
   })
 }
 
-function describe(
+function summarizeFailures(
   symptoms: readonly Event[],
   {
     member,
@@ -69,12 +69,12 @@ function describe(
   }: Pick<MemberFailures, 'member' | 'history' | 'isFaulty' | 'blackouts' | 'outages'>,
 ): MemberFailures {
   const inbound = symptoms.filter(({ subject }) => subject === member)
-  const missed = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
-  const isMissed = new Set(missed)
-  const probes = (missed.length === 0 ? [] : history.of(member, spanOf(missed))).filter(
+  const missedPings = only(symptoms, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
+  const isMissed = new Set(missedPings)
+  const probes = (missedPings.length === 0 ? [] : history.of(member, spanOf(missedPings))).filter(
     (event) => event.signal === 'probe:acked' || isMissed.has(event),
   )
-  const acked = (probes.length - missed.length) * history.successWeight
+  const acked = (probes.length - missedPings.length) * history.successWeight
   const firstHand = inbound.filter(({ traits }) => traits.kind !== 'membership')
   const healthyReporters = [...peersIn(firstHand, member)].filter((peer) => !isFaulty(peer))
   return {
@@ -87,7 +87,8 @@ function describe(
     blackouts,
     outages,
     probes,
-    missRate: missed.length === 0 ? undefined : missed.length / (missed.length + acked),
+    missRate:
+      missedPings.length === 0 ? undefined : missedPings.length / (missedPings.length + acked),
     isCorroborated: healthyReporters.length >= (history.members.size <= 4 ? 2 : 3),
   }
 }

@@ -8,9 +8,9 @@ import { wasSuspected } from './hubs.ts'
 import type { Investigation } from './investigation.ts'
 
 /** In probe intervals: how long before the first suspicion probes may have begun to fail. */
-const LEAD = 10
+const LEAD_INTERVALS = 10
 /** In probe intervals: how far around a death the reporter's other failures are considered. */
-const CONTEXT = 15
+const CONTEXT_INTERVALS = 15
 /** A running member learns of its own death at the next state sync, at the latest. */
 export const BRIEF_S = 30
 /** Bounds the work for an episode with thousands of reporters. */
@@ -27,28 +27,31 @@ export function takeOutages(investigation: Investigation): Outages {
   const symptoms = new Map<string, Event[]>()
   const blackouts = takeBlackouts(investigation, symptoms)
   const outages: Outages = { episodes: new Map(), symptoms, blackouts }
-  const support = (one: Episode): number => Math.max(one.suspicions.length, one.confirmations + 1)
-  const fatal = investigation.episodes
-    .filter(({ death }) => death !== undefined && investigation.isOpen(death))
+  const support = (episode: Episode): number =>
+    Math.max(episode.suspicions.length, episode.confirmations + 1)
+  const fatalEpisodes = investigation.episodes
+    .filter(({ death }) => death !== undefined && investigation.isUnexplained(death))
     .sort((one, other) => support(other) - support(one))
-  const accept = (episode: Episode, span: Span, isOutbound: boolean): void => {
+  const attributeFailures = (episode: Episode, span: Span, isOutbound: boolean): void => {
     const { member } = episode
     const failures = investigation.failuresOf(member, span)
-    const own = isOutbound ? failures : failures.filter(({ subject }) => subject === member)
-    investigation.explain(own)
-    for (const event of own) append(outages.symptoms, member, event)
+    const memberFailures = isOutbound
+      ? failures
+      : failures.filter(({ subject }) => subject === member)
+    investigation.explain(memberFailures)
+    for (const event of memberFailures) append(outages.symptoms, member, event)
   }
-  for (const episode of fatal) {
+  for (const episode of fatalEpisodes) {
     const death = episode.death as Event
     const isInBlackout = blackouts
       .get(episode.member)
       ?.some((span) => overlaps(span, { fromS: episode.fromS - 2, toS: death.atS }))
     if (!isInBlackout && !isRealOutage(episode, death, investigation)) continue
     const duration = durationOf(episode)
-    const leadS = LEAD * investigation.history.probeIntervalS(death)
+    const leadS = LEAD_INTERVALS * investigation.history.probeIntervalS(death)
     append(outages.episodes, episode.member, episode)
-    accept(episode, widened(duration, leadS), false)
-    accept(episode, widened(duration, 2), true)
+    attributeFailures(episode, widened(duration, leadS), false)
+    attributeFailures(episode, widened(duration, 2), true)
   }
   return outages
 }
@@ -63,23 +66,25 @@ function isRealOutage(episode: Episode, death: Event, investigation: Investigati
   const answers = only(history.of(member, silence), 'probe:acked', 'probe:indirect')
   if (answers.length > 1) return false
   // The failures of an earlier outage's aftermath already belong to this member.
-  if (!investigation.isOpen(death)) return true
-  if (isHeldDead(episode, death, history)) return true
-  const open = suspicions.filter((event) => investigation.isOpen(event))
+  if (!investigation.isUnexplained(death)) return true
+  if (remainsDeadInSeveralLogs(episode, death, history)) return true
+  const unexplainedSuspicions = suspicions.filter((event) => investigation.isUnexplained(event))
   const wasAlive = end !== undefined && end.atS - death.atS <= 1
-  if (open.length === 0 && suspicions.length > 0) return confirmations > 0 && end === undefined
-  if (!wasAlive && (confirmations > 0 || open.length > 1)) return true
-  const context = widened(silence, CONTEXT * history.probeIntervalS(death))
+  if (unexplainedSuspicions.length === 0 && suspicions.length > 0)
+    return confirmations > 0 && end === undefined
+  if (!wasAlive && (confirmations > 0 || unexplainedSuspicions.length > 1)) return true
+  const context = widened(silence, CONTEXT_INTERVALS * history.probeIntervalS(death))
   if (hasLostAllPeers(death, history)) return false
   // The death arrived by gossip, so the observer still receives from its peers.
   const isGossiped = death.traits.isLogged && !episode.hasTimeout
   if (isGossiped && !wasAlive && (history.hasRoster || end !== undefined)) return true
-  const reporters = open.length > 0 ? open.slice(0, REPORTERS_MAX) : [death]
+  const reporters =
+    unexplainedSuspicions.length > 0 ? unexplainedSuspicions.slice(0, REPORTERS_MAX) : [death]
   return reporters.some(({ observer }) => !investigation.failsWithOthers(observer, member, context))
 }
 
 /** Whether several logs report the death and the member does not refute it. The first reporter then no longer matters. */
-function isHeldDead(episode: Episode, death: Event, history: History): boolean {
+function remainsDeadInSeveralLogs(episode: Episode, death: Event, history: History): boolean {
   const untilS = Math.min(durationOf(episode).toS, history.span.toS)
   if (untilS - death.atS <= BRIEF_S) return false
   const reports = only(
@@ -99,7 +104,7 @@ export function hasLostAllPeers(death: Event, history: History): boolean {
   const { observer, atS } = death
   const peers = history.members.size - 1
   if (peers < 2) return false
-  const span = widened({ fromS: atS, toS: atS }, CONTEXT * history.probeIntervalS(death))
+  const span = widened({ fromS: atS, toS: atS }, CONTEXT_INTERVALS * history.probeIntervalS(death))
   const [from, to] = rangeOf(history.of(observer), span)
   if (to - from < peers) return false
   const around = history.of(observer, span)

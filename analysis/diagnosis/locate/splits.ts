@@ -26,7 +26,7 @@ export type Split = {
 }
 
 /** In probe intervals: the deaths that one cut causes follow each other within this time. */
-const WAVE_GAP = 20
+const WAVE_GAP_INTERVALS = 20
 /** A member that receives a suspicion refutes it within this time. */
 const LASTING_S = 3
 /** Fewer lost members fall on one side of some boundary by chance. */
@@ -34,11 +34,11 @@ const PLACE_LOST_MIN = 3
 
 export function splitsOf(investigation: Investigation): Split[] {
   return wavesOf(investigation).flatMap((wave) => {
-    const lost = new Set(wave.map(({ member }) => member))
-    if (lost.size < 2) return []
+    const lostMembers = new Set(wave.map(({ member }) => member))
+    if (lostMembers.size < 2) return []
     const endsS = wave.map((one) => durationOf(one).toS).sort((one, other) => one - other)
     const cut = { fromS: (wave[0] as Episode).fromS, toS: (endsS[0] as number) - 2 }
-    const failures = [...lost].flatMap((member) =>
+    const failures = [...lostMembers].flatMap((member) =>
       investigation.failuresOf(member, cut).filter(({ subject }) => subject === member),
     )
     if (only(failures, ...REFUSALS).length > 0) return []
@@ -48,9 +48,10 @@ export function splitsOf(investigation: Investigation): Split[] {
         event.signal === 'probe:failed' ||
         (event.signal === 'suspicion' && history.isFirstHand(event)),
     )
-    const sides = probes.some(({ observer }) => lost.has(observer))
-      ? (bothSides(probes, lost, history) ?? placeCutOff(lost, cut, history))
-      : (placeCutOff(lost, cut, history) ?? farSide(wave, investigation))
+    const sides = probes.some(({ observer }) => lostMembers.has(observer))
+      ? (splitFromProbes(probes, lostMembers, history) ??
+        splitAlongPlace(lostMembers, cut, history))
+      : (splitAlongPlace(lostMembers, cut, history) ?? splitSeenFromOneSide(wave, investigation))
     const span = widened({ fromS: cut.fromS, toS: endsS.at(-1) as number }, 5)
     return sides === undefined ? [] : { ...sides, span }
   })
@@ -63,36 +64,39 @@ function wavesOf(investigation: Investigation): Episode[][] {
   for (const episode of investigation.episodes) {
     const { death, fromS, end, suspicions } = episode
     const report = death ?? (end && suspicions[0])
-    if (report === undefined || !investigation.isOpen(report)) continue
+    if (report === undefined || !investigation.isUnexplained(report)) continue
     if (end !== undefined && (isRestart(end) || end.atS < fromS + LASTING_S)) continue
     if (fromS > Math.min(quietS, healedS)) {
       waves.push([])
       healedS = Number.POSITIVE_INFINITY
     }
     waves.at(-1)?.push(episode)
-    quietS = Math.max(quietS, report.atS + WAVE_GAP * investigation.history.probeIntervalS(report))
+    quietS = Math.max(
+      quietS,
+      report.atS + WAVE_GAP_INTERVALS * investigation.history.probeIntervalS(report),
+    )
     healedS = Math.min(healedS, durationOf(episode).toS)
   }
   return waves
 }
 
 /** Two-colours the members so that every failed probe crosses from one side to the other. */
-function bothSides(
+function splitFromProbes(
   probes: readonly Event[],
-  lost: ReadonlySet<string>,
+  lostMembers: ReadonlySet<string>,
   history: History,
 ): Omit<Split, 'span'> | undefined {
-  const opponents = new Map<string, string[]>()
+  const failedPeers = new Map<string, string[]>()
   for (const { observer, subject } of probes) {
-    append(opponents, observer, subject)
-    append(opponents, subject, observer)
+    append(failedPeers, observer, subject)
+    append(failedPeers, subject, observer)
   }
-  const [first = ''] = [...opponents.keys()].sort(compareText)
+  const [first = ''] = [...failedPeers.keys()].sort(compareText)
   const isFar = new Map([[first, false]])
   for (const [member, side] of isFar) {
-    for (const opponent of opponents.get(member) ?? []) {
-      if (isFar.get(opponent) === side) return undefined
-      isFar.set(opponent, !side)
+    for (const peer of failedPeers.get(member) ?? []) {
+      if (isFar.get(peer) === side) return undefined
+      isFar.set(peer, !side)
     }
   }
   const sideOf = (side: boolean): string[] =>
@@ -100,7 +104,7 @@ function bothSides(
   const [near, far] = [sideOf(false), sideOf(true)]
   const reporters = new Set(probes.map(({ observer }) => observer))
   const isRunningGroup = (side: readonly string[]): boolean =>
-    side.filter((member) => lost.has(member) && reporters.has(member)).length >= 2
+    side.filter((member) => lostMembers.has(member) && reporters.has(member)).length >= 2
   if (!isRunningGroup(near) || !isRunningGroup(far)) return undefined
   const acks = only(
     during(history.events, widened(spanOf(probes.toSorted(byTime)), -1)),
@@ -118,26 +122,26 @@ function bothSides(
 /**
  * Finds a partition along a place's boundary. A few logs show few failed probes, but each side declares the other dead.
  */
-function placeCutOff(
-  lost: ReadonlySet<string>,
+function splitAlongPlace(
+  lostMembers: ReadonlySet<string>,
   cut: Span,
   history: History,
 ): Omit<Split, 'span'> | undefined {
-  if (lost.size < PLACE_LOST_MIN) return undefined
-  const deaths = [...lost].flatMap((member) =>
+  if (lostMembers.size < PLACE_LOST_MIN) return undefined
+  const deaths = [...lostMembers].flatMap((member) =>
     only(history.of(member, cut), 'membership:dead', 'membership:gone').filter(
       ({ subject }) => subject === member,
     ),
   )
-  const unnamed = Map.groupBy(
+  const deathsByUnnamedLog = Map.groupBy(
     deaths.filter(({ observer }) => observer !== UNKNOWN_WRITER && !history.members.has(observer)),
     ({ observer }) => observer,
   )
-  const fitting = history.places.flatMap(({ members }) => {
-    const labels = labelsInside(members, unnamed)
+  const candidates = history.places.flatMap(({ members }) => {
+    const labels = labelsInside(members, deathsByUnnamedLog)
     const inside = new Set([...members, ...labels])
     const crossing = deaths.filter((one) => inside.has(one.observer) !== inside.has(one.subject))
-    const outside = history.members.size - members.size
+    const outsideCount = history.members.size - members.size
     const lostOutside = new Set(
       crossing.map(({ subject }) => subject).filter((one) => !members.has(one)),
     )
@@ -148,10 +152,11 @@ function placeCutOff(
       lostInside > 0
         ? lostInside > 1 && lostOutside.size >= PLACE_LOST_MIN
         : lostOutside.size > members.size
-    const fits = members.size <= outside && crossing.length >= BULK * deaths.length && isConclusive
+    const fits =
+      members.size <= outsideCount && crossing.length >= BULK * deaths.length && isConclusive
     return fits ? { group: [...members], labels, isCertain: false } : []
   })
-  return fitting.sort((one, other) => other.group.length - one.group.length)[0]
+  return candidates.sort((one, other) => other.group.length - one.group.length)[0]
 }
 
 /** A log that lost only members outside a place is from inside it, provided that other logs lost the place itself. */
@@ -168,7 +173,7 @@ function labelsInside(
 /**
  * Finds a partition seen from one side: several members vanished together and, on returning, considered this side dead.
  */
-function farSide(
+function splitSeenFromOneSide(
   wave: readonly Episode[],
   { history }: Investigation,
 ): Omit<Split, 'span'> | undefined {

@@ -25,8 +25,8 @@ export type Widespread = {
 /** In a smaller cluster, a few faulty members look like a faulty network. */
 export const MEMBERS_MIN = 6
 /** Fewer failed links do not show a pattern. */
-const DRAWS_MIN = 4
-const CLUSTER_DRAWS_MIN = 10
+const ATTEMPTS_MIN = 4
+const CLUSTER_ATTEMPTS_MIN = 10
 /** One observer sees light loss only every minute or two. */
 export const QUIET_S = 180
 /** A shorter burst is a stall or a restart, not a state of the network. */
@@ -59,36 +59,42 @@ export function widespreadIn(failures: readonly Event[], history: History): Wide
       !REFUSALS.includes(event.signal) &&
       !hasPurpose(event, 'join'),
   )
-  if (links.length < DRAWS_MIN) return []
+  if (links.length < ATTEMPTS_MIN) return []
   const hosts = captureHosts(history)
   const faults = burstsOf(links, QUIET_S).flatMap((period): Widespread | [] => {
-    const draws = drawsOf(period)
-    if (draws.length < DRAWS_MIN) return []
-    const view = new View(history, history.membersDuring(spanOf(period)), hosts)
-    const outliers = view.outliersIn(draws)
-    const isCommon = (event: Event): boolean =>
+    const attempts = failedAttemptsOf(period)
+    if (attempts.length < ATTEMPTS_MIN) return []
+    const observedLinks = new ObservedLinks(history, history.membersDuring(spanOf(period)), hosts)
+    const outliers = observedLinks.outliersIn(attempts)
+    const involvesNoOutlier = (event: Event): boolean =>
       !outliers.has(event.observer) && !outliers.has(event.subject)
-    const rest = draws.filter(isCommon)
-    const isPlaced = draws.every(({ observer }) => members.has(observer))
-    const whole = isPlaced ? view.placeOf(draws) : undefined
-    const place = whole ?? (isPlaced && outliers.size > 0 ? view.placeOf(rest) : undefined)
+    const withoutOutliers = attempts.filter(involvesNoOutlier)
+    const areObserversKnown = attempts.every(({ observer }) => members.has(observer))
+    const placeOfAll = areObserversKnown ? observedLinks.placeOf(attempts) : undefined
+    const place =
+      placeOfAll ??
+      (areObserversKnown && outliers.size > 0 ? observedLinks.placeOf(withoutOutliers) : undefined)
     if (place !== undefined) {
-      const symptoms = whole ? period : period.filter(isCommon)
-      return { place, symptoms, linkShare: view.crossingShare(place) }
+      const symptoms = placeOfAll ? period : period.filter(involvesNoOutlier)
+      return { place, symptoms, linkShare: observedLinks.crossingShare(place) }
     }
-    return view.isEverywhere(rest) ? { place, symptoms: period.filter(isCommon), linkShare: 1 } : []
+    return observedLinks.isEverywhere(withoutOutliers)
+      ? { place, symptoms: period.filter(involvesNoOutlier), linkShare: 1 }
+      : []
   })
   // An excerpt does not map these addresses to members, so they cannot form a pattern. They are added to a fault that
   // occurs around the same time.
-  const unnamed = only(failures, 'stream:stalled').filter(({ subject }) => !members.has(subject))
+  const stallsWithUnknownPeers = only(failures, 'stream:stalled').filter(
+    ({ subject }) => !members.has(subject),
+  )
   return faults.map((fault) => {
-    const own = during(unnamed, widened(spanOf(fault.symptoms), LASTING_S))
-    return { ...fault, symptoms: fault.symptoms.concat(own).sort(byTime) }
+    const nearbyStalls = during(stallsWithUnknownPeers, widened(spanOf(fault.symptoms), LASTING_S))
+    return { ...fault, symptoms: fault.symptoms.concat(nearbyStalls).sort(byTime) }
   })
 }
 
 /** Which links the input shows: those of the members that wrote a log or were captured. */
-class View {
+class ObservedLinks {
   readonly #members: ReadonlySet<string>
   readonly #places: readonly Place[]
   readonly #observers: ReadonlySet<string>
@@ -102,33 +108,35 @@ class View {
       members: new Set([...place.members].filter((one) => members.has(one))),
     }))
     this.#isCapture = hosts.length > 0
-    const known = new Set([...hosts, ...history.writers].filter((one) => members.has(one)))
-    this.#observers = known.size === 0 || history.hasAllProbes ? members : known
+    const knownObservers = new Set([...hosts, ...history.writers].filter((one) => members.has(one)))
+    this.#observers = knownObservers.size === 0 || history.hasAllProbes ? members : knownObservers
   }
 
   /** The place whose boundary nearly all failures cross, if chance and single members do not explain that. */
-  placeOf(draws: readonly Event[]): Place | undefined {
-    if (draws.length < DRAWS_MIN || !isLasting(draws)) return undefined
-    if (this.#observers.size > 1 && this.#isOneObserver(draws)) return undefined
-    const fitting = this.#places.flatMap((place) => {
+  placeOf(attempts: readonly Event[]): Place | undefined {
+    if (attempts.length < ATTEMPTS_MIN || !isLasting(attempts)) return undefined
+    if (this.#observers.size > 1 && this.#isOneObserver(attempts)) return undefined
+    const candidates = this.#places.flatMap((place) => {
       const { members } = place
-      const crossing = draws.filter((one) => members.has(one.observer) !== members.has(one.subject))
-      const [share, usual] = [crossing.length / draws.length, this.crossingShare(place)]
-      if (members.size < 2 || share < CROSSING_MIN || share <= usual) return []
-      const surprise = draws.length * divergence(share, usual)
+      const crossing = attempts.filter(
+        (one) => members.has(one.observer) !== members.has(one.subject),
+      )
+      const [share, expectedShare] = [crossing.length / attempts.length, this.crossingShare(place)]
+      if (members.size < 2 || share < CROSSING_MIN || share <= expectedShare) return []
+      const surprise = attempts.length * divergence(share, expectedShare)
       const isSpread = [true, false].every((side) => this.#isSpread(crossing, place, side))
       return surprise >= SURPRISE_MIN && isSpread ? { place, surprise } : []
     })
     // A place and the rest of the cluster have the same boundary.
     const observersIn = ({ members }: Place): number =>
       [...this.#observers].filter((one) => members.has(one)).length
-    fitting.sort(
+    candidates.sort(
       (a, b) =>
         Math.round(b.surprise - a.surprise) ||
         a.place.members.size - b.place.members.size ||
         observersIn(a.place) - observersIn(b.place),
     )
-    return fitting[0]?.place
+    return candidates[0]?.place
   }
 
   /** The share of the observed links that cross the boundary of a place. */
@@ -139,43 +147,50 @@ class View {
     return peers / this.#observers.size / (size - 1)
   }
 
-  outliersIn(draws: readonly Event[]): Set<string> {
+  outliersIn(attempts: readonly Event[]): Set<string> {
     const { size } = this.#members
-    const outliers = [...tally(draws)].filter(([member, count]) => {
-      const own = this.#observers.has(member) ? 1 / this.#observers.size : 0
-      const [share, usual] = [count / draws.length, own + (this.#isCapture ? 2 : 1) / size]
-      const surprise = draws.length * divergence(share, usual)
-      return share > OUTLIER_FACTOR * usual && surprise > Math.log(size) + SURPRISE_MIN
+    const outliers = [...countByMember(attempts)].filter(([member, count]) => {
+      const observerShare = this.#observers.has(member) ? 1 / this.#observers.size : 0
+      const [share, expectedShare] = [
+        count / attempts.length,
+        observerShare + (this.#isCapture ? 2 : 1) / size,
+      ]
+      const surprise = attempts.length * divergence(share, expectedShare)
+      return share > OUTLIER_FACTOR * expectedShare && surprise > Math.log(size) + SURPRISE_MIN
     })
     return new Set(outliers.map(([member]) => member))
   }
 
   /** Whether the failures are spread too widely for the observers or a few other members to be their cause. */
-  isEverywhere(draws: readonly Event[]): boolean {
+  isEverywhere(attempts: readonly Event[]): boolean {
     const observers = this.#observers
     const isPartial = observers.size * 2 < this.#members.size
     const informative =
       this.#isCapture && isPartial
-        ? draws.filter((one) => !observers.has(one.observer) && !observers.has(one.subject))
-        : draws
-    if (informative.length < CLUSTER_DRAWS_MIN || !isLasting(informative)) return false
+        ? attempts.filter((one) => !observers.has(one.observer) && !observers.has(one.subject))
+        : attempts
+    if (informative.length < CLUSTER_ATTEMPTS_MIN || !isLasting(informative)) return false
     if (!this.#isCapture) {
-      const affected = [...tally(draws).keys()].filter((one) => observers.has(one)).length
-      if (this.#isOneObserver(draws) || affected < AFFECTED_MIN * observers.size) return false
+      const affected = [...countByMember(attempts).keys()].filter((one) =>
+        observers.has(one),
+      ).length
+      if (this.#isOneObserver(attempts) || affected < AFFECTED_MIN * observers.size) return false
     }
     // Under random loss, the worst fifth of the members take part in little more than half of the failures.
-    const worst = [...tally(informative)]
+    const worst = [...countByMember(informative)]
       .filter(([member]) => !isPartial || !observers.has(member))
       .sort(([, one], [, other]) => other - one)
       .slice(0, Math.max(2, this.#members.size / 5))
-    const few = new Set(worst.map(([member]) => member))
-    const covered = informative.filter((one) => few.has(one.observer) || few.has(one.subject))
+    const worstMembers = new Set(worst.map(([member]) => member))
+    const covered = informative.filter(
+      (one) => worstMembers.has(one.observer) || worstMembers.has(one.subject),
+    )
     return covered.length < BULK * informative.length
   }
 
-  #isOneObserver(draws: readonly Event[]): boolean {
-    return [...tally(draws)].some(
-      ([member, count]) => this.#observers.has(member) && count >= BULK * draws.length,
+  #isOneObserver(attempts: readonly Event[]): boolean {
+    return [...countByMember(attempts)].some(
+      ([member, count]) => this.#observers.has(member) && count >= BULK * attempts.length,
     )
   }
 
@@ -183,19 +198,19 @@ class View {
   #isSpread(crossing: readonly Event[], { members: inside }: Place, isInside: boolean): boolean {
     const isOnSide = (member: string): boolean => inside.has(member) === isInside
     // Observers that are all on this side are the only members on it whose failures show.
-    const isHome = [...this.#observers].every(isOnSide)
-    if (isHome) return true
+    const hasAllObservers = [...this.#observers].every(isOnSide)
+    if (hasAllObservers) return true
     const size = isInside ? inside.size : this.#members.size - inside.size
-    const counts = [...tally(crossing)].filter(([member]) => isOnSide(member))
+    const counts = [...countByMember(crossing)].filter(([member]) => isOnSide(member))
     const isSelf = ([member]: [string, number]): boolean =>
       this.#observers.size * 2 < this.#members.size && this.#observers.has(member)
-    const others = counts.filter((one) => !isSelf(one)).map(([, count]) => count)
-    const total = others.reduce((sum, count) => sum + count, 0)
-    let [needed, covered] = [0, 0]
-    for (others.sort((a, b) => b - a); covered < BULK * total; needed++)
-      covered += others[needed] ?? 0
+    const peerCounts = counts.filter((one) => !isSelf(one)).map(([, count]) => count)
+    const total = peerCounts.reduce((sum, count) => sum + count, 0)
+    let [membersNeeded, covered] = [0, 0]
+    for (peerCounts.sort((a, b) => b - a); covered < BULK * total; membersNeeded++)
+      covered += peerCounts[membersNeeded] ?? 0
     const expected = size * (1 - (1 - 1 / size) ** total)
-    return needed >= SPREAD_MIN * expected && counts.length >= Math.min(3, size)
+    return membersNeeded >= SPREAD_MIN * expected && counts.length >= Math.min(3, size)
   }
 }
 
@@ -203,12 +218,14 @@ class View {
 function captureHosts({ events, members, hasAllProbes }: History): string[] {
   const acked = hasAllProbes ? [] : only(events, 'probe:acked')
   const limit = Math.min(0.75, (OUTLIER_FACTOR * 2) / members.size) * acked.length
-  const hosts = [...tally(acked)].filter(([, count]) => count >= limit).map(([member]) => member)
+  const hosts = [...countByMember(acked)]
+    .filter(([, count]) => count >= limit)
+    .map(([member]) => member)
   return hosts.length > 0 || acked.length === 0 ? hosts : [...members]
 }
 
 /** One event per failed probe or connection. */
-function drawsOf(events: readonly Event[]): Event[] {
+function failedAttemptsOf(events: readonly Event[]): Event[] {
   const lastS = new Map<string, number>()
   return events.filter(({ observer, subject, atS }) => {
     const link = `${observer} ${subject}`
@@ -219,7 +236,7 @@ function drawsOf(events: readonly Event[]): Event[] {
 }
 
 /** By member: in how many of the events it takes part. */
-function tally(events: readonly Event[]): Map<string, number> {
+function countByMember(events: readonly Event[]): Map<string, number> {
   const counts = new Map<string, number>()
   for (const { observer, subject } of events) {
     counts.set(observer, (counts.get(observer) ?? 0) + 1)
@@ -234,7 +251,7 @@ function isLasting(events: readonly Event[]): boolean {
 }
 
 /** The Kullback-Leibler divergence of two Bernoulli distributions: the exponent per draw in Chernoff's bound. */
-export function divergence(share: number, usual: number): number {
+export function divergence(share: number, expectedShare: number): number {
   const term = (p: number, q: number): number => (p === 0 ? 0 : p * Math.log(p / q))
-  return term(share, usual) + term(1 - share, 1 - usual)
+  return term(share, expectedShare) + term(1 - share, 1 - expectedShare)
 }

@@ -6,7 +6,7 @@ import type { Event } from '../model/event.ts'
 import type { Rule } from './rule.ts'
 
 /** In probe intervals: a suspicion that no peer confirms lasts up to this long in a small cluster. */
-const DETECTION = 30
+const DETECTION_INTERVALS = 30
 
 /** Two live members with one name conflict again at every state sync, and this time spans several syncs. */
 const SETTLED_S = 120
@@ -16,32 +16,32 @@ export const addressChange: Rule = {
   detect(investigation) {
     const { history } = investigation
     const byName = Map.groupBy(
-      investigation.open('name-conflict'),
+      investigation.unexplained('name-conflict'),
       ({ observer, subject }) => subject || observer,
     )
     return [...byName].flatMap(([member, evidence]) => {
       const span = widened(
         spanOf(evidence),
-        DETECTION * history.probeIntervalS(evidence[0] as Event),
+        DETECTION_INTERVALS * history.probeIntervalS(evidence[0] as Event),
       )
-      const around = history.of(member, span).filter(({ subject }) => subject === member)
-      if (!hasMoved(member, evidence, around, history)) {
+      const nearbyEvents = history.of(member, span).filter(({ subject }) => subject === member)
+      if (!hasMoved(member, evidence, nearbyEvents, history)) {
         const endedAtS = spanOf(evidence).toS
         return hasSettled(member, evidence, history)
           ? [{ member, evidence, isCertain: false, endedAtS }]
           : []
       }
-      const accepted = history
+      const lastJoin = history
         .of(member)
         .findLast(({ signal, subject }) => signal === 'membership:alive' && subject === member)
       const endedAtS =
-        accepted !== undefined && accepted.atS >= spanOf(evidence).toS ? accepted.atS : undefined
+        lastJoin !== undefined && lastJoin.atS >= spanOf(evidence).toS ? lastJoin.atS : undefined
       return [{ member, evidence, isCertain: endedAtS !== undefined, endedAtS }]
     })
   },
   classify({ member, history, outages, symptoms }) {
-    const [outage, ...others] = outages
-    if (outage?.end === undefined || others.length > 0) return undefined
+    const [outage, ...laterOutages] = outages
+    if (outage?.end === undefined || laterOutages.length > 0) return undefined
     const moves = history
       .of(member, widened(spanOf([outage.end]), 1))
       .filter(
@@ -56,34 +56,39 @@ export const addressChange: Rule = {
 function hasMoved(
   member: string,
   conflicts: readonly Event[],
-  around: readonly Event[],
+  nearbyEvents: readonly Event[],
   history: History,
 ): boolean {
-  const claims = conflicts.flatMap(({ traits }) =>
+  const conflictTraits = conflicts.flatMap(({ traits }) =>
     traits.kind === 'name-conflict' ? [traits] : [],
   )
-  const [established] = claims.flatMap(({ addresses }) => (addresses.length > 1 ? addresses : []))
-  if (established === undefined) return false
+  const [establishedAddress] = conflictTraits.flatMap(({ addresses }) =>
+    addresses.length > 1 ? addresses : [],
+  )
+  if (establishedAddress === undefined) return false
   // Peers that disagree about the established address each have a live member there.
   if (
-    claims.some(({ addresses: [first, second] }) => second !== undefined && first !== established)
+    conflictTraits.some(
+      ({ addresses: [first, second] }) => second !== undefined && first !== establishedAddress,
+    )
   ) {
     const isFromNewcomer = conflicts.every(
       ({ traits, observer }) =>
         traits.kind !== 'name-conflict' ||
-        traits.addresses[0] === established ||
+        traits.addresses[0] === establishedAddress ||
         observer === member,
     )
     if (!isFromNewcomer) return false
   }
-  const deaths = only(around, 'membership:dead', 'membership:gone', 'membership:left').filter(
+  const deaths = only(nearbyEvents, 'membership:dead', 'membership:gone', 'membership:left').filter(
     ({ traits }) =>
-      traits.kind === 'membership' && hostOf(traits.address ?? established) === hostOf(established),
+      traits.kind === 'membership' &&
+      hostOf(traits.address ?? establishedAddress) === hostOf(establishedAddress),
   )
   const wasRefuted = history
     .of(member, spanOf(conflicts))
     .some(({ signal, observer }) => signal === 'refutation' && observer === member)
-  return claims.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
+  return conflictTraits.some(({ isOldSilent }) => isOldSilent) || (deaths.length > 0 && !wasRefuted)
 }
 
 /** Whether the conflict stops in the only log, either after its writer's own start or after the writer dropped a peer. */
@@ -103,6 +108,6 @@ function hasSettled(member: string, conflicts: readonly Event[], history: Histor
     atS,
     size: 'size' in traits ? traits.size : 0,
   }))
-  const before = sizes.findLast(({ atS }) => atS < fromS)?.size ?? 0
-  return sizes.some(({ atS, size }) => atS >= fromS && atS <= toS + SETTLED_S && size < before)
+  const sizeBefore = sizes.findLast(({ atS }) => atS < fromS)?.size ?? 0
+  return sizes.some(({ atS, size }) => atS >= fromS && atS <= toS + SETTLED_S && size < sizeBefore)
 }

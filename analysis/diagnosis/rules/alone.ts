@@ -10,11 +10,11 @@ const JOINING_S = 60
 
 export const alone: Rule = {
   cause: 'alone',
-  // Its queue only fills because no peer takes the messages, so this comes before overload.
+  // The queue of a member without peers fills because no peer takes its messages, so this rule comes before overload.
   detect(investigation) {
     const { history } = investigation
-    const byMember = Map.groupBy(investigation.open('overload'), ({ observer }) => observer)
-    const idle = [...byMember].flatMap(([member, warnings]): Detection[] => {
+    const byMember = Map.groupBy(investigation.unexplained('overload'), ({ observer }) => observer)
+    const idleMembers = [...byMember].flatMap(([member, warnings]): Detection[] => {
       const size = lastSize(member, history)
       if (hasPeers(member, history)) return []
       if (size !== undefined)
@@ -27,8 +27,11 @@ export const alone: Rule = {
       )
       return isIdle ? [{ member, evidence: warnings, isCertain: false }] : []
     })
-    const withoutStore = Map.groupBy(investigation.open('ring:store'), ({ observer }) => observer)
-    return idle.concat(
+    const withoutStore = Map.groupBy(
+      investigation.unexplained('ring:store'),
+      ({ observer }) => observer,
+    )
+    return idleMembers.concat(
       [...withoutStore].map(([member, evidence]) => ({
         member,
         evidence,
@@ -39,19 +42,25 @@ export const alone: Rule = {
   },
   detectLast(investigation, drafts) {
     const { history } = investigation
-    const open = investigation.open(
+    const sizeErrors = investigation.unexplained(
       'ring:empty',
       'ring:few-replicas',
       'ring:unhealthy',
       'cluster-size',
     )
-    investigation.explain(open)
+    investigation.explain(sizeErrors)
     // A failed join, or a lost member, says why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
     const byMember = Map.groupBy(
-      [...new Set(open.concat(islands(history), outsiders(history), leaderless(history)))].sort(
-        byTime,
-      ),
+      [
+        ...new Set(
+          sizeErrors.concat(
+            mutuallyIsolatedSizes(history),
+            unjoinedSizes(history),
+            lastingLeaderlessErrors(history),
+          ),
+        ),
+      ].sort(byTime),
       ({ observer }) => observer,
     )
     const withoutPeers = [...byMember].flatMap(([member, evidence]): Detection[] => {
@@ -64,8 +73,8 @@ export const alone: Rule = {
       const { fromS, toS } = spanOf(evidence)
       if (variant === undefined && hasPeers(member, history)) return []
       // An excerpt may leave out the joins of the other servers.
-      const isStated = evidence.some(({ signal }) => signal !== 'leaderless')
-      return [{ member, evidence, variant, isCertain: isStated && toS > fromS }]
+      const hasDirectEvidence = evidence.some(({ signal }) => signal !== 'leaderless')
+      return [{ member, evidence, variant, isCertain: hasDirectEvidence && toS > fromS }]
     })
     return withoutPeers.concat(
       [...history.writers].flatMap((member) =>
@@ -75,12 +84,12 @@ export const alone: Rule = {
   },
 }
 
-/** It has peers, but Alloy waits for its minimum number, and a Consul client for a server. */
-function belowMinimum(member: string, open: readonly Event[], history: History): Detection[] {
+/** The member has peers, but still waits: Alloy for its minimum number of peers, or a Consul client for a server. */
+function belowMinimum(member: string, sizeErrors: readonly Event[], history: History): Detection[] {
   const last = lastSize(member, history)
   if (last?.traits.kind !== 'cluster-size' || last.traits.isUnintended !== true) return []
-  const warnings = only(open, 'cluster-size')
-  if (warnings.length < open.length || !hasPeers(member, history)) return []
+  const warnings = only(sizeErrors, 'cluster-size')
+  if (warnings.length < sizeErrors.length || !hasPeers(member, history)) return []
   const { fromS, toS } = spanOf(warnings)
   if (last.traits.size === 1 && !(toS - fromS > JOINING_S)) return []
   return [
@@ -94,7 +103,7 @@ function belowMinimum(member: string, open: readonly Event[], history: History):
 }
 
 /** Several members with clustering on, whose logs were passed together, and each of which lists only itself. */
-function islands(history: History): Event[] {
+function mutuallyIsolatedSizes(history: History): Event[] {
   const { products, writers } = history
   // Alloy lists itself even without clustering, but then has no address to advertise.
   const advertises = (member: string): boolean =>
@@ -108,20 +117,25 @@ function islands(history: History): Event[] {
 }
 
 /** A member whose seeds name others still lists only itself, long after its start. */
-function outsiders(history: History): Event[] {
+function unjoinedSizes(history: History): Event[] {
   return [...history.writers].flatMap((member) => {
     const last = lastSize(member, history)
     if (last === undefined || !(history.span.toS - last.atS > JOINING_S)) return []
-    const own = [member, ...history.identities.aliasesOf(member)].filter(parseAddress)
+    const ownAddresses = [member, ...history.identities.aliasesOf(member)].filter(parseAddress)
     const hasOtherSeeds = history.configuration
       .seedsOf(member)
-      .some((seed) => parseAddress(seed) && !own.includes(seed) && !own.includes(hostOf(seed)))
-    return own.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
+      .some(
+        (seed) =>
+          parseAddress(seed) &&
+          !ownAddresses.includes(seed) &&
+          !ownAddresses.includes(hostOf(seed)),
+      )
+    return ownAddresses.length > 0 && hasOtherSeeds && !hasPeers(member, history) ? last : []
   })
 }
 
 /** The only server would elect itself within seconds, unless it expects others. */
-function leaderless(history: History): Event[] {
+function lastingLeaderlessErrors(history: History): Event[] {
   if (!history.isAlone) return []
   return burstsOf(only(history.events, 'leaderless'), JOINING_S)
     .filter((burst) => spanOf(burst).toS - spanOf(burst).fromS > JOINING_S)

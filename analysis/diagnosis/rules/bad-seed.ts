@@ -15,47 +15,47 @@ export const badSeed: Rule = {
   cause: 'bad-seed',
   detect(investigation) {
     const { history } = investigation
-    const joins = investigation.open().filter((event) => hasPurpose(event, 'join'))
+    const joins = investigation.unexplained().filter((event) => hasPurpose(event, 'join'))
     investigation.explain(lookupsThatCeased(joins, history))
     const evidence = [
       ...investigation
-        .open('bad-seed:no-port', 'bad-seed:malformed', 'bad-seed:not-gossip')
+        .unexplained('bad-seed:no-port', 'bad-seed:malformed', 'bad-seed:not-gossip')
         .filter((event) => !isAnsweredByProxy(event, history)),
       ...joins.filter(
         (event) =>
-          investigation.isOpen(event) &&
+          investigation.isUnexplained(event) &&
           (event.signal === 'stream:unresolved' || isOtherPort(event, history)),
       ),
     ].sort(byTime)
-    const joinsBy = Map.groupBy(joins, ({ observer }) => observer)
+    const joinsByMember = Map.groupBy(joins, ({ observer }) => observer)
     const detections = [...Map.groupBy(evidence, ({ observer }) => observer)].map(
-      ([member, own]): Detection => {
-        const variant = variantOf(own)
-        const { fromS } = spanOf(own)
+      ([member, seedErrors]): Detection => {
+        const variant = variantOf(seedErrors)
+        const { fromS } = spanOf(seedErrors)
         // The summary of a failed join has no reason of its own.
-        const summaries = only(joinsBy.get(member) ?? [], 'stream:failed')
+        const summaries = only(joinsByMember.get(member) ?? [], 'stream:failed')
         return {
           member,
           variant,
-          evidence: own,
+          evidence: seedErrors,
           symptoms: summaries.filter(({ atS }) => atS >= fromS - 1),
           // A name also fails to resolve while DNS is down, or before any pod behind it exists.
           isCertain:
             variant === 'dns'
-              ? own.length > 1
-              : own.some(({ traits }) => traits.kind === 'bad-seed'),
+              ? seedErrors.length > 1
+              : seedErrors.some(({ traits }) => traits.kind === 'bad-seed'),
         }
       },
     )
     // The server that logs this is not the one with the wrong seed.
-    const received = investigation.open('bad-seed:rpc-port')
-    if (received.length === 0) return detections
+    const rpcPortErrors = investigation.unexplained('bad-seed:rpc-port')
+    if (rpcPortErrors.length === 0) return detections
     if (detections.some(({ variant }) => variant === 'wrong-port')) {
-      investigation.explain(received)
+      investigation.explain(rpcPortErrors)
       return detections
     }
     const sender = { member: undefined, isUnattributed: true, variant: 'wrong-port' } as const
-    return [...detections, { ...sender, evidence: received, symptoms: [], isCertain: false }]
+    return [...detections, { ...sender, evidence: rpcPortErrors, symptoms: [], isCertain: false }]
   },
 }
 
@@ -63,9 +63,9 @@ export const badSeed: Rule = {
 function lookupsThatCeased(joins: readonly Event[], history: History): Event[] {
   if (!history.products.has('alertmanager')) return []
   const lookups = Map.groupBy(only(joins, 'stream:unresolved'), ({ observer }) => observer)
-  return [...lookups.values()].flatMap((own) => {
-    const { fromS, toS } = spanOf(own)
-    return toS - fromS <= CEASED_S && history.span.toS - toS > CEASED_S ? own : []
+  return [...lookups.values()].flatMap((failedLookups) => {
+    const { fromS, toS } = spanOf(failedLookups)
+    return toS - fromS <= CEASED_S && history.span.toS - toS > CEASED_S ? failedLookups : []
   })
 }
 
@@ -80,20 +80,21 @@ function variantOf(evidence: readonly Event[]): Variant | undefined {
 function isOtherPort(event: Event, history: History): boolean {
   const wasAnswered = ['stream:closed', 'stream:stalled', 'stream:failed'].includes(event.signal)
   if (!wasAnswered && event.signal !== 'stream:refused') return false
-  const tried = parseAddress(history.original(event).subject)
-  if (tried?.port === undefined) return false
-  const listening = history.configuration.portsOn(tried.host)
-  if (listening.size > 0) return !listening.has(tried.port)
-  if (tried.port === history.configuration.gossipPort(event.traits.isWan === true)) return false
+  const seedAddress = parseAddress(history.original(event).subject)
+  if (seedAddress?.port === undefined) return false
+  const listeningPorts = history.configuration.portsOn(seedAddress.host)
+  if (listeningPorts.size > 0) return !listeningPorts.has(seedAddress.port)
+  if (seedAddress.port === history.configuration.gossipPort(event.traits.isWan === true))
+    return false
   const { profile, configuration } = history
   // Consul's servers and clients often have different ports, as do members that share a host.
   const isUniform =
     profile.port !== undefined &&
     profile.wan === undefined &&
-    !isLoopback(tried.host) &&
-    tried.port !== profile.port
-  if (isUniform && configuration.allUseAnotherPort(tried.port)) return true
+    !isLoopback(seedAddress.host) &&
+    seedAddress.port !== profile.port
+  if (isUniform && configuration.allUseAnotherPort(seedAddress.port)) return true
   return profile.port === undefined
-    ? wasAnswered && isOtherDefaultPort(tried.port)
-    : profile.otherPorts.includes(tried.port)
+    ? wasAnswered && isOtherDefaultPort(seedAddress.port)
+    : profile.otherPorts.includes(seedAddress.port)
 }

@@ -11,7 +11,7 @@ const VARIANTS: Partial<Record<Signal, Variant>> = {
 export const bindFailure: Rule = {
   cause: 'bind-failure',
   detect(investigation) {
-    const failures = investigation.open(
+    const failures = investigation.unexplained(
       'bind-failure:in-use',
       'bind-failure:no-address',
       'bind-failure:other',

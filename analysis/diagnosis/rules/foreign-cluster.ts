@@ -5,14 +5,14 @@ import type { Rule } from './rule.ts'
 export const foreignCluster: Rule = {
   cause: 'foreign-cluster',
   detect(investigation) {
-    const rejections = investigation.open(
+    const rejections = investigation.unexplained(
       'rejection:label',
       'rejection:datacenter',
       'rejection:version',
       'rejection:cidr',
     )
-    const evidence = investigation.open('foreign-state:key', 'foreign-state:format')
-    const discarded = {
+    const evidence = investigation.unexplained('foreign-state:key', 'foreign-state:format')
+    const discardedState = {
       member: undefined,
       evidence,
       symptoms: [],
@@ -21,7 +21,7 @@ export const foreignCluster: Rule = {
     } as const
     return [
       ...rejectedMembers(rejections, investigation),
-      ...(evidence.length > 0 ? [discarded] : []),
+      ...(evidence.length > 0 ? [discardedState] : []),
     ]
   },
 }

@@ -12,15 +12,21 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
   const timeouts = only(inbound, 'stream:connect-timeout')
   if (timeouts.length < TIMEOUTS_MIN || only(inbound, 'suspicion', 'probe:failed').length === 0)
     return undefined
-  // Its own attempts time out too, so it is cut off in both directions.
+  // If the member's own connections time out too, it is cut off in both directions.
   if (only(outbound, 'stream:connect-timeout').length * TIMEOUTS_MIN > timeouts.length)
     return undefined
   if (hasBeenReplaced(memberFailures)) return undefined
   const span = spanOf(timeouts)
-  const meanwhile = history.of(member, span)
-  const answers = only(meanwhile, 'probe:acked', 'probe:indirect', 'probe:tcp-only', 'stream:ok')
+  const concurrentEvents = history.of(member, span)
+  const answers = only(
+    concurrentEvents,
+    'probe:acked',
+    'probe:indirect',
+    'probe:tcp-only',
+    'stream:ok',
+  )
   if (answers.some(({ subject }) => subject === member)) return undefined
-  const signsOfLife = meanwhile.filter(
+  const signsOfLife = concurrentEvents.filter(
     ({ signal, observer, subject }) =>
       (observer === member && ['refutation', 'stream:ok'].includes(signal)) ||
       (subject === member && signal === 'membership:alive'),
@@ -29,11 +35,13 @@ export function unansweredConnections(memberFailures: MemberFailures): Conclusio
   return { variant: 'inbound', isCertain: isCorroborated, evidence: [...inbound].sort(byTime) }
 }
 
-/** Peers suspect only its earlier processes, so the signs of life are those of a new pod at another address. */
+/** Whether peers suspect only the member's earlier processes. Any signs of life then come from a new pod at another address. */
 function hasBeenReplaced({ member, history, inbound }: MemberFailures): boolean {
   if (!history.profile.hasRandomSuffix) return false
   const nameIn = (event: Event): string => history.original(event).subject
-  const latest = only(history.of(member), 'self').map(nameIn).findLast(Boolean)
-  const suspected = only(inbound, 'suspicion').map(nameIn)
-  return latest !== undefined && suspected.length > 0 && !suspected.includes(latest)
+  const latestName = only(history.of(member), 'self').map(nameIn).findLast(Boolean)
+  const suspectedNames = only(inbound, 'suspicion').map(nameIn)
+  return (
+    latestName !== undefined && suspectedNames.length > 0 && !suspectedNames.includes(latestName)
+  )
 }

@@ -5,7 +5,7 @@ import type { Rule } from './rule.ts'
 export const keyMismatch: Rule = {
   cause: 'key-mismatch',
   detect(investigation) {
-    const rejections = investigation.open('rejection:key', 'rejection:tls')
+    const rejections = investigation.unexplained('rejection:key', 'rejection:tls')
     return rejectedMembers(rejections, investigation).map((rejected) => {
       if (rejected.evidence.some(({ traits }) => traits.kind === 'rejection' && traits.isInvalid))
         return { ...rejected, variant: 'invalid-key', isCertain: true }

@@ -19,23 +19,24 @@ export const mergedClusters: Rule = {
   cause: 'merged-clusters',
   detect(investigation) {
     const { history } = investigation
-    const state = investigation.open(
+    const foreignState = investigation.unexplained(
       'foreign-state:codec',
       'foreign-state:service',
       'foreign-state:instance',
       'foreign-state:bootstrap',
     )
-    const misdirected = investigation.open('misdirected')
+    const misdirected = investigation.unexplained('misdirected')
     const contacts = [
       ...contactsBetweenClusters(history, misdirected.length > 0),
       ...mixedList(history),
       ...joinsAfterUnknownPing(history, misdirected),
     ]
-    if (state.length === 0 && contacts.length === 0) return []
+    if (foreignState.length === 0 && contacts.length === 0) return []
     // An unknown codec alone can also come from another version, or from a feature that is off in one component.
     const isCertain =
-      only(state, 'foreign-state:service').length > 0 || (state.length > 0 && contacts.length > 0)
-    const evidence = [...state, ...contacts].sort(byTime)
+      only(foreignState, 'foreign-state:service').length > 0 ||
+      (foreignState.length > 0 && contacts.length > 0)
+    const evidence = [...foreignState, ...contacts].sort(byTime)
     // The loss of the member whose address was reused is how the merge began.
     const symptoms = misdirected.concat(
       [...Map.groupBy(misdirected, ({ subject }) => subject)].flatMap(([member, pings]) =>
@@ -43,7 +44,8 @@ export const mergedClusters: Rule = {
       ),
       misdirected.length === 0 ? [] : sentWhileVacant(investigation, spanOf(misdirected).fromS),
     )
-    const variant = only(state, 'foreign-state:bootstrap').length > 0 ? 'bootstrap' : undefined
+    const variant =
+      only(foreignState, 'foreign-state:bootstrap').length > 0 ? 'bootstrap' : undefined
     return [{ member: undefined, evidence, symptoms, isCertain, variant }]
   },
 }
@@ -67,9 +69,9 @@ function joinsAfterUnknownPing(history: History, misdirected: readonly Event[]):
     const isNew = (change: Event): boolean =>
       change.signal === 'membership:alive' && firstReports.get(change.subject) === change
     const byHost = new Map(
-      [...firstReports.values()].map((one) => [
-        hostOf(('address' in one.traits && one.traits.address) || ''),
-        one,
+      [...firstReports.values()].map((report) => [
+        hostOf(('address' in report.traits && report.traits.address) || ''),
+        report,
       ]),
     )
     for (const { traits, subject, atS } of pings) {
@@ -89,7 +91,7 @@ function joinsAfterUnknownPing(history: History, misdirected: readonly Event[]):
 /** Packets that failed before the address had its new owner. Logs do not say whose address it was. */
 function sentWhileVacant(investigation: Investigation, reusedAtS: number): Event[] {
   const span = { fromS: reusedAtS - AFTERMATH_S, toS: reusedAtS + PROBE_S_MAX }
-  return during(investigation.open(), span).filter(
+  return during(investigation.unexplained(), span).filter(
     (event) => hasPurpose(event, 'packet') && parseAddress(event.subject) !== undefined,
   )
 }
@@ -105,35 +107,45 @@ function contactsBetweenClusters(history: History, wasAddressReused: boolean): E
     ['suspicion', 'membership', 'probe', 'misdirected'].includes(traits.kind) ||
     (traits.kind === 'identity' && traits.isSync === true)
   const seedsOf = sharedSeeds(history)
-  const verdicts = new Map<string, boolean>()
+  const isForeignByPair = new Map<string, boolean>()
   return history.events.filter((event) => {
     const { observer, subject } = event
     if (!isListed(event) || subject === '' || observer === subject) return false
     const pair = `${observer} ${subject}`
     const isForeign =
-      verdicts.get(pair) ??
+      isForeignByPair.get(pair) ??
       (areOfDifferentProducts(observer, subject, history) ||
         (history.namesakeFile(observer) === undefined &&
           areSeparateInstallations([observer, subject])) ||
         (wasAddressReused && areDisjoint(seedsOf.get(observer), seedsOf.get(subject))))
-    verdicts.set(pair, isForeign)
+    isForeignByPair.set(pair, isForeign)
     return isForeign
   })
 }
 
 /** The name of a file is not evidence, so an unnamed writer has the product that its messages show. */
 function areOfDifferentProducts(observer: string, subject: string, history: History): boolean {
-  const shown = ON_DSKIT.filter((product) => history.products.has(product))
-  const own =
+  const detectedProducts = ON_DSKIT.filter((product) => history.products.has(product))
+  const observerProduct =
     history.namesakeFile(observer) === undefined
       ? productNamedIn(observer)
-      : shown.find(() => shown.length === 1)
-  const theirs = productNamedIn(subject)
-  return own !== theirs && [own, theirs].every((one) => one !== undefined && ON_DSKIT.includes(one))
+      : detectedProducts.find(() => detectedProducts.length === 1)
+  const subjectProduct = productNamedIn(subject)
+  return (
+    observerProduct !== subjectProduct &&
+    [observerProduct, subjectProduct].every((one) => one !== undefined && ON_DSKIT.includes(one))
+  )
 }
 
-function areDisjoint(own: readonly string[] = [], theirs: readonly string[] = []): boolean {
-  return own.length > 0 && theirs.length > 0 && !own.some((seed) => theirs.includes(seed))
+function areDisjoint(
+  observerSeeds: readonly string[] = [],
+  subjectSeeds: readonly string[] = [],
+): boolean {
+  return (
+    observerSeeds.length > 0 &&
+    subjectSeeds.length > 0 &&
+    !observerSeeds.some((seed) => subjectSeeds.includes(seed))
+  )
 }
 
 /** By writer: the seeds that identify its cluster. These are services, or a list of addresses that others have too. */

@@ -11,10 +11,13 @@ export const mtu: Rule = {
   cause: 'mtu',
   classify({ member, history, symptoms, outages, missRate = 0, isCorroborated }) {
     if (outages.length > 0) return undefined
-    const lost = only(symptoms, 'stream:large-lost')
-    const missed = only(symptoms, 'suspicion', ...MISSED_PINGS).length
-    if (lost.length > 0 && (missRate <= MISS_RATE_MAX || missed <= lost.length)) {
-      return { isCertain: isCorroborated && lost.length > 1, evidence: lost }
+    const largeLosses = only(symptoms, 'stream:large-lost')
+    const missedCount = only(symptoms, 'suspicion', ...MISSED_PINGS).length
+    if (
+      largeLosses.length > 0 &&
+      (missRate <= MISS_RATE_MAX || missedCount <= largeLosses.length)
+    ) {
+      return { isCertain: isCorroborated && largeLosses.length > 1, evidence: largeLosses }
     }
     const evidence = only(symptoms, 'stream:stalled', 'stream:closed').filter((event) => {
       if (event.signal === 'stream:closed')
@@ -22,7 +25,9 @@ export const mtu: Rule = {
       return !hasPurpose(event, 'ping') && !hasPurpose(event, 'packet')
     })
     const isStray = evidence.length <= STRAY_MAX && !history.members.has(member)
-    const others = missed + only(symptoms, 'stream:connect-timeout').length
-    return evidence.length > others && !isStray ? { isCertain: false, evidence } : undefined
+    const otherFailureCount = missedCount + only(symptoms, 'stream:connect-timeout').length
+    return evidence.length > otherFailureCount && !isStray
+      ? { isCertain: false, evidence }
+      : undefined
   },
 }

@@ -8,7 +8,7 @@ export const nameConflict: Rule = {
   cause: 'name-conflict',
   detect(investigation) {
     const byName = Map.groupBy(
-      investigation.open('name-conflict'),
+      investigation.unexplained('name-conflict'),
       ({ observer, subject }) => subject || observer,
     )
     const reported = [...byName].map(([member, evidence]): Detection => {
@@ -16,9 +16,11 @@ export const nameConflict: Rule = {
       return { member, evidence, variant: isReserved ? 'reserved' : undefined, isCertain: true }
     })
     // A member that keeps refuting "alive" messages about itself is competing with another member of the same name.
-    const twins = [...Map.groupBy(investigation.open('refutation'), ({ observer }) => observer)]
+    const suspectedDuplicates = [
+      ...Map.groupBy(investigation.unexplained('refutation'), ({ observer }) => observer),
+    ]
       .filter(([, evidence]) => evidence.length >= REFUTATIONS_MIN)
       .map(([member, evidence]) => ({ member, evidence, symptoms: [], isCertain: false }))
-    return [...reported, ...twins]
+    return [...reported, ...suspectedDuplicates]
   },
 }

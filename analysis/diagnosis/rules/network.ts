@@ -12,7 +12,7 @@ const RATE_MIN = 0.02
 /** A healthy cluster misses a few acks when members start and stop. */
 export const SCATTERED_MIN = 10
 /** Loss produces every kind of failure, and a filter nearly only one. */
-const MOSTLY = 0.8
+const DOMINANT_SHARE = 0.8
 /** If half of the probes needed TCP because of loss, TCP would fail too. */
 const UDP_BLOCKED_MIN = 0.5
 
@@ -41,15 +41,15 @@ export function faintPeriods(periods: readonly Period[]): { faint: Event[][]; di
     waves.at(-1)?.push(period)
     untilS = startOf(period) + QUIET_S
   }
-  const shared = waves.filter(
+  const multiMemberWaves = waves.filter(
     (wave) => new Set(wave.map(({ memberFailures }) => memberFailures.member)).size > 1,
   )
-  const taken = new Set(shared.flat())
+  const mergedPeriods = new Set(multiMemberWaves.flat())
   return {
-    faint: shared.map((wave) =>
+    faint: multiMemberWaves.map((wave) =>
       wave.flatMap(({ memberFailures }) => memberFailures.symptoms).sort(byTime),
     ),
-    distinct: periods.filter((period) => !taken.has(period)),
+    distinct: periods.filter((period) => !mergedPeriods.has(period)),
   }
 }
 
@@ -78,23 +78,24 @@ function causeOf(
 ): Cause | undefined {
   const count = (...signals: Signal[]): number => only(symptoms, ...signals).length
   // These follow from any missed direct ack, whatever its cause.
-  const relayed = symptoms.filter(
+  const relayedCount = symptoms.filter(
     ({ traits }) => traits.kind === 'probe' && traits.isRelayed && traits.outcome === 'failed',
   ).length
-  const informative = symptoms.length - count('probe:no-direct-ack', 'ping-req') - relayed
-  const isMostly = (...signals: Signal[]): boolean => count(...signals) > MOSTLY * informative
+  const informativeCount = symptoms.length - count('probe:no-direct-ack', 'ping-req') - relayedCount
+  const isMostly = (...signals: Signal[]): boolean =>
+    count(...signals) > DOMINANT_SHARE * informativeCount
   if (isMostly('stream:connect-timeout')) return 'tcp-blocked'
   if (isMostly('stream:stalled', 'stream:large-lost')) return 'mtu'
   const span = spanOf(symptoms)
   const probes = symptoms.filter(({ traits }) => traits.kind === 'probe').length
   const acked = only(during(history.events, span), 'probe:acked').length
   const loggedRounds = (span.toS - span.fromS) / history.probeIntervalS(symptoms[0] as Event)
-  const sent =
+  const probesSent =
     linkShare *
     Math.max(probes + acked * history.successWeight, loggedRounds * history.writers.size)
-  if (isMostly('probe:tcp-only') && probes > Math.max(FAINT_MAX, UDP_BLOCKED_MIN * sent))
+  if (isMostly('probe:tcp-only') && probes > Math.max(FAINT_MAX, UDP_BLOCKED_MIN * probesSent))
     return 'udp-blocked'
-  if (probes >= Math.max(SCATTERED_MIN, RATE_MIN * sent)) return 'packet-loss'
+  if (probes >= Math.max(SCATTERED_MIN, RATE_MIN * probesSent)) return 'packet-loss'
   if (count('suspicion') === 0 && !isPattern) return undefined
   // Overloaded members would fail within their place too, and neither a relay nor TCP would get through.
   const isLossy = place !== undefined || count('probe:tcp-only', 'probe:indirect') > 0

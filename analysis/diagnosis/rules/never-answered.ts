@@ -10,7 +10,7 @@ import type { Event } from '../model/event.ts'
 import type { Detection } from './rule.ts'
 
 /** In probe intervals: a peer that never answers is suspected within this time of the join. */
-const AT_ONCE = 15
+const FIRST_FAILURE_INTERVALS = 15
 const FAILURES_MIN = 3
 
 /** Docker's and Nomad's default bridges and VirtualBox's NAT: every host has its own copy of these networks. */
@@ -29,13 +29,15 @@ export function hostsOf(member: string, { identities }: History): string[] {
 export function neverAnswered(investigation: Investigation): Detection[] {
   const { history } = investigation
   const failures = investigation
-    .open('suspicion', 'stream:no-route', 'stream:connect-timeout')
+    .unexplained('suspicion', 'stream:no-route', 'stream:connect-timeout')
     .filter((event) => event.traits.isLogged && !hasPurpose(event, 'join'))
   const byPool = Map.groupBy(failures, ({ observer, traits }) => `${observer} ${traits.isWan}`)
-  const evidence = [...byPool.values()].flatMap((own) => sinceJoin(own, history)).sort(byTime)
+  const evidence = [...byPool.values()]
+    .flatMap((poolFailures) => failuresSinceJoin(poolFailures, history))
+    .sort(byTime)
   if (evidence.length === 0) return []
   const targets = new Set(evidence.map(({ subject }) => subject))
-  const symptoms = investigation.open().filter(({ subject }) => targets.has(subject))
+  const symptoms = investigation.unexplained().filter(({ subject }) => targets.has(subject))
   if (evidence.length < FAILURES_MIN && targets.size < 2 && !symptoms.some(isDeath)) return []
   const member = targets.size === 1 ? [...targets][0] : undefined
   return [
@@ -47,42 +49,43 @@ export function neverAnswered(investigation: Investigation): Detection[] {
  * From one member's failures in one pool, selects those with peers on an unreachable network, provided that all these
  * peers failed right after the join.
  */
-function sinceJoin(failures: readonly Event[], history: History): Event[] {
+function failuresSinceJoin(failures: readonly Event[], history: History): Event[] {
   const { observer: member, traits: pool } = failures[0] as Event
-  const logged = history
+  const poolEvents = history
     .of(member)
     .filter(({ observer, traits }) => observer === member && traits.isWan === pool.isWan)
-  const seeds = logged
+  const seeds = poolEvents
     .flatMap(({ traits }) => (traits.kind === 'self' && traits.seeds) || [])
     .filter(parseAddress)
     .map(hostOf)
   if (seeds.some((host) => HOST_LOCAL.test(host))) return []
   const ownHosts = hostsOf(member, history)
-  const joins = only(logged, 'membership:alive').filter(({ subject }) => subject !== member)
+  const joins = only(poolEvents, 'membership:alive').filter(({ subject }) => subject !== member)
   // A member lists itself first, which a log without its own address does not tie to it.
   const peers = ownHosts.length > 0 ? joins : joins.slice(1)
-  const listed = [...peers, ...only(logged, 'identity')].flatMap(({ subject }) =>
+  const listedHosts = [...peers, ...only(poolEvents, 'identity')].flatMap(({ subject }) =>
     hostsOf(subject, history),
   )
-  const isCutOff = cutOffTest(seeds, ownHosts, listed)
-  const isLocal = ({ subject }: Event): boolean => hostsOf(subject, history).some(isCutOff)
-  const local = failures.filter(isLocal)
-  const firstFailures = new Map(local.toReversed().map((one) => [one.subject, one.atS]))
+  const isCutOff = cutOffTest(seeds, ownHosts, listedHosts)
+  const targetsCutOffHost = ({ subject }: Event): boolean =>
+    hostsOf(subject, history).some(isCutOff)
+  const cutOffFailures = failures.filter(targetsCutOffHost)
+  const firstFailures = new Map(cutOffFailures.toReversed().map((one) => [one.subject, one.atS]))
   const failsAtOnce = (subject: string, join: Event): boolean =>
     (firstFailures.get(subject) ?? Number.POSITIVE_INFINITY) - join.atS <=
-    AT_ONCE * history.probeIntervalS(join)
+    FIRST_FAILURE_INTERVALS * history.probeIntervalS(join)
   if (joins.length === 0) {
     // dskit lists no members. Its join reached peers, and then no connection to any of them opens.
-    const [join] = only(logged, 'stream:ok')
-    const isEveryPeer = local.length === failures.length && firstFailures.size > 1
+    const [join] = only(poolEvents, 'stream:ok')
+    const isEveryPeer = cutOffFailures.length === failures.length && firstFailures.size > 1
     return join && isEveryPeer && [...firstFailures.keys()].every((one) => failsAtOnce(one, join))
-      ? local
+      ? cutOffFailures
       : []
   }
   const firstJoins = [
     ...new Map(
       peers
-        .filter(isLocal)
+        .filter(targetsCutOffHost)
         .toReversed()
         .map((join) => [join.subject, join]),
     ),
@@ -91,7 +94,7 @@ function sinceJoin(failures: readonly Event[], history: History): Event[] {
   return isOutside &&
     firstJoins.length > 0 &&
     firstJoins.every(([subject, join]) => failsAtOnce(subject, join))
-    ? local
+    ? cutOffFailures
     : []
 }
 
@@ -101,14 +104,16 @@ function sinceJoin(failures: readonly Event[], history: History): Event[] {
  */
 function cutOffTest(
   seeds: readonly string[],
-  own: readonly string[],
-  listed: readonly string[],
+  ownHosts: readonly string[],
+  listedHosts: readonly string[],
 ): (host: string) => boolean {
   const networkOf = (host: string): string => host.split(/[.:]/, 2).join()
-  const known = seeds.length > 0 ? seeds : own
-  const isOffBridges = known.length > 0 && !known.some((host) => BRIDGE_RANGE.test(host))
+  const reachableHosts = seeds.length > 0 ? seeds : ownHosts
+  const isOffBridges =
+    reachableHosts.length > 0 && !reachableHosts.some((host) => BRIDGE_RANGE.test(host))
   const networks = new Set(seeds.map(networkOf))
-  const isTranslated = seeds.length > 0 && !listed.some((host) => networks.has(networkOf(host)))
+  const isTranslated =
+    seeds.length > 0 && !listedHosts.some((host) => networks.has(networkOf(host)))
   return (host) =>
     HOST_LOCAL.test(host) ||
     (isOffBridges && BRIDGE.test(host)) ||

@@ -4,7 +4,7 @@ import type { Rule } from './rule.ts'
 export const overload: Rule = {
   cause: 'overload',
   detect(investigation) {
-    const byMember = Map.groupBy(investigation.open('overload'), ({ observer }) => observer)
+    const byMember = Map.groupBy(investigation.unexplained('overload'), ({ observer }) => observer)
     // Queues also fill because peers fail, so overload must not hide their failures.
     return [...byMember].map(([member, evidence]) => {
       return { member, evidence, symptoms: [], isCertain: evidence.length > 1 }

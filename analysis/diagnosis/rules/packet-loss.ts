@@ -9,7 +9,7 @@ import type { Rule } from './rule.ts'
 const FAILURES_MIN = 3
 /** Healthy networks drop a packet now and then. */
 const MISS_RATE_MIN = 0.02
-/** Fewer could be a few short stalls. */
+/** Fewer failures could come from a few short stalls. */
 const CERTAIN_FAILURES_MIN = 10
 /** Loss that gets a member declared dead fails probes between the deaths too. A restart already suggests another cause. */
 const [IN_OUTAGES_MAX, IN_RESTARTS_MAX] = [0.9, 0.5]
@@ -40,11 +40,11 @@ export const packetLoss: Rule = {
 /** Loss makes probes fail all the time, not only around deaths. */
 function isMostlyInOutages({ symptoms, outages }: MemberFailures): boolean {
   const missed = only(symptoms, ...MISSED_PINGS)
-  const inside = new Set(
+  const duringOutages = new Set(
     outages.flatMap((one) => during(missed, widened(durationOf(one), OUTAGE_MARGIN_S))),
   )
   const hasRestarted = outages.some(({ end }) => end !== undefined && isRestart(end))
-  return inside.size > (hasRestarted ? IN_RESTARTS_MAX : IN_OUTAGES_MAX) * missed.length
+  return duringOutages.size > (hasRestarted ? IN_RESTARTS_MAX : IN_OUTAGES_MAX) * missed.length
 }
 
 function alternates({ probes, outages, blackouts, missRate = 0 }: MemberFailures): boolean {
@@ -54,17 +54,17 @@ function alternates({ probes, outages, blackouts, missRate = 0 }: MemberFailures
   const missed = probes.filter((_, index) => !isAcked(index)).length
   // Independent losses come in streaks of 1 / (1 − rate) on average, outages in much longer ones.
   const isRandom = streaks >= STREAKS_SHARE_MIN * missed * (1 - missRate)
-  const needed = FAILURES_MIN + STREAKS_PER_OUTAGE * Math.max(outages.length, blackouts.length)
-  // One observer probes it rarely, but a member that answers through relays was not silent.
-  const isRescued = streaks > 1 && only(probes, 'probe:indirect').length >= needed
-  return missRate >= MISS_RATE_MIN && isRandom && (streaks >= needed || isRescued)
+  const minStreaks = FAILURES_MIN + STREAKS_PER_OUTAGE * Math.max(outages.length, blackouts.length)
+  // A single observer rarely probes the member, so it sees few streaks. Acks through relays still rule out an outage.
+  const isRescued = streaks > 1 && only(probes, 'probe:indirect').length >= minStreaks
+  return missRate >= MISS_RATE_MIN && isRandom && (streaks >= minStreaks || isRescued)
 }
 
 /** A silent member fails the whole probe. With loss, a relay or TCP often gets through. */
 function recoversByOtherPaths({ symptoms, history }: MemberFailures): boolean {
   const suspicions = only(symptoms, 'suspicion').length
-  const overTcp = only(symptoms, 'probe:tcp-only').length
-  if (overTcp > 0 && overTcp * SUSPICIONS_PER_RESCUE_MAX >= suspicions)
+  const tcpOnlyAcks = only(symptoms, 'probe:tcp-only').length
+  if (tcpOnlyAcks > 0 && tcpOnlyAcks * SUSPICIONS_PER_RESCUE_MAX >= suspicions)
     return usesUdp(history.profile)
   const missed = only(symptoms, 'probe:no-direct-ack')
   const [first, last] = [missed[0], missed.at(-1)]

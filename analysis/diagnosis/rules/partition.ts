@@ -16,7 +16,7 @@ const LINK_PROBES_MIN = 4
 const SUSPECTED_S = 30
 /** A process that resumes after a pause fails the one probe that was in flight. */
 const OWN_FAILURES_MIN = 2
-/** It does so within this time of its return. */
+/** That probe fails within this time after resuming. */
 const RESUME_S = 2
 /** Gossip that a member sent before its death, or sends on its return, circulates for this long. */
 const IN_TRANSIT_S = 5
@@ -30,13 +30,14 @@ export const partition: Rule = {
         .filter(({ evidence }) => evidence.length > 0)
         .map(({ member, evidence }, index) => {
           // Each side declares the other dead.
-          const deaths = index > 0 ? [] : investigation.open('membership:dead', 'membership:gone')
+          const deaths =
+            index > 0 ? [] : investigation.unexplained('membership:dead', 'membership:gone')
           const side = [...group, ...labels]
-          const ofLabels =
-            index > 0 ? [] : labels.flatMap((one) => investigation.failuresOf(one, span))
+          const unnamedLogFailures =
+            index > 0 ? [] : labels.flatMap((label) => investigation.failuresOf(label, span))
           const symptoms = during(deaths, span)
             .filter((death) => !isIndependent(death, side, investigation.history))
-            .concat(ofLabels)
+            .concat(unnamedLogFailures)
           return { member, group, isCertain, evidence, symptoms }
         }),
     ),
@@ -74,23 +75,23 @@ function isolated(memberFailures: MemberFailures): Conclusion | undefined {
     blackouts.length > 0
       ? blackouts
       : outages.map(durationOf).map(({ fromS, toS }) => ({ fromS, toS: toS - RESUME_S }))
-  const own = spans.flatMap((span) => {
+  const failedProbes = spans.flatMap((span) => {
     const failed = during(attempts, span)
     return failed.length >= OWN_FAILURES_MIN ? failed : []
   })
-  // Its suspicions of others still arrive after its death, so only one direction is cut.
-  const claims = only(outbound, 'suspicion')
+  // If the member's suspicions still reach its peers after they declared it dead, only one direction is cut.
+  const outboundSuspicions = only(outbound, 'suspicion')
   const stillReceived = outages
     .filter(({ end, next }) => end !== undefined || next === undefined)
     .flatMap((outage) =>
-      during(claims, {
+      during(outboundSuspicions, {
         fromS: (outage.death?.atS ?? 0) + IN_TRANSIT_S,
         toS: durationOf(outage).toS - IN_TRANSIT_S,
       }),
     )
-  if (own.length + stillReceived.length === 0 || peersIn(inbound, member).size === 0)
+  if (failedProbes.length + stillReceived.length === 0 || peersIn(inbound, member).size === 0)
     return undefined
-  const evidence = [...new Set(own.concat(stillReceived, inbound))].sort(byTime)
+  const evidence = [...new Set(failedProbes.concat(stillReceived, inbound))].sort(byTime)
   return { variant: 'isolated', isCertain: isCorroborated, evidence }
 }
 

@@ -15,22 +15,26 @@ export const proxy: Rule = {
   cause: 'proxy',
   detect(investigation) {
     const errors = investigation
-      .open('proxy:gateway', 'proxy:sidecar', 'bad-seed:not-gossip')
-      .filter((one) => one.traits.kind === 'proxy' || isAnsweredByProxy(one, investigation.history))
-    if (errors.length === 0) return resets(investigation)
-    const inWan = Map.groupBy(
-      investigation.open().filter(({ traits }) => traits.isWan),
+      .unexplained('proxy:gateway', 'proxy:sidecar', 'bad-seed:not-gossip')
+      .filter(
+        (event) => event.traits.kind === 'proxy' || isAnsweredByProxy(event, investigation.history),
+      )
+    if (errors.length === 0) return detectResets(investigation)
+    const wanSymptomsByMember = Map.groupBy(
+      investigation.unexplained().filter(({ traits }) => traits.isWan),
       ({ observer }) => observer,
     )
     return [...Map.groupBy(errors, ({ observer }) => observer)].map(([member, evidence]) => {
       const isGateway = only(evidence, 'proxy:gateway').length > 0
       const span = widened(spanOf(evidence), AFTERMATH_S)
       // A gateway carries the WAN pool only. The members behind it are not at fault.
-      const behind = isGateway ? during(inWan.get(member) ?? [], span) : undefined
+      const wanSymptoms = isGateway
+        ? during(wanSymptomsByMember.get(member) ?? [], span)
+        : undefined
       return {
         member,
         evidence,
-        ...(behind && { symptoms: behind }),
+        ...(wanSymptoms && { symptoms: wanSymptoms }),
         variant: isGateway ? 'gateway' : undefined,
         isCertain: evidence.length > 1,
       }
@@ -46,44 +50,50 @@ export function isAnsweredByProxy({ signal, traits }: Event, history: History): 
   return profile.transport !== 'http2' && port !== undefined && traits.seed.endsWith(`:${port}`)
 }
 
-/** A proxy accepts every connection, and closes those that it cannot pass on. No line names it. */
-function resets(investigation: Investigation): Detection[] {
+/** A proxy accepts every connection, and closes those that it cannot pass on. No log line mentions the proxy. */
+function detectResets(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isSerf = history.profile.product === 'serf' || history.profile.embeds === 'serf'
   // Older versions of Serf close a join that has the wrong key in the same way.
-  const closed = investigation
-    .open('stream:closed')
+  const closings = investigation
+    .unexplained('stream:closed')
     .filter(
       (event) =>
         event.traits.isLogged &&
         !hasPurpose(event, 'inbound') &&
         !(isSerf && hasPurpose(event, 'join')),
     )
-  if (closed.length === 0) return []
-  const open = investigation.open()
-  if (open.some(({ traits }) => ['rejection', 'overload', 'terminated'].includes(traits.kind)))
-    return []
-  const stopped = new Set(
-    only(open, 'stream:refused', 'stream:no-route').map(({ subject }) => subject),
+  if (closings.length === 0) return []
+  const unexplained = investigation.unexplained()
+  if (
+    unexplained.some(({ traits }) => ['rejection', 'overload', 'terminated'].includes(traits.kind))
   )
-  const running = closed.filter(({ subject }) => !stopped.has(subject))
-  const byPeer = [...Map.groupBy(running, ({ subject }) => subject).values()]
-  const repeated = byPeer.filter(persists)
-  const isPaste =
-    closed.length === history.events.length && closed.every((one) => hasPurpose(one, 'packet'))
+    return []
+  const stoppedPeers = new Set(
+    only(unexplained, 'stream:refused', 'stream:no-route').map(({ subject }) => subject),
+  )
+  const closedByRunningPeers = closings.filter(({ subject }) => !stoppedPeers.has(subject))
+  const byPeer = [...Map.groupBy(closedByRunningPeers, ({ subject }) => subject).values()]
+  const persistentPerPeer = byPeer.filter(persists)
+  const isLogExcerpt =
+    closings.length === history.events.length &&
+    closings.every((event) => hasPurpose(event, 'packet'))
   const isSpread =
-    byPeer.length > 1 && (isPaste || persists(running) || running.length >= 2 * CLOSINGS_MIN)
+    byPeer.length > 1 &&
+    (isLogExcerpt ||
+      persists(closedByRunningPeers) ||
+      closedByRunningPeers.length >= 2 * CLOSINGS_MIN)
   // Where probes use UDP, a few closed connections are weaker evidence. A peer also closes one that has stalled.
-  const isShown =
-    usesUdp(history.profile) || only(open, 'stream:stalled').length > 0
-      ? repeated.length > 1
-      : repeated.length > 0 || isSpread
-  if (!isShown) return []
-  const [member, ...others] = new Set(running.map(({ observer }) => observer))
+  const hasEnoughEvidence =
+    usesUdp(history.profile) || only(unexplained, 'stream:stalled').length > 0
+      ? persistentPerPeer.length > 1
+      : persistentPerPeer.length > 0 || isSpread
+  if (!hasEnoughEvidence) return []
+  const [member, ...otherReporters] = new Set(closedByRunningPeers.map(({ observer }) => observer))
   return [
     {
-      member: others.length === 0 ? member : undefined,
-      evidence: running,
+      member: otherReporters.length === 0 ? member : undefined,
+      evidence: closedByRunningPeers,
       variant: 'resets',
       isCertain: false,
     },

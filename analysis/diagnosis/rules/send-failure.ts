@@ -5,7 +5,10 @@ import type { Rule } from './rule.ts'
 export const sendFailure: Rule = {
   cause: 'send-failure',
   detect(investigation) {
-    const bySender = Map.groupBy(investigation.open('send-failure'), ({ observer }) => observer)
+    const bySender = Map.groupBy(
+      investigation.unexplained('send-failure'),
+      ({ observer }) => observer,
+    )
     return [...bySender].map(([member, evidence]) => {
       return { member, evidence, isCertain: peersIn(evidence, member).size >= 2 }
     })

@@ -7,8 +7,8 @@ import type { Draft } from '../model/finding.ts'
 import { isTooSmall } from './alone.ts'
 import type { Detection, Rule } from './rule.ts'
 
-/** With these causes the member may well be gone. Any other explains why its heartbeats do not arrive. */
-const GONE: readonly Draft['cause'][] = ['down', 'unreachable']
+/** With these causes the member may well be gone. Any other cause explains why a running member's heartbeats are missing. */
+const DEPARTURE_CAUSES: readonly Draft['cause'][] = ['down', 'unreachable']
 
 /** The leader removes a server that left at once, and autopilot a failed one within seconds. */
 const REMOVAL_S = 30
@@ -18,37 +18,42 @@ export const staleMember: Rule = {
   detect: ({ history }) => staleRaftPeers(history),
   detectLast(investigation, drafts) {
     const { history } = investigation
-    const errors = investigation.open('ring:unhealthy')
-    const living = drafts.filter(({ cause }) => !GONE.includes(cause) && cause !== 'stray-traffic')
-    const named = errors.filter(({ subject }) => subject !== '')
-    const byMember = Map.groupBy(named, ({ subject }) => subject)
+    const errors = investigation.unexplained('ring:unhealthy')
+    const otherFaults = drafts.filter(
+      ({ cause }) => !DEPARTURE_CAUSES.includes(cause) && cause !== 'stray-traffic',
+    )
+    const namedErrors = errors.filter(({ subject }) => subject !== '')
+    const byMember = Map.groupBy(namedErrors, ({ subject }) => subject)
     // To a member that has dropped out of gossip, all instances look unhealthy.
-    const isOneView = byMember.size > 1 && new Set(named.map(({ observer }) => observer)).size === 1
+    const hasSingleReporter =
+      byMember.size > 1 && new Set(namedErrors.map(({ observer }) => observer)).size === 1
     const detections = [...byMember].flatMap(([member, evidence]): Detection[] => {
-      if (living.some((draft) => draft.member === member || draft.member === undefined)) return []
+      if (otherFaults.some((draft) => draft.member === member || draft.member === undefined))
+        return []
       // A single binary registers itself at a local address.
       const isRunning =
-        [isLoopback, isWildcard].some((is) => is(hostOf(member))) ||
+        [isLoopback, isWildcard].some((matches) => matches(hostOf(member))) ||
         history.of(member, spanOf(evidence)).some(({ observer }) => observer === member)
       return [
         {
           member,
           evidence,
-          isCertain: !isRunning && !isOneView,
+          isCertain: !isRunning && !hasSingleReporter,
           variant: isRunning ? 'running' : undefined,
         },
       ]
     })
-    if (errors.length > 0 && named.length === 0 && isTooSmall(errors, history)) return []
-    if (errors.length === 0 || named.length > 0 || living.length > 0) {
+    if (errors.length > 0 && namedErrors.length === 0 && isTooSmall(errors, history)) return []
+    if (errors.length === 0 || namedErrors.length > 0 || otherFaults.length > 0) {
       investigation.explain(errors)
       return detections
     }
-    // The error names no instance, but one that was lost before it is the likely one.
-    const lost = drafts.filter(
-      ({ cause, symptoms }) => GONE.includes(cause) && spanOf(symptoms).fromS <= spanOf(errors).toS,
+    // The error names no instance. A member that was lost before the error is the most likely candidate.
+    const departures = drafts.filter(
+      ({ cause, symptoms }) =>
+        DEPARTURE_CAUSES.includes(cause) && spanOf(symptoms).fromS <= spanOf(errors).toS,
     )
-    const members = [...new Set(lost.flatMap(({ member }) => member ?? []))]
+    const members = [...new Set(departures.flatMap(({ member }) => member ?? []))]
     return members.length > 0
       ? members.map((member) => ({ member, evidence: errors, isCertain: false }))
       : [
@@ -63,9 +68,9 @@ export const staleMember: Rule = {
   },
 }
 
-/** Raft keeps dialling a server that has left, or that gossip does not know. A failed one has its own finding. */
+/** Raft keeps dialling a server that has left, or that gossip does not know. A failed server gets a separate finding. */
 function staleRaftPeers(history: History): Detection[] {
-  // A log that opens with joins has those of all members.
+  // A log that begins with a join is assumed to contain the joins of all members.
   const hasJoins = history.hasRoster || history.events[0]?.signal === 'membership:alive'
   const byPeer = Map.groupBy(only(history.events, 'raft-peer'), ({ subject }) => subject)
   return [...byPeer].flatMap(([member, errors]): Detection[] => {

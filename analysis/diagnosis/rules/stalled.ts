@@ -24,28 +24,29 @@ export const stalled: Rule = {
   classify(memberFailures) {
     const { inbound, symptoms, outages, isCorroborated } = memberFailures
     if (outages.some(({ end }) => end !== undefined && isRestart(end))) return undefined
-    const missed = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
-    const late = only(inbound, 'late-ack', ...MISSED_PINGS).filter(
+    const missedPings = only(inbound, ...MISSED_PINGS).filter(({ traits }) => !traits.isLogged)
+    const lateAcks = only(inbound, 'late-ack', ...MISSED_PINGS).filter(
       ({ value }) => value !== undefined,
     )
     const isSuspected = only(inbound, 'suspicion').length > 0
     if (
-      late.length * MISSES_PER_LATE_ACK_MAX >= missed.length &&
-      late.length >= (isSuspected ? 1 : LATE_ACKS_MIN)
+      lateAcks.length * MISSES_PER_LATE_ACK_MAX >= missedPings.length &&
+      lateAcks.length >= (isSuspected ? 1 : LATE_ACKS_MIN)
     ) {
-      return { isCertain: isCorroborated, evidence: late }
+      return { isCertain: isCorroborated, evidence: lateAcks }
     }
     if (isSuspected && answersSlowly(memberFailures))
       return { isCertain: isCorroborated, evidence: symptoms }
     if (!isSuspected || only(inbound, ...REFUSALS).length > 0) return undefined
-    const accepted = only(inbound, 'stream:stalled').length
+    const stalledConnections = only(inbound, 'stream:stalled').length
     // A throttled process answers when it runs, over TCP first now and then. Under loss that is the usual outcome.
-    const detours = only(symptoms, 'probe:tcp-only', 'probe:indirect').length
-    if (detours > Math.max(outages.length, accepted / 2)) return undefined
+    const rescuedProbes = only(symptoms, 'probe:tcp-only', 'probe:indirect').length
+    if (rescuedProbes > Math.max(outages.length, stalledConnections / 2)) return undefined
     const isPaused = acceptsWithoutAnswering(memberFailures) || resumedUnaware(memberFailures)
     return isPaused
       ? {
-          isCertain: isCorroborated && (outages.length > 0 || accepted >= CERTAIN_STALLS_MIN),
+          isCertain:
+            isCorroborated && (outages.length > 0 || stalledConnections >= CERTAIN_STALLS_MIN),
           evidence: inbound,
         }
       : undefined
@@ -57,27 +58,27 @@ function answersSlowly({ probes }: MemberFailures): boolean {
   const answered = probes.filter(
     ({ signal }) => signal === 'probe:acked' || signal === 'probe:indirect',
   )
-  const slow = answered.filter(({ value = 0 }) => value > SLOW_S).length
-  return slow >= REPEATS_MIN && slow * 2 > answered.length
+  const slowCount = answered.filter(({ value = 0 }) => value > SLOW_S).length
+  return slowCount >= REPEATS_MIN && slowCount * 2 > answered.length
 }
 
 /** The kernel completes TCP handshakes for a process that does not run. */
 function acceptsWithoutAnswering({ inbound, outages }: MemberFailures): boolean {
-  const accepted = only(inbound, 'stream:stalled').length
+  const stalledConnections = only(inbound, 'stream:stalled').length
   const probes = only(inbound, 'probe:no-direct-ack').length
   const suspicions = inbound.filter(({ traits }) => traits.kind === 'suspicion' && traits.isLogged)
   const timeouts = only(inbound, 'stream:connect-timeout').length
-  if (outages.length === 0 && accepted < REPEATS_MIN) return false
+  if (outages.length === 0 && stalledConnections < REPEATS_MIN) return false
   if (outages.length === 0 && suspicions.length > 0) {
     const stalls = only(inbound, 'stream:stalled')
-    const paired = suspicions.filter(({ observer, atS }) =>
+    const suspicionsWithStall = suspicions.filter(({ observer, atS }) =>
       during(stalls, widened({ fromS: atS, toS: atS }, RESUME_S)).some(
         (one) => one.observer === observer,
       ),
     )
-    if (paired.length < PAIRED_SHARE_MIN * suspicions.length) return false
+    if (suspicionsWithStall.length < PAIRED_SHARE_MIN * suspicions.length) return false
   }
-  return accepted > timeouts && accepted * 2 >= (suspicions.length || probes)
+  return stalledConnections > timeouts && stalledConnections * 2 >= (suspicions.length || probes)
 }
 
 /**

@@ -9,9 +9,9 @@ const SILENT_CONNECTIONS_MIN = 3
 /** The largest ratio between the long and the short gaps of a periodic check. */
 const UNEVENNESS_MAX = 1.25
 /** In probe intervals: a member with a wrong key is suspected well within this time. */
-const SUSPECTED_WITHIN = 30
+const SUSPECTED_WITHIN_INTERVALS = 30
 
-/** The usual intervals of scrapers and health checks, and how many connections it takes to rely on one. */
+/** The usual intervals of scrapers and health checks, and the number of connections needed to recognize an interval. */
 const [CHECK_INTERVALS_S, CHECKS_MIN] = [[5, 10, 15, 30, 60], 5]
 
 export const strayTraffic: Rule = {
@@ -19,7 +19,7 @@ export const strayTraffic: Rule = {
   detect(investigation) {
     const { history } = investigation
     const candidates = investigation
-      .open(
+      .unexplained(
         'rejection:http',
         'rejection:key',
         'rejection:tls',
@@ -31,20 +31,24 @@ export const strayTraffic: Rule = {
       .filter((event) =>
         event.traits.kind === 'rejection' ? !event.traits.isOutbound : hasPurpose(event, 'inbound'),
       )
-    return [...Map.groupBy(candidates, ({ subject }) => subject)].flatMap(([source, own]) => {
-      // No member speaks these protocols.
-      const isForeign = ({ signal }: Event): boolean =>
-        signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
-      const foreign = own.filter(isForeign)
-      const others = own.filter((event) => !isForeign(event))
-      const evidence = [...foreign, ...(isStray(source, others, history) ? others : [])].sort(
-        byTime,
-      )
-      if (evidence.length === 0) return []
-      // Older versions do not log the client, and the member that logs this is not at fault.
-      const who = source === '' ? { member: undefined, isUnattributed: true } : { member: source }
-      return [{ ...who, evidence, symptoms: [], isCertain: foreign.length > 0 }]
-    })
+    return [...Map.groupBy(candidates, ({ subject }) => subject)].flatMap(
+      ([source, sourceEvents]) => {
+        // No member speaks these protocols.
+        const isForeign = ({ signal }: Event): boolean =>
+          signal === 'rejection:http' || (signal === 'rejection:tls' && !history.profile.hasTls)
+        const foreignProtocol = sourceEvents.filter(isForeign)
+        const ambiguous = sourceEvents.filter((event) => !isForeign(event))
+        const evidence = [
+          ...foreignProtocol,
+          ...(isStray(source, ambiguous, history) ? ambiguous : []),
+        ].sort(byTime)
+        if (evidence.length === 0) return []
+        // Older versions do not log the client, and the member that logs this is not at fault.
+        const attribution =
+          source === '' ? { member: undefined, isUnattributed: true } : { member: source }
+        return [{ ...attribution, evidence, symptoms: [], isCertain: foreignProtocol.length > 0 }]
+      },
+    )
   },
 }
 
@@ -66,9 +70,9 @@ function isStray(source: string, events: readonly Event[], history: History): bo
   // A member's datagrams would be rejected too.
   const isStream = ({ traits }: Event): boolean =>
     traits.kind === 'rejection' && traits.isOutbound === false
-  const isProbe =
+  const isHealthCheck =
     only(events, 'stream:closed').length === events.length && periodOf(events) !== undefined
-  return (isProbe || events.every(isStream)) && isInGoodStanding(source, events, history)
+  return (isHealthCheck || events.every(isStream)) && isInGoodStanding(source, events, history)
 }
 
 /** A member without encryption connects at even intervals too, when it retries its join. */
@@ -84,10 +88,14 @@ function isScheduled(events: readonly Event[], { profile: { joinRetriesS } }: Hi
 
 /** Members pick their peers at random, so only a health check connects at even intervals. */
 function periodOf(events: readonly Event[]): number | undefined {
-  for (const own of Map.groupBy(events, ({ observer }) => observer).values()) {
-    const gaps = gapsOf(own).sort((one, other) => one - other)
+  for (const observerEvents of Map.groupBy(events, ({ observer }) => observer).values()) {
+    const gaps = gapsOf(observerEvents).sort((one, other) => one - other)
     const [shortS = 0, longS = 0] = [0.2, 0.8].map((share) => gaps[Math.floor(share * gaps.length)])
-    if (own.length >= SILENT_CONNECTIONS_MIN && shortS >= 0.5 && longS <= UNEVENNESS_MAX * shortS)
+    if (
+      observerEvents.length >= SILENT_CONNECTIONS_MIN &&
+      shortS >= 0.5 &&
+      longS <= UNEVENNESS_MAX * shortS
+    )
       return (shortS + longS) / 2
   }
   return undefined
@@ -96,8 +104,9 @@ function periodOf(events: readonly Event[]): number | undefined {
 /** A peer listed the member before, and its peers went on syncing with it without suspecting it. */
 function isInGoodStanding(member: string, rejections: readonly Event[], history: History): boolean {
   const { fromS, toS } = spanOf(rejections)
-  if (toS - fromS < SUSPECTED_WITHIN * history.probeIntervalS(rejections[0] as Event)) return false
-  const about = history.of(member).filter(({ subject }) => subject === member)
+  if (toS - fromS < SUSPECTED_WITHIN_INTERVALS * history.probeIntervalS(rejections[0] as Event))
+    return false
+  const eventsAboutMember = history.of(member).filter(({ subject }) => subject === member)
   const isFailure = ({ signal, traits }: Event): boolean =>
     ['suspicion', 'membership:dead', 'membership:gone'].includes(signal) ||
     traits.kind === 'probe' ||
@@ -109,11 +118,11 @@ function isInGoodStanding(member: string, rejections: readonly Event[], history:
   const isListed =
     during(syncsWith(member, history), { fromS, toS }).length > 1 ||
     (!isEncrypted &&
-      about.some(
+      eventsAboutMember.some(
         ({ signal, observer, atS }) =>
           signal === 'membership:alive' && observer !== member && atS < fromS,
       ))
-  return isListed && !about.some((event) => event.atS >= fromS && isFailure(event))
+  return isListed && !eventsAboutMember.some((event) => event.atS >= fromS && isFailure(event))
 }
 
 function syncsWith(member: string, history: History): Event[] {

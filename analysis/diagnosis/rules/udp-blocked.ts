@@ -33,7 +33,7 @@ export const udpBlocked: Rule = {
       return undefined
     const evidence = only(symptoms, 'probe:tcp-only')
     if (evidence.length === 0) {
-      return syncsWhileSilent(memberFailures) || isOnlyAnsweredOtherwise(memberFailures)
+      return syncsWhileSilent(memberFailures) || hasOnlyIndirectAcks(memberFailures)
         ? { isCertain: false, evidence: symptoms }
         : undefined
     }
@@ -46,42 +46,45 @@ export const udpBlocked: Rule = {
     )
     const isTcpLossy = suspicions.length * ACKS_PER_SUSPICION_MIN > evidence.length
     if (isTcpLossy && (missRate !== 1 || evidence.length < CERTAIN_PROBES_MIN)) return undefined
-    const isTotal =
+    const failsEveryProbe =
       missRate === undefined
         ? failsEveryRound(evidence, memberFailures)
         : missRate >= MISS_RATE_MIN && evidence.length > 1
     const isCertain = isCorroborated && evidence.length >= CERTAIN_PROBES_MIN
-    return isTotal ? { isCertain, evidence } : undefined
+    return failsEveryProbe ? { isCertain, evidence } : undefined
   },
 }
 
 /** Logs omit successful probes, but each member probes each peer once per round. */
 function failsEveryRound(
-  overTcp: readonly Event[],
+  tcpOnlyAcks: readonly Event[],
   { member, symptoms, history }: MemberFailures,
 ): boolean {
   const missed = only(symptoms, 'probe:no-direct-ack').length
-  if (missed > 0) return overTcp.length >= OVER_TCP_SHARE_MIN * missed
+  if (missed > 0) return tcpOnlyAcks.length >= OVER_TCP_SHARE_MIN * missed
   if (!history.hasRoster) return true
-  const links = Map.groupBy(overTcp, (one) => `${one.observer} ${one.subject} ${one.traits.isWan}`)
+  const links = Map.groupBy(
+    tcpOnlyAcks,
+    (one) => `${one.observer} ${one.subject} ${one.traits.isWan}`,
+  )
   const rounds = [...links.values()]
-    .flatMap((own) => {
-      const roundS = (history.members.size - 1) * history.probeIntervalS(own[0] as Event)
-      return gapsOf(own).map((gapS) => gapS / roundS)
+    .flatMap((linkAcks) => {
+      const roundS = (history.members.size - 1) * history.probeIntervalS(linkAcks[0] as Event)
+      return gapsOf(linkAcks).map((gapS) => gapS / roundS)
     })
     .sort((one, other) => one - other)
   if (rounds.length === 0) {
-    const own = gapsOf(overTcp.filter(({ observer }) => observer === member))
-    const slowest = OWN_GAP_MAX * history.probeIntervalS(overTcp[0] as Event)
-    if (own.some((gapS) => gapS > slowest)) return false
+    const outboundGapsS = gapsOf(tcpOnlyAcks.filter(({ observer }) => observer === member))
+    const maxGapS = OWN_GAP_MAX * history.probeIntervalS(tcpOnlyAcks[0] as Event)
+    if (outboundGapsS.some((gapS) => gapS > maxGapS)) return false
     // No link failed twice, which is plausible only if there was no time for another round.
-    const { fromS, toS } = spanOf(overTcp)
-    const seenS = (overTcp.length > 2 ? toS : history.span.toS) - fromS
+    const { fromS, toS } = spanOf(tcpOnlyAcks)
+    const observedS = (tcpOnlyAcks.length > 2 ? toS : history.span.toS) - fromS
     return (
-      seenS <=
+      observedS <=
       ROUNDS_MAX *
         Math.max(history.members.size, ROUND_MEMBERS_MIN) *
-        history.probeIntervalS(overTcp[0] as Event)
+        history.probeIntervalS(tcpOnlyAcks[0] as Event)
     )
   }
   const quantile = (share: number): number => rounds[Math.floor(share * rounds.length)] ?? 0
@@ -92,7 +95,7 @@ function failsEveryRound(
 }
 
 /** Run tables count an ack over TCP as indirect. If no peer gets a direct ack, no relay does either. */
-function isOnlyAnsweredOtherwise({ member, inbound, missRate = 0 }: MemberFailures): boolean {
+function hasOnlyIndirectAcks({ member, inbound, missRate = 0 }: MemberFailures): boolean {
   const answered = only(inbound, 'probe:indirect').filter(({ value }) => value === undefined)
   return (
     missRate > INDIRECT_MISS_RATE_MIN &&

@@ -9,7 +9,7 @@ export const unknown: Rule = {
   cause: 'unknown',
   detect(investigation) {
     return investigation.hubs
-      .find(investigation.open('rejection:garbage'))
+      .find(investigation.unexplained('rejection:garbage'))
       .filter(({ events }) => events.length >= OCCURRENCES_MIN)
       .map(({ member, events }) => {
         return { member, evidence: events, symptoms: [], variant: 'garbage', isCertain: false }

@@ -12,12 +12,12 @@ const GOSSIP_TO_DEAD_S = 30
 const REFUTATION_S = 5
 
 /** A log that covers more time shows that a single failure did not recur. */
-const PASTE_S = 10
+const EXCERPT_S = 10
 
 export const unreachable: Rule = {
   cause: 'unreachable',
   detectLast(investigation, drafts) {
-    const checks = investigation.open('ring:unanswered')
+    const checks = investigation.unexplained('ring:unanswered')
     investigation.explain(checks)
     if (drafts.length > 0) return []
     return [...Map.groupBy(checks, ({ subject }) => subject)].map(([member, evidence]) => ({
@@ -36,9 +36,9 @@ export const unreachable: Rule = {
         evidence,
       }
     }
-    const overStreams = only(memberFailures.symptoms, 'probe:tcp-only')
-    if (!usesUdp(history.profile) && overStreams.length > (isPaste(memberFailures) ? 0 : 1))
-      return { variant: 'slow-probes', isCertain: false, evidence: overStreams }
+    const tcpOnlyAcks = only(memberFailures.symptoms, 'probe:tcp-only')
+    if (!usesUdp(history.profile) && tcpOnlyAcks.length > (isLogExcerpt(memberFailures) ? 0 : 1))
+      return { variant: 'slow-probes', isCertain: false, evidence: tcpOnlyAcks }
     const isSuspected =
       only(evidence, 'suspicion', 'degraded', 'membership:dead', 'membership:gone').length > 0
     if (!isSuspected && !keepsFailing(memberFailures)) return undefined
@@ -56,14 +56,14 @@ function hasFallenSilent({ member, history, outages }: MemberFailures): boolean 
   const last = outages.at(-1)
   if (last?.death === undefined || last.end !== undefined || !history.writers.has(member))
     return false
-  const since = history.of(member, { fromS: last.death.atS, toS: history.span.toS })
-  return !since.some(({ observer, traits }) => observer === member && traits.isLogged)
+  const eventsSinceDeath = history.of(member, { fromS: last.death.atS, toS: history.span.toS })
+  return !eventsSinceDeath.some(({ observer, traits }) => observer === member && traits.isLogged)
 }
 
 /** The input is a few pasted lines that show nothing but these failures. */
-function isPaste({ symptoms, history: { events, span } }: MemberFailures): boolean {
+function isLogExcerpt({ symptoms, history: { events, span } }: MemberFailures): boolean {
   return (
-    span.toS - span.fromS <= PASTE_S &&
+    span.toS - span.fromS <= EXCERPT_S &&
     symptoms.every(({ traits }) => traits.isLogged) &&
     events.filter(({ signal }) => signal !== 'identity' && signal !== 'self').length ===
       symptoms.length
@@ -85,21 +85,25 @@ function keepsFailing(memberFailures: MemberFailures): boolean {
   const { symptoms, history } = memberFailures
   // A fallback ping is sent only after UDP has failed, so the whole probe failed.
   const pings = symptoms.filter((event) => event.traits.isLogged && hasPurpose(event, 'ping'))
-  const silent = only(symptoms, 'stream:connect-timeout', 'stream:no-route')
-  const others = only(symptoms, 'stream:refused', 'stream:unresolved', 'probe:failed')
+  const unansweredConnections = only(symptoms, 'stream:connect-timeout', 'stream:no-route')
+  const otherFailures = only(symptoms, 'stream:refused', 'stream:unresolved', 'probe:failed')
   // Older versions of Alertmanager do not say why a join failed.
-  const unexplained = history.products.has('alertmanager')
-    ? only(symptoms, 'stream:failed').filter((one) => hasPurpose(one, 'join'))
+  const joinsWithoutReason = history.products.has('alertmanager')
+    ? only(symptoms, 'stream:failed').filter((event) => hasPurpose(event, 'join'))
     : []
-  const stalledJoins = only(symptoms, 'stream:stalled').filter((one) => hasPurpose(one, 'join'))
+  const stalledJoins = only(symptoms, 'stream:stalled').filter((event) => hasPurpose(event, 'join'))
   // Right after a start, a seed may refuse because it has not started yet.
-  const refused = only(history.events, 'started', 'stream:ok').length > 0 ? [] : others
+  const refused = only(history.events, 'started', 'stream:ok').length > 0 ? [] : otherFailures
   const hasNotJoined =
-    history.members.size === 1 && silent.concat(refused).some((one) => hasPurpose(one, 'join'))
+    history.members.size === 1 &&
+    unansweredConnections.concat(refused).some((event) => hasPurpose(event, 'join'))
   return (
     hasNotJoined ||
-    Math.max(pings.length, silent.length) > 1 ||
-    (isPaste(memberFailures) && pings.length + silent.length + stalledJoins.length > 0) ||
-    [others, unexplained].some((some) => burstsOf(some, SAME_SECOND_S).length >= ATTEMPTS_MIN)
+    Math.max(pings.length, unansweredConnections.length) > 1 ||
+    (isLogExcerpt(memberFailures) &&
+      pings.length + unansweredConnections.length + stalledJoins.length > 0) ||
+    [otherFailures, joinsWithoutReason].some(
+      (failures) => burstsOf(failures, SAME_SECOND_S).length >= ATTEMPTS_MIN,
+    )
   )
 }

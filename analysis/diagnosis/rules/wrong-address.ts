@@ -30,34 +30,37 @@ const NO_ROUTE_MIN = 3
 /** Two returns that fail at once can be chance. */
 const FAILED_RETURNS_MIN = 3
 /** In probe intervals: a member that never answers is declared dead within this time of its return. */
-const DETECTION = 15
+const DETECTION_INTERVALS = 15
 
 export const wrongAddress: Rule = {
   cause: 'wrong-address',
   detect(investigation) {
-    const shared = pingsItself(investigation)
-    if (shared.length > 0) return [...unusable(investigation), ...shared]
-    const local = hostLocal(investigation)
+    const selfPings = detectSelfPings(investigation)
+    if (selfPings.length > 0) return [...detectUnusableAddress(investigation), ...selfPings]
+    const hostLocalDetections = detectHostLocalAddress(investigation)
     return [
-      ...unusable(investigation),
-      ...reused(investigation),
-      ...(local.length > 0 ? local : neverAnswered(investigation)),
-      ...unroutable(investigation),
-      ...behindOneNat(investigation),
+      ...detectUnusableAddress(investigation),
+      ...detectReusedAddress(investigation),
+      ...(hostLocalDetections.length > 0 ? hostLocalDetections : neverAnswered(investigation)),
+      ...detectUnroutableAddress(investigation),
+      ...detectSharedNatAddress(investigation),
     ]
   },
   classify(memberFailures) {
     const { member, history, inbound, symptoms } = memberFailures
     const suspicions = only(inbound, 'suspicion', 'probe:failed', 'membership:dead')
-    const sources = only(history.of(member), 'advertises')
-    const reached = answeredProbes(history.of(member), sources)
-    if (reached.some(({ subject }) => subject === member)) return undefined
+    const addressMismatches = only(history.of(member), 'advertises')
+    const answers = answeredProbes(history.of(member), addressMismatches)
+    if (answers.some(({ subject }) => subject === member)) return undefined
     // Behind NAT the source address differs too, but then the advertised address works.
     if (
-      sources.length > 0 &&
-      (suspicions.length > 0 || only(reached, 'probe:acked').length === 0)
+      addressMismatches.length > 0 &&
+      (suspicions.length > 0 || only(answers, 'probe:acked').length === 0)
     ) {
-      return { isCertain: suspicions.length > 0, evidence: sources.concat(symptoms).sort(byTime) }
+      return {
+        isCertain: suspicions.length > 0,
+        evidence: addressMismatches.concat(symptoms).sort(byTime),
+      }
     }
     if (suspicions.length === 0) return undefined
     if (advertisesLoopback(memberFailures)) return { isCertain: true, evidence: suspicions }
@@ -83,11 +86,11 @@ function answeredProbes(events: readonly Event[], [first, second]: readonly Even
 
 /** Acks go to the advertised address, so only the member's own TCP connections work. */
 function onlyConnectsOutward({ member, inbound, outbound }: MemberFailures): boolean {
-  const overTcp = only(outbound, 'probe:tcp-only')
+  const tcpOnlyAcks = only(outbound, 'probe:tcp-only')
   return (
-    peersIn(overTcp, member).size >= 2 &&
-    overTcp.length >= ACKS_PER_SUSPICION_MIN * (only(outbound, 'suspicion').length + 1) &&
-    during(only(inbound, 'suspicion'), widened(spanOf(overTcp), PROBE_S_MAX)).length >= 1
+    peersIn(tcpOnlyAcks, member).size >= 2 &&
+    tcpOnlyAcks.length >= ACKS_PER_SUSPICION_MIN * (only(outbound, 'suspicion').length + 1) &&
+    during(only(inbound, 'suspicion'), widened(spanOf(tcpOnlyAcks), PROBE_S_MAX)).length >= 1
   )
 }
 
@@ -104,7 +107,7 @@ function hasVacantAddress(memberFailures: MemberFailures): boolean {
 }
 
 /**
- * It keeps rejoining over its own connections, is declared dead at once each time, and no host has its address.
+ * The member keeps rejoining over its own connections, is declared dead at once each time, and no host has its address.
  * The host of a crashing process would refuse connections, and a flapping link works for a while.
  */
 function failsOnEveryReturn({ outages, inbound, history }: MemberFailures): boolean {
@@ -116,7 +119,8 @@ function failsOnEveryReturn({ outages, inbound, history }: MemberFailures): bool
     returns.length >= FAILED_RETURNS_MIN &&
     returns.every(
       ({ end, death }) =>
-        !isRestart(end) && death.atS - end.atS <= DETECTION * history.probeIntervalS(death),
+        !isRestart(end) &&
+        death.atS - end.atS <= DETECTION_INTERVALS * history.probeIntervalS(death),
     ) &&
     only(inbound, 'stream:no-route').length > 0 &&
     only(inbound, ...REFUSALS).length === 0
@@ -136,17 +140,17 @@ function advertisesLoopback({ member, history }: MemberFailures): boolean {
   return [...history.members].some((one) => hostsOf(one, history).some((host) => !isLoopback(host)))
 }
 
-function unusable(investigation: Investigation): Detection[] {
-  const byMember = Map.groupBy(investigation.open('unroutable'), ({ observer }) => observer)
+function detectUnusableAddress(investigation: Investigation): Detection[] {
+  const byMember = Map.groupBy(investigation.unexplained('unroutable'), ({ observer }) => observer)
   return [...byMember].map(([member, evidence]) => {
     const isFatal = evidence.some(({ traits }) => traits.kind === 'unroutable' && traits.isFatal)
     return { member, evidence, variant: isFatal ? 'no-advertise' : undefined, isCertain: isFatal }
   })
 }
 
-function reused(investigation: Investigation): Detection[] {
+function detectReusedAddress(investigation: Investigation): Detection[] {
   const byName = Map.groupBy(
-    investigation.open('misdirected'),
+    investigation.unexplained('misdirected'),
     ({ observer, subject }) => subject || observer,
   )
   return [...byName].map(([member, evidence]) => {
@@ -158,13 +162,13 @@ function reused(investigation: Investigation): Detection[] {
 function isOnlyOneOnBridge({ member, history }: MemberFailures): boolean {
   const hosts = hostsOf(member, history)
   if (hosts.length === 0 || !hosts.every((host) => HOST_LOCAL.test(host))) return false
-  const others = [...history.members]
+  const peerHosts = [...history.members]
     .filter((one) => one !== member)
     .flatMap((one) => [one, ...history.configuration.seedsOf(one)])
     .flatMap((one) => hostsOf(one, history))
   return (
-    others.length > 0 &&
-    !others.some((host) => HOST_LOCAL.test(host) || host.startsWith('172.')) &&
+    peerHosts.length > 0 &&
+    !peerHosts.some((host) => HOST_LOCAL.test(host) || host.startsWith('172.')) &&
     hasRejoined(member, history)
   )
 }
@@ -172,25 +176,25 @@ function isOnlyOneOnBridge({ member, history }: MemberFailures): boolean {
 /** Every VirtualBox guest has this address. Unlike a container's, it does not pass from one member to the next. */
 const GUEST_ADDRESS = '10.0.2.15'
 
-function behindOneNat({ history }: Investigation): Detection[] {
+function detectSharedNatAddress({ history }: Investigation): Detection[] {
   const joins = only(history.events, 'membership:alive').filter(
     ({ traits }) => 'address' in traits && hostOf(traits.address ?? '') === GUEST_ADDRESS,
   )
   // A Consul server joins its WAN pool too, with a suffix.
   const names = new Set(joins.map((join) => history.original(join).subject.replace(/\..*/, '')))
-  const isStable = history.profile.product === 'serf' || history.profile.embeds === 'serf'
-  return isStable && names.size > 1
+  const hasStableNames = history.profile.product === 'serf' || history.profile.embeds === 'serf'
+  return hasStableNames && names.size > 1
     ? [{ member: undefined, evidence: joins, variant: 'local-network', isCertain: false }]
     : []
 }
 
 /** Gossip keeps failing at an address that never leads to another host. */
-function unroutable(investigation: Investigation): Detection[] {
+function detectUnroutableAddress(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isUnroutable = (host: string): boolean =>
     isLoopback(host) || /^(?:169\.254\.|fe80:)/.test(host)
   const failures = investigation
-    .open('stream:no-route', 'stream:connect-timeout', 'stream:refused')
+    .unexplained('stream:no-route', 'stream:connect-timeout', 'stream:refused')
     .filter((event) => hasPurpose(event, 'packet') && isUnroutable(hostOf(event.subject)))
   return [...Map.groupBy(failures, ({ subject }) => subject)].flatMap(([member, evidence]) => {
     // Members that share one host need different ports.
@@ -206,15 +210,15 @@ function unroutable(investigation: Investigation): Detection[] {
 
 function hasRejoined(member: string, history: History): boolean {
   const changes = only(history.of(member), 'membership:dead', 'membership:alive')
-  const own = changes.filter(({ subject }) => subject === member).map(({ signal }) => signal)
+  const signals = changes.filter(({ subject }) => subject === member).map(({ signal }) => signal)
   return (
-    own.includes('membership:dead') &&
-    own.indexOf('membership:dead') < own.lastIndexOf('membership:alive')
+    signals.includes('membership:dead') &&
+    signals.indexOf('membership:dead') < signals.lastIndexOf('membership:alive')
   )
 }
 
 /** A member joined through addresses of one network, and cannot connect to those that it then learned. */
-function hostLocal(investigation: Investigation): Detection[] {
+function detectHostLocalAddress(investigation: Investigation): Detection[] {
   const { history } = investigation
   const isLocal = (label: string): boolean => HOST_LOCAL.test(hostOf(label))
   const joinedFromOutside = new Set(
@@ -223,15 +227,17 @@ function hostLocal(investigation: Investigation): Detection[] {
       return seeds.length > 0 && !seeds.some(isLocal)
     }),
   )
-  const hasLocal = (member: string): boolean =>
+  const hasHostLocalAddress = (member: string): boolean =>
     [member, ...history.identities.aliasesOf(member)].some(isLocal)
-  const returned = new Map<string, boolean>()
+  const hasRejoinedByMember = new Map<string, boolean>()
   // An excerpt shows no seeds. A member that keeps rejoining runs, and can only connect outward.
   const isFromOutside = ({ signal, observer, subject }: Event): boolean => {
     if (joinedFromOutside.has(observer)) return true
-    if (history.hasRoster || signal !== 'stream:connect-timeout' || hasLocal(observer)) return false
-    if (!returned.has(subject)) returned.set(subject, hasRejoined(subject, history))
-    return returned.get(subject) === true
+    if (history.hasRoster || signal !== 'stream:connect-timeout' || hasHostLocalAddress(observer))
+      return false
+    if (!hasRejoinedByMember.has(subject))
+      hasRejoinedByMember.set(subject, hasRejoined(subject, history))
+    return hasRejoinedByMember.get(subject) === true
   }
   const farFromBridges = new Set(
     [...joinedFromOutside].filter(
@@ -241,12 +247,15 @@ function hostLocal(investigation: Investigation): Detection[] {
   const isOnOtherBridge = ({ observer, subject }: Event): boolean =>
     farFromBridges.has(observer) && hostsOf(subject, history).some((host) => BRIDGE.test(host))
   const evidence = investigation
-    .open('stream:no-route', 'stream:connect-timeout', 'stream:refused')
+    .unexplained('stream:no-route', 'stream:connect-timeout', 'stream:refused')
     .filter((event) => !hasPurpose(event, 'join'))
-    .filter((event) => (hasLocal(event.subject) && isFromOutside(event)) || isOnOtherBridge(event))
+    .filter(
+      (event) =>
+        (hasHostLocalAddress(event.subject) && isFromOutside(event)) || isOnOtherBridge(event),
+    )
   const targets = new Set(evidence.map(({ subject }) => subject))
   if (targets.size === 0) return []
-  const symptoms = investigation.open().filter(({ subject }) => targets.has(subject))
+  const symptoms = investigation.unexplained().filter(({ subject }) => targets.has(subject))
   const member = targets.size === 1 ? [...targets][0] : undefined
   return [
     {
@@ -268,7 +277,7 @@ function hasOuterSeeds(member: string, { configuration }: History): boolean {
 }
 
 /** All members advertise the same local address, so each receives its own pings for the others. */
-function pingsItself(investigation: Investigation): Detection[] {
+function detectSelfPings(investigation: Investigation): Detection[] {
   const { history } = investigation
   const pings = only(history.events, 'misdirected')
   if (pings.length < NO_ROUTE_MIN) return []
@@ -285,7 +294,7 @@ function pingsItself(investigation: Investigation): Detection[] {
   )
   if (evidence.length < NO_ROUTE_MIN) return []
   const symptoms = investigation
-    .open()
+    .unexplained()
     .filter((one) => isFailure(one) || isDeath(one) || one.signal === 'misdirected')
   return [{ member: undefined, evidence, symptoms, variant: 'local-network', isCertain: false }]
 }

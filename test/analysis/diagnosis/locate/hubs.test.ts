@@ -16,7 +16,7 @@ import { probe, stream, threshold, times } from '../../../support/thresholds.ts'
 function hubs(...observations: Observations): string {
   const investigation = investigated(...observations)
   const failures = investigation
-    .open()
+    .unexplained()
     .filter(({ atS, traits }) => atS <= 120 && !['membership', 'refutation'].includes(traits.kind))
   return tally(investigation.hubs.find(failures).map(({ member, events }) => [member, events]))
 }
@@ -97,7 +97,7 @@ describe('rejected traffic', () => {
   const REJECTED = { kind: 'rejection', reason: 'key' } as const
   function rejected(...observations: Observations): string[] {
     const investigation = investigated(...observations)
-    return rejectedMembers(investigation.open(), investigation).map(
+    return rejectedMembers(investigation.unexplained(), investigation).map(
       ({ member, isCertain }) => `${member}${isCertain ? '' : '?'}`,
     )
   }

@@ -188,7 +188,7 @@ describe('the failures attributed to a member', () => {
     const investigation = investigated(cluster(size), ...observations)
     const faults = {
       symptoms: new Map([
-        [node(1), investigation.open()],
+        [node(1), investigation.unexplained()],
         ...faulty.map((one) => [one, []]),
       ] as never),
       episodes: new Map([[node(1), investigation.episodes.toReversed()]]),
@@ -267,7 +267,7 @@ describe('a death that a faulty reporter learned of by gossip', () => {
 test('a death whose suspicions are already explained needs a confirmation and no return', () => {
   const after = (...observations: Observations) => {
     const investigation = investigated(cluster(5), ...observations)
-    investigation.explain(investigation.open('suspicion'))
+    investigation.explain(investigation.unexplained('suspicion'))
     return takeOutages(investigation).episodes.has(node(5))
   }
   const confirmed = death({ ...DEAD, confirmations: 1 } as never)
@@ -287,6 +287,6 @@ test('sampled successes rule out a blackout, and count with their weight in a mi
   Object.assign(investigation.history, { successWeight: 4 })
   const faults = takeOutages(investigation)
   assert.equal(faults.blackouts.size, 0)
-  faults.symptoms.set(node(5), investigation.open())
+  faults.symptoms.set(node(5), investigation.unexplained())
   assert.equal(memberFailuresOf(node(5), faults, investigation.history).missRate, 0.5)
 })

@@ -16,7 +16,7 @@ const LOST = probe('tcp-only')
 
 function faults(...observations: Observations) {
   const investigation = investigated(...observations)
-  return widespreadIn(investigation.open(), investigation.history)
+  return widespreadIn(investigation.unexplained(), investigation.history)
 }
 
 /** The place of each fault, and its number of symptoms. */
